@@ -5,6 +5,7 @@ import holdfast.cli.operation.Confirmation;
 import holdfast.cli.operation.FleetContext;
 import holdfast.cli.operation.JournaledRun;
 import holdfast.operation.fix.InventoryLogins;
+import holdfast.operation.fix.OperatorVerifier;
 import holdfast.operation.fix.Outcome;
 import holdfast.operation.fix.Plan;
 import holdfast.operation.fix.Refusal;
@@ -73,6 +74,7 @@ public final class ChangeOperation {
     private List<String> customTemplates = List.of();
     private List<String> resumeWith = List.of();
     private Optional<String> warning = Optional.empty();
+    private Optional<OperatorConsole> operator = Optional.empty();
 
     public ChangeOperation(
             JournaledRun run, Confirmation confirmation, Rollout.Settings settings, InventoryLogins inventory) {
@@ -92,6 +94,12 @@ public final class ChangeOperation {
     /** Starts the prompt with this sentence. */
     ChangeOperation warning(Optional<String> sentence) {
         warning = sentence;
+        return this;
+    }
+
+    /** Also verifies the operator's login, if holdfast runs on a node. */
+    ChangeOperation verifying(OperatorConsole console) {
+        operator = Optional.of(console);
         return this;
     }
 
@@ -159,20 +167,21 @@ public final class ChangeOperation {
         } catch (JournalException e) {
             throw JournaledRun.unrecorded(e);
         }
+        OperatorVerifier verifier = operator.map(OperatorConsole::verifier).orElse(OperatorVerifier.NONE);
         run.onInterrupt(
                 this::stop,
                 ROLLBACK_GRACE_PERIOD,
                 "timed out waiting for the rollback; the nodes will roll back when their timers expire");
-        List<Outcome> outcomes = fleet.withProgress(plan.changing().size(), () -> apply(plan, scope));
+        List<Outcome> outcomes = fleet.withProgress(plan.changing().size(), () -> apply(plan, scope, verifier));
         return new Result(plan, outcomes, false, rollout.configChanges());
     }
 
-    private List<Outcome> apply(Plan plan, JournaledRun.Scope scope) {
+    private List<Outcome> apply(Plan plan, JournaledRun.Scope scope, OperatorVerifier verifier) {
         Map<String, String> about = new HashMap<>(
                 Map.of("command", run.command(), "undoes", scope.undoes().orElse("")));
         customTemplates.forEach(name -> about.put(name, "custom"));
         try {
-            return rollout.run(plan, about);
+            return rollout.run(plan, about, verifier);
         } catch (JournalException e) {
             throw JournaledRun.unrecorded(e);
         }

@@ -195,6 +195,7 @@ public final class FixCommand implements Callable<Integer> {
                     reconcile.overwritten(),
                     Set.copyOf(restoredKeys),
                     quorumOverrides,
+                    fixing.isConsoleOnly,
                     options.forks.reads(),
                     options.forks.changes(),
                     Operator.name(),

@@ -113,10 +113,11 @@ record FixConsole(
         Function<List<TargetPlan>, AnsibleAdvice> ansible =
                 targets -> new AnsibleAdvice(targets, before, shared, config);
         AnsibleAdvice forAnsible = ansible.apply(plan.changing());
-        List<PlanLine> advice = Stream.concat(
-                        Stream.concat(notProxmox(plan, before).stream(), securityKey(before).stream()),
-                        forAnsible.summary(options.verbose()).stream())
-                .toList();
+        OperatorConsole operator = fixing.operatorConsole(fleet, planned.outside());
+        List<PlanLine> advice = new ArrayList<>(operator.summary());
+        notProxmox(plan, before).ifPresent(advice::add);
+        securityKey(before).ifPresent(advice::add);
+        advice.addAll(forAnsible.summary(options.verbose()));
         entries.propose(plan.policyEntries());
         entries.propose(forAnsible.policyEntries());
         PlanDocument document = PlanDocuments.of(
@@ -138,10 +139,11 @@ record FixConsole(
         } else if (options.printed().isPresent()) {
             placedAdvice.stream().flatMap(line -> line.text().lines()).forEach(fleet.notices());
         }
-        return new Shown(apply(plan, before, confirmation), document, advice, differs, saved, ansible);
+        return new Shown(apply(plan, before, confirmation, operator), document, advice, differs, saved, ansible);
     }
 
-    private ChangeOperation.Result apply(Plan plan, Scan.Result before, Confirmation confirmation)
+    private ChangeOperation.Result apply(
+            Plan plan, Scan.Result before, Confirmation confirmation, OperatorConsole operator)
             throws InterruptedException {
         Rollout.Settings settings = fixing.rollout(
                 run,
@@ -151,6 +153,7 @@ record FixConsole(
                 /* restartsNothing= */ false);
         ChangeOperation.Result done = new ChangeOperation(run, confirmation, settings, editor)
                 .loggingTargets()
+                .verifying(operator)
                 .withTemplates(request.templates().customNames())
                 .resumingWith(partlyRead(before))
                 .execute(plan, scope, unreachable(before));

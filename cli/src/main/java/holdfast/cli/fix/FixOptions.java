@@ -4,8 +4,10 @@ import holdfast.cli.console.Operator;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.operation.Confirmation;
+import holdfast.cli.operation.FleetContext;
 import holdfast.cli.operation.JournaledRun;
 import holdfast.cli.operation.WhyOption;
+import holdfast.operation.fix.OutsideLogins;
 import holdfast.operation.fix.Rollout;
 import holdfast.operation.fix.Serial;
 import holdfast.operation.fix.Share;
@@ -60,7 +62,7 @@ final class FixOptions {
             names = "--confirm-timeout",
             paramLabel = "SECONDS",
             description =
-                    "Roll back a change that is not verified within this many seconds, 15 to 3600 (default: 60, multiplied by --time-factor up to 300)")
+                    "Roll back a change that is not verified within this many seconds, 15 to 3600 (default: 60, multiplied by --time-factor up to 300; 300 for your own new login when holdfast runs on a node)")
     @Nullable
     Integer confirmTimeout;
 
@@ -72,6 +74,12 @@ final class FixOptions {
             description =
                     "Change members of CLUSTER even if it has no quorum or would lose it without one node; prompts for the name if omitted (repeatable)")
     private List<String> ignoreQuorum = new ArrayList<>();
+
+    @Option(
+            names = "--console-only",
+            description =
+                    "When holdfast runs on a node: allow changes that end your SSH or web access from outside the cluster, and do not wait for your new login")
+    boolean isConsoleOnly;
 
     /** Validates the options before any node is contacted. */
     void validate(Terminal terminal) {
@@ -129,6 +137,12 @@ final class FixOptions {
 
     Duration timer(TimeFactor factor) {
         return confirmTimeout == null ? ChangeOperation.defaultTimer(factor) : Duration.ofSeconds(confirmTimeout);
+    }
+
+    /** Returns the terminal's part in verifying the operator's login. */
+    OperatorConsole operatorConsole(FleetContext fleet, OutsideLogins outside) {
+        return new OperatorConsole(
+                fleet, outside, confirmation(), Duration.ofSeconds(confirmTimeout == null ? 300 : confirmTimeout));
     }
 
     /** Returns the clusters whose quorum check is overridden, prompting for the full name where it was omitted. */

@@ -25,6 +25,7 @@ import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
 import holdfast.model.record.NodeRecord;
 import holdfast.operation.fix.KeyRemovals;
+import holdfast.operation.fix.OperatorGuard;
 import holdfast.operation.fix.Outcome;
 import holdfast.operation.fix.Plan;
 import holdfast.operation.fix.Rollout;
@@ -40,6 +41,7 @@ import holdfast.operation.observe.ObservationPlan;
 import holdfast.remote.session.Sessions;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -199,7 +201,7 @@ public final class UndoCommand implements Callable<Integer> {
                 Operator.name(),
                 in.quorumOverrides(),
                 "%s undo %s".formatted(RunOptions.program(), undone));
-        Plan plan = fleet.withProgress(
+        Plan unguarded = fleet.withProgress(
                 selected.size(),
                 () -> removals.describe(
                         in.recorded().isEmpty()
@@ -218,13 +220,19 @@ public final class UndoCommand implements Callable<Integer> {
                         in.nodes(),
                         // A node of the run that cannot be reached has its own refusal.
                         member -> true));
+        OperatorGuard guard = OperatorGuard.of(
+                fleet.sessions(), concerned(unguarded, in.nodes()), options.forks.reads(), fixing.isConsoleOnly);
+        Plan plan = guard.permitted(unguarded, "undo " + undone);
+        OperatorConsole operator = fixing.operatorConsole(fleet, guard.outsideLogins(plan));
         omitted.forEach(fleet.notices());
         // The journal has everything that an undo needs, so no check file is read.
         CheckRegistry registry = environment.builtInChecks().get();
         ChangeReport report = new ChangeReport(run, options, fixing, registry);
         Optional<String> warning = in.recorded().flatMap(earlier -> ofOtherProject(earlier.started(), archive));
         warning.ifPresent(report::warn);
-        report.plan(plan, List.of(), List.of(), passwordLogin(plan).stream().toList());
+        List<PlanLine> advice = new ArrayList<>(operator.summary());
+        passwordLogin(plan).ifPresent(advice::add);
+        report.plan(plan, List.of(), List.of(), advice);
         boolean restartsNothing = in.recorded()
                 .map(earlier -> earlier.started().command())
                 .filter(command -> command.startsWith("access ") || command.equals(ObservationPlan.COMMAND))
@@ -233,6 +241,7 @@ public final class UndoCommand implements Callable<Integer> {
                 run, options.forks.changes(), in.quorumOverrides(), /* clustersFirst= */ true, restartsNothing);
         ChangeOperation.Result done = new ChangeOperation(run, fixing.confirmation(), settings, editor)
                 .loggingTargets()
+                .verifying(operator)
                 .warning(warning)
                 .execute(
                         plan,
@@ -250,6 +259,17 @@ public final class UndoCommand implements Callable<Integer> {
                 !unread.isEmpty() ? ExitCode.INCOMPLETE : plan.refusals().isEmpty() ? ExitCode.OK : ExitCode.NEGATIVE));
         return report.finish(
                 done, result, code, archive, in.files(), () -> report.afterUndo(done, result, undone, ssh.askPassword));
+    }
+
+    /** Returns the nodes that a plan changes, with their present logins. */
+    private static List<Assignment> concerned(Plan plan, List<Assignment> nodes) {
+        Set<String> names = new HashSet<>();
+        plan.changing()
+                .forEach(target -> target.verifiedOn()
+                        .forEach(node -> names.add(node.target().name())));
+        return nodes.stream()
+                .filter(node -> names.contains(node.target().name()))
+                .toList();
     }
 
     /** Two projects can have the same host names, so a plan alone does not show whose nodes it changes. */

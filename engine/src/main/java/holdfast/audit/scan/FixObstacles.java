@@ -32,6 +32,12 @@ public final class FixObstacles {
     public static final String DECLARE_VOTE =
             "if the check file's run and reload steps affect neither corosync, pve-cluster nor the network, add 'keeps_vote: true' to them";
 
+    public static final Advice ADD_OUTSIDE_LOGIN =
+            Advice.of("add your own key or password login to the policy; init proposes it", Advice.INIT);
+
+    public static final String CONSOLE_ONLY =
+            "or, if you want to use only the console, run the fix or undo with the option: --console-only";
+
     private FixObstacles() {}
 
     /** Whether this is a check file's {@code run} or {@code reload} step without {@code keeps_vote}. */
@@ -91,6 +97,14 @@ public final class FixObstacles {
                 PolicyEntry.add("sshd.break_glass", PolicyEntry.Placeholder.USER)
                         .alternative(
                                 "name an existing user with an SSH key under /home and sudo access without a password in the policy"));
+    }
+
+    /** Replaces {@link #onlyRoot} where holdfast runs in the node's own cluster. */
+    public static Remedy.Refused noOutsideLogin() {
+        return Remedy.refused(
+                "holdfast runs on a node, and the policy names no login with which you get in from your own computer",
+                ADD_OUTSIDE_LOGIN,
+                CONSOLE_ONLY);
     }
 
     /** A cluster-wide change is verified on every member; one that is not queried could be locked out unnoticed. */

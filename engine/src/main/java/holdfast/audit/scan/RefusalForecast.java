@@ -11,6 +11,7 @@ import holdfast.remote.cached.ApiUsageHistory;
 import holdfast.remote.probe.LoginUsed;
 import holdfast.remote.remedy.FixRisk;
 import holdfast.remote.remedy.Remedy;
+import holdfast.remote.session.Controller;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,6 +44,7 @@ final class RefusalForecast {
 
     private final Map<Finding, Fix> fixes = new ConcurrentHashMap<>();
     private final Interner interner;
+    private final Optional<OwnCluster> ownCluster = Controller.ifProxmox().map(OwnCluster::new);
 
     RefusalForecast(Interner interner) {
         this.interner = interner;
@@ -84,7 +86,7 @@ final class RefusalForecast {
                 .toList();
     }
 
-    private static Optional<Remedy.Refused> byLogin(Fix fix, ScannedNode node, LoginUsed login) {
+    private Optional<Remedy.Refused> byLogin(Fix fix, ScannedNode node, LoginUsed login) {
         if (fix.isGuarded() && node.assignment.target().local()) {
             return Optional.of(FixObstacles.local(NODE));
         }
@@ -92,11 +94,22 @@ final class RefusalForecast {
             return login.otherServer().map(server -> FixObstacles.otherServer(NODE, server));
         }
         Policy policy = node.assignment.policy();
-        return fix.needs().contains(Remedy.Need.BREAK_GLASS)
-                        && FixObstacles.breakGlassUsers(policy, login).stream().allMatch("root"::equals)
-                        && policy.host().accountOf(login).isEmpty()
+        if (!fix.needs().contains(Remedy.Need.BREAK_GLASS)
+                || policy.host().accountOf(login).isPresent()) {
+            return Optional.empty();
+        }
+        if (isInOwnCluster(node)) {
+            return OwnCluster.namesOutsideLogin(policy) ? Optional.empty() : Optional.of(FixObstacles.noOutsideLogin());
+        }
+        return FixObstacles.breakGlassUsers(policy, login).stream().allMatch("root"::equals)
                 ? Optional.of(FixObstacles.onlyRoot(NODE))
                 : Optional.empty();
+    }
+
+    private boolean isInOwnCluster(ScannedNode node) {
+        return ownCluster.isPresent()
+                && node.source(ApiUsageHistory.NONE)
+                        .matches(source -> ownCluster.get().includes(source, node.assignment.policy()));
     }
 
     private static Optional<Remedy.Refused> byMembers(Fix fix, String check, Home home) {

@@ -4,6 +4,7 @@ import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.model.accounts.AccessRule.Layer;
+import holdfast.model.policy.ApprovedAccess;
 import holdfast.model.policy.PolicyEntry;
 import java.time.LocalDate;
 import java.util.ArrayList;
@@ -29,6 +30,11 @@ public record AccessComparison(String node, AccessEffect change, AccessEffect ru
         return new AccessComparison(node, change, all, use, filter);
     }
 
+    /** Returns a copy that does not mistake the login of the operator's session for that of a tool. */
+    public AccessComparison withOperator(RecentClient login) {
+        return new AccessComparison(node, change, run, use.withOperator(login), filter);
+    }
+
     /**
      * Returns the losses, those in use first.
      *
@@ -37,9 +43,17 @@ public record AccessComparison(String node, AccessEffect change, AccessEffect ru
     public List<PlannedLoss> ends(boolean followsPolicy) {
         List<RecentClient> ended = present().filter(change::ends).toList();
         List<RecentClient> others = ended.stream()
-                .filter(client -> !use.isOwn(client) && !use.isSetupLogin(client))
+                .filter(client -> !use.isOwn(client) && !use.isSetupLogin(client) && !use.isOperator(client))
                 .toList();
         List<PlannedLoss> losses = new ArrayList<>();
+        ended.stream()
+                .filter(use::isOperator)
+                .forEach(client -> losses.add(new PlannedLoss(
+                        "your own login on %s: %s".formatted(node, describe(client)),
+                        List.of(client.id()),
+                        /* isOwn= */ false,
+                        /* isUrgent= */ true)));
+        blockedSessions().forEach(open -> losses.add(sessionLoss(open, followsPolicy)));
         others.stream()
                 .limit(SHOWN)
                 .forEach(client -> losses.add(inUse(describe(client), List.of(client))
@@ -86,6 +100,20 @@ public record AccessComparison(String node, AccessEffect change, AccessEffect ru
                         /* isOwn= */ true,
                         /* isUrgent= */ false)));
         return losses;
+    }
+
+    /** Returns the open SSH and web sessions whose addresses the firewall would block. */
+    public List<RecentClient> blockedSessions() {
+        return use.sessions().stream().filter(change::ends).toList();
+    }
+
+    /** A saved plan does not compare this line, because sessions come and go. The login behind it has its own line. */
+    private PlannedLoss sessionLoss(RecentClient open, boolean followsPolicy) {
+        String address = open.from().shortest();
+        String text = "open on %s: %s session from %s, whose address the firewall would block"
+                .formatted(node, open.path().service().equals(AccessPath.SSH) ? "an SSH" : "a web", address);
+        return new PlannedLoss(text, List.of(), /* isOwn= */ false, /* isUrgent= */ true)
+                .keptBy(followsPolicy ? List.of(PolicyEntry.add(ApprovedAccess.NETWORKS, address)) : List.of());
     }
 
     private PlannedLoss inUse(String text, List<RecentClient> clients) {

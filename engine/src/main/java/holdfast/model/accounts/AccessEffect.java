@@ -147,6 +147,24 @@ public record AccessEffect(List<AccessRule> rules, SourceAddresses members, Keys
         return allowsNow(client) && !ending(client).isEmpty();
     }
 
+    /** Returns the layers that no longer allow a client, or may not. */
+    public List<Layer> closing(RecentClient client) {
+        return ending(client).stream().map(AccessRule::layer).toList();
+    }
+
+    /** Returns the layers that allow a client only after the change. */
+    public List<Layer> opening(RecentClient client) {
+        return on(client).stream()
+                .filter(rule -> rule.gained().contains(client.from()))
+                .map(AccessRule::layer)
+                .toList();
+    }
+
+    /** Whether the firewall closes a service for any address. */
+    public boolean restricts(String service) {
+        return firewall(service).filter(rule -> !rule.lost().isEmpty()).isPresent();
+    }
+
     /** Whether a client that is connected now certainly cannot connect again. */
     public boolean locksOut(RecentClient client) {
         return ending(client).stream().anyMatch(rule -> !rule.doubtful().contains(client.from()));

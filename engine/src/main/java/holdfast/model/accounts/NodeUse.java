@@ -23,18 +23,23 @@ import java.util.stream.Stream;
 /**
  * Who has used a node. It changes only the text of a plan, never its files.
  *
+ * @param sessions the open SSH and web connections from the addresses that have logged in
  * @param own the login of this run; empty if it does not use SSH
+ * @param operator the login of the operator's session, if holdfast runs on a node
  * @param since the first day of the log of SSH logins; empty if that cannot be read
  * @param hasConnections whether the open connections and the API's log could be read
  * @param hasAnsible whether Ansible has left its directory in root's home
  */
 public record NodeUse(
         List<RecentClient> clients,
+        List<RecentClient> sessions,
         Optional<RecentClient> own,
+        Optional<RecentClient> operator,
         Optional<LocalDate> since,
         boolean hasConnections,
         boolean hasAnsible) {
-    public static final NodeUse UNKNOWN = new NodeUse(List.of(), Optional.empty(), Optional.empty(), false, false);
+    public static final NodeUse UNKNOWN =
+            new NodeUse(List.of(), List.of(), Optional.empty(), Optional.empty(), Optional.empty(), false, false);
     public static final String LOGINS = ScriptFile.beside(NodeUse.class, "logins.pl");
 
     /** Five weeks include a monthly job. */
@@ -80,15 +85,17 @@ public record NodeUse(
         Set<String> known = Stream.concat(clients.stream(), own.stream())
                 .map(one -> one.path().service() + one.from())
                 .collect(Collectors.toSet());
+        List<RecentClient> sessions = new ArrayList<>();
         rows(sections, "connections", "\\d+\t\\S+")
                 .flatMap(row ->
                         client(sections, new AccessPath("", services.getOrDefault(row[0], ""), ""), row[1], "")
                                 .stream())
-                .filter(one -> !known.contains(one.path().service() + one.from()))
-                .forEach(clients::add);
+                .forEach(open -> (known.contains(open.path().service() + open.from()) ? sessions : clients).add(open));
         return new NodeUse(
                 clients,
+                sessions,
                 own,
+                Optional.empty(),
                 since,
                 sections.text("connections").isKnown() && sections.text("api").isKnown(),
                 rows(sections, "ansible", "yes").findAny().isPresent());
@@ -114,6 +121,14 @@ public record NodeUse(
                             .ifPresent(clients::add);
                 });
         return clients;
+    }
+
+    NodeUse withOperator(RecentClient login) {
+        return new NodeUse(clients, sessions, own, Optional.of(login), since, hasConnections, hasAnsible);
+    }
+
+    boolean isOperator(RecentClient client) {
+        return operator.filter(login -> login.id().equals(client.id())).isPresent();
     }
 
     /** The same key from another address is another client. */

@@ -46,13 +46,18 @@ public final class ServiceProbe {
     /** Returns the command that examines the files. It changes nothing. */
     public static String command(Service service, Policy policy, LoadScope scope) {
         return switch (service) {
-            case SSHD -> perl(SSHD_SCRIPT, scope, SshdLoad.policyLogins(policy));
+            case SSHD -> sshd(scope, SshdLoad.policyLogins(policy));
             case PVEPROXY -> perl(PROXY_SCRIPT, scope, List.of(PROXY_TRIAL));
             case CHRONY -> validator(service, "chronyd -p", scope);
             case FAIL2BAN -> validator(service, "fail2ban-client -t", scope);
             // rsyslog also starts with most of the errors that its validator reports.
             case RSYSLOG -> validator(service, "rsyslogd -N1", LoadScope.CHANGED);
         };
+    }
+
+    /** Returns the command that examines sshd's files for these logins, each written as USER/METHOD/ADDRESS. */
+    static String sshd(LoadScope scope, List<String> logins) {
+        return perl(SSHD_SCRIPT, scope, logins);
     }
 
     private static String validator(Service service, String command, LoadScope scope) {

@@ -193,6 +193,16 @@ public record AccountChanges(AccessState before, AccessState after, boolean isMe
         return new AccountChanges(after, before, isMeasured);
     }
 
+    /** Whether an account exists only after the run. */
+    public boolean created(String account) {
+        return after.exists(account) && !before.exists(account);
+    }
+
+    /** Whether an account can become root only after the run. */
+    public boolean gaveRootAccess(String account) {
+        return after.is(ACCOUNT + account, ROOT) && !before.is(ACCOUNT + account, ROOT);
+    }
+
     /** Returns the keys that an account has only after the run. */
     public List<String> addedKeys(String account) {
         return after.keys(account).stream()

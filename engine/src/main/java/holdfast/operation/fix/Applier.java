@@ -51,15 +51,17 @@ final class Applier {
     private static final int OUTPUT_LIMIT = Attempt.OUTPUT_LIMIT;
 
     /** The timer generations of one run on one node, in order. */
-    private static final String PREPARING = "1";
+    static final String PREPARING = "1";
 
     static final String CONFIRMING = "2";
     static final String SETTLING = "3";
+    static final String AWAITING_OPERATOR = "4";
 
     private final Sessions sessions;
     private final Logins logins;
     private final Health health;
     private final ChangeVerifier verifier;
+    private final OperatorVerifier operator;
     private final Clock time;
     private final RunSettings settings;
     private final Recorder journal;
@@ -87,7 +89,13 @@ final class Applier {
         }
     }
 
-    Applier(Sessions sessions, RunSettings settings, Recorder journal, RolloutListener watcher) {
+    Applier(
+            Sessions sessions,
+            RunSettings settings,
+            Recorder journal,
+            RolloutListener watcher,
+            OperatorVerifier operator) {
+        this.operator = operator;
         this.sessions = sessions;
         this.logins = new Logins(sessions);
         this.health = new Health(sessions, logins);
@@ -187,7 +195,13 @@ final class Applier {
             activate(attempt, session, config, guard);
             try (LoginRound round = new LoginRound(logins, () -> attempt.connectDeadline)) {
                 verifier.verify(attempt, round);
-                return confirm(attempt, round, access, config);
+                Optional<String> remark = operator.verify(attempt, round);
+                confirm(attempt, round, access, config);
+                return new Outcome(
+                        plan,
+                        State.APPLIED,
+                        "changed, verified and confirmed"
+                                + remark.map("; "::concat).orElse(""));
             }
         } catch (StepFailedException e) {
             if (e.refused) {
@@ -489,7 +503,7 @@ final class Applier {
             window = window.plus(ChangeVerifier.longest(plan.checks()));
         }
         attempt.step("arm the way back");
-        attempt.arm(session, CONFIRMING, PREPARING, window);
+        attempt.arm(session, CONFIRMING, window);
         if (plan.files().stream().anyMatch(PlannedFile::live)) {
             attempt.step("switch on");
             NodeScript writes = attempt.script();
@@ -556,7 +570,7 @@ final class Applier {
     // ------------------------------------------------------------------ confirmation and rollback
 
     /** Confirms over a new login: the session that made the change does not show that access still works. */
-    private Outcome confirm(
+    private void confirm(
             Attempt attempt, LoginRound round, Optional<AccountChanges.Start> access, Optional<ConfigWatch> config)
             throws NodeException, StepFailedException, InterruptedException {
         attempt.step("confirm");
@@ -571,7 +585,6 @@ final class Applier {
             configChanges.addAll(watch.finish(session));
             logins.map(watch::ofLogins).ifPresent(configChanges::addAll);
         });
-        return new Outcome(attempt.plan, State.APPLIED, "changed, verified and confirmed");
     }
 
     /** The rollback proceeds even if it cannot be recorded. */

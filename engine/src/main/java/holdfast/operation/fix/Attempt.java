@@ -32,6 +32,9 @@ final class Attempt {
     private final Clock time;
     private final Recorder journal;
     private final RolloutListener watcher;
+    /** The generation of the running timer. */
+    private String timer = Applier.PREPARING;
+
     String step = "";
     boolean begun;
     long windowEnds;
@@ -124,21 +127,20 @@ final class Attempt {
     }
 
     /**
-     * Arms the rollback timer on the node.
+     * Arms a new rollback timer on the node, and then stops the running one.
      *
      * @param generation the generation of the new timer
-     * @param former the generation to disarm
      */
-    void arm(RootSession session, String generation, String former, Duration window)
-            throws NodeException, StepFailedException {
+    void arm(RootSession session, String generation, Duration window) throws NodeException, StepFailedException {
         // Start the local clock first, so that the local deadline is never later than the node's.
         long armedAt = System.nanoTime();
         call(
                 session,
                 script().call("decided")
                         .call("arm", generation, Long.toString(window.toSeconds()))
-                        .call("disarm", former),
+                        .call("disarm", timer),
                 STEP_LIMIT);
+        timer = generation;
         windowEnds = armedAt + window.toNanos();
         connectDeadline =
                 windowEnds - Math.min(RESERVE.toNanos(), window.dividedBy(4).toNanos());

@@ -80,7 +80,7 @@ final class ChangeVerifier {
             if (!others.isEmpty() && settling.compareTo(attempt.left()) > 0) {
                 // Access is verified, so the remaining checks can have a longer window.
                 attempt.step("arm the way back again");
-                attempt.arm(round.on(attempt.target), Applier.SETTLING, Applier.CONFIRMING, settling.plus(confirm));
+                attempt.arm(round.on(attempt.target), Applier.SETTLING, settling.plus(confirm));
             }
             if (!others.isEmpty() || PasswordLogins.areTested(plan)) {
                 // Further checks take time, and wrong passwords can lock an account, so the confirmation logs in again.

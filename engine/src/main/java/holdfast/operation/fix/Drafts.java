@@ -7,8 +7,11 @@ import holdfast.audit.result.NodeResult;
 import holdfast.audit.scan.FixObstacles;
 import holdfast.audit.scan.Scan;
 import holdfast.base.text.Clean;
+import holdfast.inventory.Assignment;
 import holdfast.model.accounts.PlannedLoss;
 import holdfast.model.policy.Admin;
+import holdfast.model.policy.Policy;
+import holdfast.operation.fix.Lockouts.Objection;
 import holdfast.operation.fix.PlanException.RefusalReason;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
@@ -21,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Groups the remedies of failed checks by the node or cluster that they change. */
@@ -64,14 +68,30 @@ final class Drafts {
                     printable(reason.reasons()),
                     reason.instead());
         }
+
+        /** Returns the draft without the proposals that an objection names, and adds a refusal for each of their checks. */
+        Draft without(List<Objection> objections, List<Refusal> refusals) {
+            List<Proposal> kept = new ArrayList<>();
+            for (Proposal proposal : proposals) {
+                objections.stream()
+                        .filter(objection ->
+                                objection.concerns(target, proposal.finding().check()))
+                        .map(Objection::reason)
+                        .reduce(RefusalReason::and)
+                        .ifPresentOrElse(reason -> refusals.add(refusal(proposal, reason)), () -> kept.add(proposal));
+            }
+            return new Draft(target, account, cluster, executor, verifiedOn, kept);
+        }
     }
 
     /**
      * Groups the remedies of a scan into drafts.
      *
+     * @param lacksAdminKey see {@link OperatorGuard#lacksAdminKey}
      * @param refusals receives the proposals that are refused
      */
-    static List<Draft> of(Scan.Result scanned, List<Check<?>> checks, List<Refusal> refusals) {
+    static List<Draft> of(
+            Scan.Result scanned, List<Check<?>> checks, Predicate<Assignment> lacksAdminKey, List<Refusal> refusals) {
         Map<String, ClusterResult> clusterOf = new HashMap<>();
         scanned.clusters().forEach(cluster -> cluster.members().forEach(member -> clusterOf.put(member, cluster)));
         Map<String, List<Proposal>> ofNodes = new LinkedHashMap<>();
@@ -121,7 +141,8 @@ final class Drafts {
         ofNodes.forEach((name, proposals) -> {
             Scan.Seen seen = proposals.get(0).seen();
             proposals.stream()
-                    .collect(Collectors.groupingBy(Drafts::account, LinkedHashMap::new, Collectors.toList()))
+                    .collect(Collectors.groupingBy(
+                            proposal -> account(proposal, lacksAdminKey), LinkedHashMap::new, Collectors.toList()))
                     .forEach((account, own) -> drafts.add(new Draft(
                             account.map(user -> "account %s on %s".formatted(user, name))
                                     .orElse(name),
@@ -200,12 +221,11 @@ final class Drafts {
     }
 
     /** The administrator account is a target of its own, unless the run already logs in with it. */
-    private static Optional<String> account(Proposal proposal) {
-        return proposal.seen()
-                .assignment()
-                .policy()
-                .host()
-                .accountOf(Preconditions.login(proposal.seen()))
+    private static Optional<String> account(Proposal proposal, Predicate<Assignment> lacksAdminKey) {
+        Assignment node = proposal.seen().assignment();
+        Policy.Host host = node.policy().host();
+        return host.accountOf(Preconditions.login(proposal.seen()))
+                .or(() -> host.accounts().stream().findFirst().filter(first -> lacksAdminKey.test(node)))
                 .map(Admin::name)
                 .filter(admin -> proposal.finding().check().equals(AdminHandover.CHECK))
                 .filter(admin -> !Preconditions.login(proposal.seen()).user().equals(admin));

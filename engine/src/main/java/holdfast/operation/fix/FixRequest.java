@@ -16,6 +16,7 @@ import java.util.Set;
  * @param overwritten the files whose manual edits that may discard
  * @param restoredKeys the fingerprints of the removed keys that the operator restores on purpose
  * @param ignoreQuorum the clusters for which the operator disabled the quorum check
+ * @param isConsoleOnly whether the operator accepts the loss of SSH and the web interface from outside the cluster
  * @param readForks how many nodes are read in parallel
  * @param changeForks how many are planned in parallel
  * @param operator the local user, as the nodes record it
@@ -31,6 +32,7 @@ public record FixRequest(
         Set<String> overwritten,
         Set<String> restoredKeys,
         List<String> ignoreQuorum,
+        boolean isConsoleOnly,
         int readForks,
         int changeForks,
         String operator,

@@ -64,8 +64,9 @@ public record FixWorkflow(
      * The result of the first four stages.
      *
      * @param before the first scan, with all its failures, including those whose fixes are withheld
+     * @param outside the operator's logins that the fifth stage verifies, if holdfast runs on a node
      */
-    public record Planned(Scan.Result before, PolicyDifferences differences, Plan plan) {}
+    public record Planned(Scan.Result before, PolicyDifferences differences, Plan plan, OutsideLogins outside) {}
 
     /** What became of each target of the plan. */
     public interface Applied {
@@ -119,10 +120,21 @@ public record FixWorkflow(
         // 3. Withhold the fixes that would end a disputed access, or restore an ended one.
         Permitted permitted = frontend.showingProgress(() -> withhold(before, differences));
 
-        // 4. Plan the remaining fixes.
+        // 4. Plan the remaining fixes. If holdfast runs on a node, the guard refuses those that lock the operator out.
         String retry = frontend.retryCommand(before);
-        Plan plan = frontend.showingProgress(() -> plan(permitted, before, retry));
-        return new Planned(before, differences, plan);
+        return frontend.showingProgress(() -> {
+            OperatorGuard guard =
+                    OperatorGuard.of(sessions, reached(before), request.readForks(), request.isConsoleOnly());
+            Plan plan = plan(permitted, before, retry, guard);
+            return new Planned(before, differences, plan, guard.outsideLogins(plan));
+        });
+    }
+
+    private static List<Assignment> reached(Scan.Result scanned) {
+        return scanned.seen().stream()
+                .filter(seen -> seen.source().isKnown())
+                .map(Scan.Seen::assignment)
+                .toList();
     }
 
     /** The findings with the remedies that may be planned, and the reasons for those that were withheld. */
@@ -156,7 +168,8 @@ public record FixWorkflow(
         return new Permitted(findings, disputes, ended);
     }
 
-    private Plan plan(Permitted permitted, Scan.Result before, String retry) throws InterruptedException {
+    private Plan plan(Permitted permitted, Scan.Result before, String retry, OperatorGuard guard)
+            throws InterruptedException {
         Planner planner = new Planner(
                 sessions,
                 request.checks(),
@@ -164,7 +177,8 @@ public record FixWorkflow(
                 request.changeForks(),
                 request.ignoreQuorum(),
                 request.operator(),
-                request.controller());
+                request.controller(),
+                guard);
         Plan plan = permitted.disputes().addTo(planner.plan(permitted.findings(), logins, permitted.endedAccess()));
         // Only the finished plan shows which keys are removed. This adds notes on where they would still work.
         return new KeyRemovals(sessions, request.changeForks(), request.operator(), request.ignoreQuorum(), retry)

@@ -91,7 +91,7 @@ public record KeyRemovals(Sessions sessions, int forks, String operator, List<St
                 .toList();
     }
 
-    private static boolean removesKey(TargetPlan target) {
+    static boolean removesKey(TargetPlan target) {
         return target.files().stream().anyMatch(file -> !removed(file).isEmpty())
                 || undone(target)
                         .anyMatch(change -> change.accounts().stream()

@@ -12,6 +12,7 @@ import holdfast.model.accounts.AccessEffect;
 import holdfast.model.proxmox.Membership;
 import holdfast.operation.fix.Drafts.Draft;
 import holdfast.operation.fix.Drafts.Proposal;
+import holdfast.operation.fix.Lockouts.Objection;
 import holdfast.operation.fix.PlanException.RefusalReason;
 import holdfast.operation.fix.RemoteFiles.RemoteFile;
 import holdfast.remote.node.NodeException;
@@ -55,6 +56,7 @@ public final class Planner {
     private final int forks;
     private final List<String> ignoreQuorum;
     private final PlanQueries queries;
+    private final OperatorGuard operatorGuard;
 
     /**
      * Creates a planner.
@@ -72,7 +74,9 @@ public final class Planner {
             int forks,
             List<String> ignoreQuorum,
             String operator,
-            String controller) {
+            String controller,
+            OperatorGuard operatorGuard) {
+        this.operatorGuard = operatorGuard;
         this.queries = new PlanQueries(operator, controller);
         this.ignoreQuorum = List.copyOf(ignoreQuorum);
         this.sessions = sessions;
@@ -91,7 +95,26 @@ public final class Planner {
     public Plan plan(Scan.Result scanned, InventoryLogins inventory, List<Refusal> withheld)
             throws InterruptedException {
         List<Refusal> refusals = new ArrayList<>(withheld);
-        List<Draft> drafts = Drafts.of(AliasMerger.of(scanned), checks, refusals);
+        List<Draft> drafts = Drafts.of(AliasMerger.of(scanned), checks, operatorGuard::lacksAdminKey, refusals);
+        // Only all targets together show whether the operator keeps a login. Each round refuses at least one fix.
+        while (true) {
+            List<Refusal> ofRound = new ArrayList<>(refusals);
+            List<TargetPlan> targets = AccessQueries.combined(targets(scanned, drafts, inventory, ofRound));
+            List<Objection> objections = operatorGuard.objections(targets);
+            if (objections.isEmpty()) {
+                return new Plan(targets, ofRound.stream().distinct().toList(), scanned.aliases());
+            }
+            drafts = drafts.stream()
+                    .map(draft -> draft.without(objections, refusals))
+                    .filter(draft -> !draft.proposals().isEmpty())
+                    .toList();
+        }
+    }
+
+    /** Returns the targets in the order of execution. */
+    private List<TargetPlan> targets(
+            Scan.Result scanned, List<Draft> drafts, InventoryLogins inventory, List<Refusal> refusals)
+            throws InterruptedException {
         Predicate<Draft> isAccount = draft -> draft.account().isPresent();
         List<TargetPlan> accounts = make(drafts.stream().filter(isAccount).toList(), Map.of(), refusals);
         boolean needsAccount = checks.stream().anyMatch(check -> check.id().equals(AdminHandover.CHECK))
@@ -110,13 +133,12 @@ public final class Planner {
                     .getOrDefault(node.target().name(), AdminHandover.NONE)
                     .applyTo(node)));
         }
-        return new Plan(
-                AccessQueries.combined(targets), refusals.stream().distinct().toList(), scanned.aliases());
+        return targets.stream().map(operatorGuard::adapted).toList();
     }
 
     private List<TargetPlan> make(List<Draft> drafts, Map<String, AdminHandover> handovers, List<Refusal> refusals)
             throws InterruptedException {
-        Preconditions preconditions = new Preconditions(sessions, handovers, ignoreQuorum, queries);
+        Preconditions preconditions = new Preconditions(sessions, handovers, ignoreQuorum, queries, operatorGuard);
         List<TargetPlan> targets = new ArrayList<>();
         for (PlanResult result : Parallel.map(forks, drafts, draft -> make(draft, preconditions))) {
             result.plan().ifPresent(targets::add);

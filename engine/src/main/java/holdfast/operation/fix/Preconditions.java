@@ -1,6 +1,7 @@
 package holdfast.operation.fix;
 
 import holdfast.audit.scan.FixObstacles;
+import holdfast.audit.scan.OwnCluster;
 import holdfast.audit.scan.Scan;
 import holdfast.base.text.Clean;
 import holdfast.model.policy.Admin;
@@ -35,6 +36,7 @@ final class Preconditions {
     private final Map<String, AdminHandover> handovers;
     private final List<String> ignoreQuorum;
     private final PlanQueries queries;
+    private final OperatorGuard operatorGuard;
 
     /**
      * Creates an instance.
@@ -42,7 +44,12 @@ final class Preconditions {
      * @param handovers the state of the administrator account, by node
      */
     Preconditions(
-            Sessions sessions, Map<String, AdminHandover> handovers, List<String> ignoreQuorum, PlanQueries queries) {
+            Sessions sessions,
+            Map<String, AdminHandover> handovers,
+            List<String> ignoreQuorum,
+            PlanQueries queries,
+            OperatorGuard operatorGuard) {
+        this.operatorGuard = operatorGuard;
         this.queries = queries;
         this.ignoreQuorum = ignoreQuorum;
         this.sessions = sessions;
@@ -200,6 +207,12 @@ final class Preconditions {
             return Optional.of(isLocal(target));
         }
         Policy policy = seen.assignment().policy();
+        if (operatorGuard.lacksAdminKey(seen.assignment())) {
+            // The guard examines the login that the policy names, and the operator tries it.
+            return OwnCluster.namesOutsideLogin(policy) || operatorGuard.isConsoleOnly()
+                    ? Optional.empty()
+                    : Optional.of(RefusalReason.of(FixObstacles.noOutsideLogin()));
+        }
         List<String> users = FixObstacles.breakGlassUsers(policy, login(seen));
         Optional<String> verified = policy.host()
                 .accountOf(login(seen))

@@ -113,13 +113,13 @@ public final class Rollout {
      * @return an outcome for each, in plan order
      * @throws JournalException if the plan cannot be recorded; nothing was changed
      */
-    public List<Outcome> run(Plan plan, Map<String, String> about) throws JournalException {
+    public List<Outcome> run(Plan plan, Map<String, String> about, OperatorVerifier operator) throws JournalException {
         if (plan.changing().stream().map(TargetPlan::target).distinct().count()
                 != plan.changing().size()) {
             throw new IllegalStateException("the plan has two targets with the same name");
         }
         record(plan);
-        Applier applier = applier(plan, about);
+        Applier applier = applier(plan, about, operator);
         Map<String, Outcome> outcomes = new LinkedHashMap<>();
         Map<Stage, List<TargetPlan>> stages =
                 plan.changing().stream().collect(Collectors.groupingBy(TargetPlan::stage));
@@ -250,7 +250,7 @@ public final class Rollout {
                         .collect(Collectors.joining());
     }
 
-    private Applier applier(Plan plan, Map<String, String> about) {
+    private Applier applier(Plan plan, Map<String, String> about, OperatorVerifier operator) {
         Map<String, String> holder = new HashMap<>(about);
         holder.put("operator", settings.operator());
         holder.put("controller", settings.controller());
@@ -264,7 +264,8 @@ public final class Rollout {
                         settings.ignoreQuorum(),
                         settings.restartsNothing() || onlyPrepares(plan)),
                 journal,
-                watcher);
+                watcher,
+                operator);
     }
 
     /** Records the plan without applying it, as in a dry run. */

@@ -11,8 +11,14 @@ import org.junit.jupiter.api.Test;
 
 final class AccessComparisonTest {
     private static final RecentClient OWN = root("10.0.0.1");
-    private static final NodeUse USE =
-            new NodeUse(List.of(OWN, root("10.0.0.2")), Optional.of(OWN), Optional.empty(), true, false);
+    private static final NodeUse USE = new NodeUse(
+            List.of(OWN, root("10.0.0.2")),
+            List.of(),
+            Optional.of(OWN),
+            Optional.empty(),
+            Optional.empty(),
+            true,
+            false);
     private static final SourceAddresses TOOL = from("10.0.0.2");
 
     private static RecentClient root(String address) {
@@ -45,7 +51,14 @@ final class AccessComparisonTest {
         AccessEffect closed = AccessEffect.of(
                 List.of(new AccessRule(Layer.ROOT_LOGIN, setup.path(), SourceAddresses.ALL, SourceAddresses.NONE)));
         for (boolean hasAnsible : List.of(false, true)) {
-            NodeUse use = new NodeUse(List.of(setup, admin), Optional.of(admin), Optional.empty(), true, hasAnsible);
+            NodeUse use = new NodeUse(
+                    List.of(setup, admin),
+                    List.of(),
+                    Optional.of(admin),
+                    Optional.empty(),
+                    Optional.empty(),
+                    true,
+                    hasAnsible);
             assertThat(new AccessComparison("pve1", closed, closed, use, SshFilter.UNKNOWN).ends(true))
                     .filteredOn(loss -> loss.keys().contains(setup.id()))
                     .singleElement()
@@ -115,7 +128,8 @@ final class AccessComparisonTest {
                 Optional.empty(),
                 false);
         AccessEffect closed = firewall(SourceAddresses.ALL, SourceAddresses.NONE);
-        NodeUse use = new NodeUse(List.of(scanner), Optional.empty(), Optional.empty(), false, false);
+        NodeUse use = new NodeUse(
+                List.of(scanner), List.of(), Optional.empty(), Optional.empty(), Optional.empty(), false, false);
 
         assertThat(new AccessComparison("pve1", closed, closed, use, SshFilter.UNKNOWN).ends(true))
                 .anyMatch(loss -> loss.keys().contains("unknown clients of pve1"))

@@ -1,0 +1,50 @@
+package holdfast.operation.fix;
+
+import holdfast.model.accounts.AccessComparison;
+import holdfast.model.accounts.AccessRule;
+import holdfast.remote.remedy.Service;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** A part of a node's configuration that decides whether an administrator can log in from another machine. */
+enum AccessPart {
+    /** Authorized keys and accounts. Only their removal counts. */
+    KEYS,
+    SSHD,
+    FIREWALL;
+
+    private static final Pattern SSHD_FILES =
+            Pattern.compile("/etc/(ssh/sshd_config.*|default/ssh|pam\\.d/sshd|hosts\\.(allow|deny))");
+    private static final Pattern FIREWALL_FILES = Pattern.compile("/etc/pve/(firewall/cluster|nodes/[^/]+/host)\\.fw");
+
+    /** Returns the parts that a target changes. The rollback of an interrupted run only restores what worked before. */
+    static Set<AccessPart> changedBy(TargetPlan target) {
+        Set<AccessPart> parts = EnumSet.noneOf(AccessPart.class);
+        if (!target.changes() || target.leftBy().isPresent()) {
+            return parts;
+        }
+        boolean undoesAccount = target.isUndo() && target.stage() == Stage.ACCOUNT;
+        if (undoesAccount || KeyRemovals.removesKey(target)) {
+            parts.add(KEYS);
+        }
+        if (ReloadGuard.services(target).contains(Service.SSHD) || changesFile(target, SSHD_FILES)) {
+            parts.add(SSHD);
+        }
+        if (changesFile(target, FIREWALL_FILES)) {
+            parts.add(FIREWALL);
+        }
+        for (AccessComparison node : target.access().nodes()) {
+            if (node.change().has(AccessRule.Layer.FIREWALL)) {
+                parts.add(FIREWALL);
+            }
+        }
+        return parts;
+    }
+
+    private static boolean changesFile(TargetPlan target, Pattern paths) {
+        return target.files().stream()
+                .filter(file -> file.changes() || file.keptOnNode())
+                .anyMatch(file -> paths.matcher(file.named()).matches());
+    }
+}
