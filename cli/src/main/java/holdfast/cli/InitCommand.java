@@ -24,6 +24,7 @@ import holdfast.cli.init.InventoryChoice;
 import holdfast.cli.init.LoginQuestions;
 import holdfast.cli.init.MailOptions;
 import holdfast.cli.init.NextCommands;
+import holdfast.cli.init.OperatorSurvey;
 import holdfast.cli.init.PolicyOptions;
 import holdfast.cli.init.Project;
 import holdfast.cli.init.ProjectReader;
@@ -173,6 +174,9 @@ final class InitCommand implements Callable<Integer> {
 
     /** The nodes that this run has read. */
     private Survey surveyed = Survey.NONE;
+
+    /** Present if this machine is one of those nodes, or a member of their cluster. */
+    private Optional<OperatorSurvey> operator = Optional.empty();
 
     /** Whether a cluster could not be read completely, or a decision could not be recorded. */
     private boolean isIncomplete;
@@ -468,6 +472,7 @@ final class InitCommand implements Callable<Integer> {
         Survey survey = Survey.of(hosts, ssh, logins, new Notices(environment, false), prompts.enabled());
         surveyed = survey;
         ssh.confirmHostKeys(false);
+        operator = OperatorSurvey.of(survey, ssh, new Notices(environment, false));
         if (!survey.others().isEmpty()) {
             println("Not Proxmox VE: " + Plural.list(survey.others(), 12));
         }
@@ -490,7 +495,8 @@ final class InitCommand implements Callable<Integer> {
                 LocalDate.ofInstant(environment.now(), ZoneOffset.UTC),
                 Duration.between(started, environment.now()),
                 new BackupTrial(ssh, new Notices(environment, false), terminal)::isUsable,
-                offersSummary);
+                offersSummary,
+                operator);
         PolicyOptions.Chosen chosen = policy.policy(fleet, survey, file.map(EditedFile::text), isNew, dialog);
         if (offersSummary && chosen.acceptsRecommendations()) {
             mail.acceptSummary();
@@ -506,8 +512,11 @@ final class InitCommand implements Callable<Integer> {
             file.get().write(chosen.text());
             println("updated " + project.relative(file.get().path()));
         }
-        // In an Ansible inventory, this setting would replace remote_user before the account exists.
+        // In an Ansible inventory, this setting would replace remote_user before the account exists. On a node,
+        // holdfast
+        // does not have the account's key.
         chosen.administrator()
+                .filter(name -> operator.isEmpty())
                 .filter(name -> !fleet.isAdopted()
                         && (file.isEmpty() || existing.stored(SettingKey.USER).isEmpty()))
                 .ifPresent(name -> personal.put(SettingKey.USER, name));
@@ -575,12 +584,12 @@ final class InitCommand implements Callable<Integer> {
                 && !(scanned == ExitCode.INCOMPLETE && baseline().exists(fleet.sources()))) {
             return scanned;
         }
-        if (terminal.canPrompt() && fleet.dependsOnRoot()) {
+        if (terminal.canPrompt() && operator.isEmpty() && fleet.dependsOnRoot()) {
             println("warning: the policy has no administrator account, so holdfast fix cannot harden SSH.");
             println("To add one: %s init --admin-user NAME".formatted(RunOptions.program()));
         }
         new BackupTrial(ssh, new Notices(environment, false), terminal).run(fleet, surveyed);
-        new NextCommands(ssh, store, inventory, terminal.out()).print(project, fleet, surveyed);
+        new NextCommands(ssh, store, inventory, terminal.out()).print(project, fleet, surveyed, operator.isPresent());
         return isIncomplete ? ExitCode.INCOMPLETE : scanned;
     }
 

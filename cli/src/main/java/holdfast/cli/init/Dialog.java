@@ -4,6 +4,7 @@ import holdfast.base.text.BackupTarget;
 import holdfast.cli.console.Prompts;
 import java.time.Duration;
 import java.time.LocalDate;
+import java.util.Optional;
 import java.util.function.BiPredicate;
 
 /**
@@ -12,10 +13,12 @@ import java.util.function.BiPredicate;
  * @param elapsed the time from the start of the command until the nodes were read
  * @param isUsable tests a backup destination from the nodes, and prints what is wrong with it
  * @param offersSummary whether the questions about mail follow, and no option decides on the summary
+ * @param operator present if holdfast runs on a node
  */
 public record Dialog(
         Prompts prompts,
         LocalDate today,
         Duration elapsed,
         BiPredicate<Survey, BackupTarget> isUsable,
-        boolean offersSummary) {}
+        boolean offersSummary,
+        Optional<OperatorSurvey> operator) {}

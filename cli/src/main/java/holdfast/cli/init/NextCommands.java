@@ -21,7 +21,8 @@ public record NextCommands(SshOptionGroup ssh, StoreOptions store, InventoryChoi
 
     private static final String SUDO_CREDENTIAL = "/etc/holdfast-sudo.cred";
 
-    public void print(Project project, Fleet fleet, Survey survey) {
+    /** On a node, no fix installs holdfast's own key, because the administrator account gets only the operator's. */
+    public void print(Project project, Fleet fleet, Survey survey, boolean runsOnNode) {
         List<String> fix = new ArrayList<>(List.of("fix"));
         boolean trusted = Trust.covers(project.settings());
         if (!trusted && !fleet.isAdopted()) {
@@ -31,9 +32,8 @@ public record NextCommands(SshOptionGroup ssh, StoreOptions store, InventoryChoi
         if (ssh.askBecomePassword) {
             fix.add("-K");
         }
-        List<Survey.Node> lackingKey = survey.lackingOwnKey();
-        long passwordLogins =
-                survey.nodes().stream().filter(node -> !node.login().byKey()).count();
+        List<Survey.Node> lackingKey = runsOnNode ? survey.withPasswordLogin() : survey.lackingOwnKey();
+        int passwordLogins = survey.withPasswordLogin().size();
         if (ssh.askPassword && (survey.isEmpty() || passwordLogins > lackingKey.size())) {
             fix.add("-k");
         }
@@ -57,6 +57,9 @@ public record NextCommands(SshOptionGroup ssh, StoreOptions store, InventoryChoi
         out.println("next: review and apply the fixes, then schedule a nightly scan:");
         if (!ProjectWriter.isSame(project.directory(), Path.of(""))) {
             out.println("  cd " + Shell.word(project.directory().toString()));
+        }
+        if (lackingKey.stream().anyMatch(node -> node.ownKeys().isEmpty())) {
+            out.println("  ssh-keygen -t ed25519 -N '' -f ~/.ssh/id_ed25519");
         }
         lackingKey.forEach(node -> out.println("  " + copyKey(node)));
         if (!trusted && fleet.isAdopted()) {

@@ -62,7 +62,7 @@ public final class PolicyOptions {
             names = "--approve-access",
             negatable = true,
             description =
-                    "Approve the SSH keys and sudo users found on the nodes; when not prompting, also approve this machine's address as an admin network")
+                    "Approve the SSH keys and sudo users found on the nodes; when not prompting, also approve this machine's address as an admin network, or on a node the network of your session")
     void setApproveAccess(boolean value) {
         approveAccess = value;
     }
@@ -144,7 +144,7 @@ public final class PolicyOptions {
      * @param present the existing policy, if there is one
      * @param isNew whether the surveyed hosts are new to the project
      */
-    public Chosen policy(Fleet fleet, Survey found, Optional<String> present, boolean isNew, Dialog dialog) {
+    public Chosen policy(Fleet fleet, Survey surveyed, Optional<String> present, boolean isNew, Dialog dialog) {
         Prompts prompts = dialog.prompts();
         LocalDate today = dialog.today();
         PrintStream out = prompts.terminal().out();
@@ -153,11 +153,17 @@ public final class PolicyOptions {
                 present.orElse(PolicyDraft.HEADER + "profile: %s\n".formatted(profile == null ? "baseline" : profile)),
                 prompts);
         if (!isNew) {
-            draft.requireUnsetOrSame(found, "--profile", "profile", profile);
-            draft.requireUnsetOrSame(found, "--backup-to", "backup.to", backupTo);
-            draft.requireUnsetOrSame(found, "--update-channel", "updates.channel", channel);
+            draft.requireUnsetOrSame(surveyed, "--profile", "profile", profile);
+            draft.requireUnsetOrSame(surveyed, "--backup-to", "backup.to", backupTo);
+            draft.requireUnsetOrSame(surveyed, "--update-channel", "updates.channel", channel);
         }
-        withoutAccount(found, draft).ifPresent(part -> requireKey(part, prompts));
+        Optional<OperatorQuestions> onNode =
+                dialog.operator().map(operator -> new OperatorQuestions(operator, draft, prompts));
+        onNode.ifPresentOrElse(
+                OperatorQuestions::introduce,
+                () -> withoutAccount(surveyed, draft).ifPresent(part -> requireKey(part, prompts)));
+        Survey found = onNode.map(questions -> questions.asOperator(surveyed, namesAccount()))
+                .orElse(surveyed);
         found.errors().forEach(error -> out.println(Clean.line(error, 400)));
         // The operator's own access must also reach a cluster that is down during the first run.
         Predicate<Survey> isCommon = part ->
@@ -165,10 +171,14 @@ public final class PolicyOptions {
         draft.add(found, "sshd.break_glass", breakGlass, isCommon.test(found));
         AccessQuestions access = new AccessQuestions(found, draft, prompts, Optional.ofNullable(approveAccess), isNew);
         List<AccessQuestions.Approved> approved = access.decide();
-        new NetworkQuestion(draft, prompts, networks, Boolean.TRUE.equals(approveAccess)).decide(found, isCommon);
-        boolean isOwnDecided = rootLogin(found, draft, fleet.isAdopted(), isCommon, prompts);
+        new NetworkQuestion(draft, prompts, networks, Boolean.TRUE.equals(approveAccess), dialog.operator())
+                .decide(found, isCommon);
+        // On a node, an inventory's login is holdfast's own, which is kept below.
+        boolean asksForInventoryLogin = fleet.isAdopted() && onNode.isEmpty();
+        boolean isOwnDecided = rootLogin(found, draft, asksForInventoryLogin, isCommon, prompts);
         boolean hasApprovedKeys = approved.stream().anyMatch(one -> !one.keys().isEmpty());
-        Optional<Survey> lackingAccount = withoutAccount(found, draft);
+        Optional<Survey> lackingAccount = withoutAccount(found, draft)
+                .filter(part -> onNode.isEmpty() || !part.publicKeys().isEmpty());
         Optional<String> safeAccount =
                 lackingAccount.flatMap(part -> safeAccount(part, hasApprovedKeys, draft, prompts));
         boolean isRecommended =
@@ -184,6 +194,10 @@ public final class PolicyOptions {
                         part -> out.println(
                                 "warning: no account in host.admins has your SSH key, so holdfast fix cannot harden SSH with it. To add one, run init with --admin-user and a new name."));
         approved.forEach(access::write);
+        onNode.ifPresent(questions -> surveyed.clusters().forEach(cluster -> {
+            questions.keepOwnLogin(cluster);
+            questions.keepOperatorsLogin(cluster);
+        }));
         for (Survey part : lackingBackup(found, draft, prompts)) {
             if (!isRecommended) {
                 announce(part, found, prompts);
@@ -204,7 +218,7 @@ public final class PolicyOptions {
         List<Waived> waivers = new ArrayList<>();
         for (Survey cluster : found.clusters()) {
             ClientQuestions clients = new ClientQuestions(cluster, draft, prompts);
-            if (fleet.isAdopted()) {
+            if (asksForInventoryLogin) {
                 clients.ansiblePasswords();
             }
             if (prompts.enabled() && cluster.errors().isEmpty()) {
@@ -236,6 +250,11 @@ public final class PolicyOptions {
                 waivers,
                 draft.manual().isEmpty(),
                 isRecommended);
+    }
+
+    /** Returns whether {@code --admin-user} names an account; empty without that option. */
+    private Optional<Boolean> namesAccount() {
+        return Optional.ofNullable(adminUser).map(name -> !name.equalsIgnoreCase(Prompts.NONE));
     }
 
     /** Lists the open decisions that have a safe answer, and that no option has made. */

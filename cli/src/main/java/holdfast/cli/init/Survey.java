@@ -87,7 +87,32 @@ public record Survey(List<Node> nodes, List<String> errors, List<String> others)
             List<PublicKeyLine> ownKeys,
             List<String> channels,
             EarlierSetup earlier,
-            Clients clients) {}
+            Clients clients) {
+
+        /**
+         * Returns the node with another login in place of holdfast's, and without this machine's address.
+         *
+         * @param isKept selects the recent logins
+         */
+        Node seenBy(LoginUsed other, Optional<String> otherKey, Predicate<RecentLogins.Login> isKept) {
+            return new Node(
+                    place,
+                    other,
+                    otherKey,
+                    access.map(known -> new RootAccess(known.keys(), known.users(), Optional.empty())),
+                    storages,
+                    subnets,
+                    List.of(),
+                    channels,
+                    earlier,
+                    new Clients(
+                            clients.logins()
+                                    .map(all -> all.stream().filter(isKept).toList()),
+                            clients.api(),
+                            clients.closedBy(),
+                            clients.accounts()));
+        }
+    }
 
     /**
      * A host and its cluster.
@@ -404,10 +429,14 @@ public record Survey(List<Node> nodes, List<String> errors, List<String> others)
 
     /** Returns the nodes where an account other than root lacks the operator's key, which a fix of sshd verifies. */
     List<Node> lackingOwnKey() {
-        return nodes.stream()
-                .filter(node -> !node.login().byKey() && !node.login().user().equals("root"))
-                .filter(node -> !node.ownKeys().isEmpty())
+        return withPasswordLogin().stream()
+                .filter(node ->
+                        !node.login().user().equals("root") && !node.ownKeys().isEmpty())
                 .toList();
+    }
+
+    List<Node> withPasswordLogin() {
+        return nodes.stream().filter(node -> !node.login().byKey()).toList();
     }
 
     boolean usesRootKey() {

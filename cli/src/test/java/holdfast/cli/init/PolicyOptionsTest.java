@@ -164,7 +164,8 @@ final class PolicyOptionsTest {
                                 DAY,
                                 Duration.ofSeconds(30),
                                 (nodes, target) -> isUsable.test(target),
-                                false));
+                                false,
+                                Optional.empty()));
         String text = chosen.text();
         assertThat(remaining).isExhausted();
         Problems problems = new Problems();
