@@ -48,6 +48,7 @@ nav:
       - reference/notifications.md
       - reference/history.md
       - reference/fixes.md
+      - reference/on-a-node.md
       - reference/policy-changes.md
       - reference/reloads.md
       - reference/quorum.md
