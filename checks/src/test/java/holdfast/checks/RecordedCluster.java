@@ -64,6 +64,12 @@ final class RecordedCluster {
         return this;
     }
 
+    /** Gives one member's probe another output. */
+    RecordedCluster outputs(String node, String probe, String stdout) {
+        outputs.computeIfAbsent(node, name -> new HashMap<>()).put(probe, new Output(0, stdout, ""));
+        return this;
+    }
+
     /** Leaves a member out of the run, as {@code --limit} does. */
     RecordedCluster without(String node) {
         outputs.remove(node);

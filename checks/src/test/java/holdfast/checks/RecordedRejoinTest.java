@@ -3,8 +3,11 @@ package holdfast.checks;
 import static holdfast.model.quorum.QuorumDecision.Decision.CANNOT_TELL;
 import static holdfast.model.quorum.QuorumDecision.Decision.GO;
 import static holdfast.model.quorum.QuorumDecision.Decision.NO_GO;
+import static holdfast.testkit.SectionOutput.finished;
+import static holdfast.testkit.SectionOutput.section;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.model.proxmox.Pmxcfs;
 import holdfast.model.quorum.QuorumDecision;
 import holdfast.model.quorum.QuorumQuery;
 import java.util.Set;
@@ -159,6 +162,27 @@ final class RecordedRejoinTest {
 
         assertThat(steps(armed.status(1)))
                 .containsSubsequence("stop pve-ha-lrm", "stop pve-ha-crm", RESTART, "start pve-ha-crm pve-ha-lrm");
+    }
+
+    @Test
+    void pmxcfsOfArmedMemberIsRestartedBeforeAnyOtherStep() {
+        RecordedCluster cluster = in("healthy")
+                .outputs("pve1", Pmxcfs.PROBE_NAME, stoppedPmxcfs("unknown"))
+                .outputs("pve3", Pmxcfs.PROBE_NAME, stoppedPmxcfs("armed"));
+
+        assertThat(steps(cluster.status(1)))
+                .startsWith("repair pve3")
+                .containsSubsequence("restart pve-cluster", "repair pve1", "stop pve-ha-lrm", "restart pve-cluster");
+    }
+
+    private static String stoppedPmxcfs(String ha) {
+        return section("state", "unmounted")
+                + section("unit", "inactive")
+                + section("log", "")
+                + section("ha", ha)
+                + section("failed", "")
+                + section("obstacles", "")
+                + finished();
     }
 
     @Test

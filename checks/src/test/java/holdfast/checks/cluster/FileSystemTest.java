@@ -8,6 +8,8 @@ import holdfast.model.proxmox.Pmxcfs;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.FakeSource;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The errors are those of pmxcfs on Proxmox VE 8.4 and 9.2. */
 final class FileSystemTest {
@@ -52,11 +54,30 @@ final class FileSystemTest {
                 .advising("pvenode startall");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"armed", "armed-standalone", "zzqx"})
+    void armedNodeIsRestartedWithoutStepsOnOtherMembers(String ha) {
+        faulty("unmounted", "inactive", "", ha, "")
+                .fails("pve-cluster is stopped")
+                .advising("do not delay")
+                .advising(RESTART)
+                .notAdvising("pve-ha-");
+    }
+
     @Test
-    void armedWatchdogIsStatedAsRisk() {
-        faulty("hung", "active", "", "armed", "")
+    void armedNodeIsNotSearchedForLargeDirectories() {
+        faulty("refuses Input/output error", "active", "", "armed", "full")
+                .fails("refuses every write")
+                .advising("apt-get clean")
+                .notAdvising("du -xh");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"configured", "unknown"})
+    void unarmedMemberStopsHaOnTheOthers(String ha) {
+        faulty("hung", "active", "", ha, "")
                 .fails("pve-cluster is hung")
-                .advising("it can reset the node and its guests")
+                .notAdvising("do not delay")
                 .advising("systemctl stop pve-ha-lrm")
                 .advising("systemctl start pve-ha-crm pve-ha-lrm");
     }

@@ -70,6 +70,11 @@ public record Pmxcfs(State state, String refusal, Optional<PmxcfsDiagnosis> diag
                 + (found.error().isEmpty() ? "" : "; its error: " + found.error()));
     }
 
+    /** Whether the node's watchdog resets it unless the repair starts at once. */
+    public boolean isRepairUrgent() {
+        return diagnosis.filter(PmxcfsDiagnosis::isArmed).isPresent();
+    }
+
     /** Returns the steps that end the fault, for the node itself. */
     public List<String> repair() {
         return diagnosis.map(PmxcfsDiagnosis::repair).orElse(List.of());

@@ -18,6 +18,9 @@ public record PmxcfsDiagnosis(String unit, String error, String ha, List<String>
 
     public static final String RESTART = "systemctl reset-failed pve-cluster; systemctl restart pve-cluster";
 
+    /** The probe reports these states only if the marker of watchdog-mux is absent, which does not depend on pmxcfs. */
+    private static final List<String> UNARMED = List.of("configured", "none", "unknown");
+
     /** These fail at boot without /etc/pve, and do not start again by themselves. */
     private static final List<String> DEPENDENT = List.of(
             "pve-firewall",
@@ -48,20 +51,33 @@ public record PmxcfsDiagnosis(String unit, String error, String ha, List<String>
         };
     }
 
+    /** Whether this node's own watchdog can reset it. An unrecognized state counts as armed. */
+    boolean isArmed() {
+        return !UNARMED.contains(ha);
+    }
+
+    /**
+     * An armed watchdog expires about a minute after pmxcfs has stopped, and stopping HA on the other members can take
+     * as long. On an armed node, only what the restart needs therefore precedes it.
+     */
     List<String> repair() {
-        List<String> steps = new ArrayList<>(causes());
-        if (ha.startsWith("armed")) {
+        List<String> steps = new ArrayList<>();
+        if (isArmed()) {
             steps.add(
-                    "do not delay: this node's HA watchdog is armed and cannot be released without /etc/pve, so it can reset the node and its guests until the restart is complete");
+                    "do not delay, and do nothing on another member first: this node's HA watchdog resets the node and its guests about a minute after /etc/pve has stopped working");
         }
-        boolean mayFence = !ha.equals("none") && !ha.equals("armed-standalone");
-        if (mayFence) {
+        steps.addAll(causes());
+        boolean stopsHaFirst = !isArmed() && !ha.equals("none");
+        if (stopsHaFirst) {
             steps.add(
                     (ha.equals("unknown") ? "if the cluster uses HA, stop it" : "stop HA")
                             + " on the other members, which a slow synchronization could otherwise reset; first on each of them: systemctl stop pve-ha-lrm");
             steps.add("then on each of them (HA recovers no guest from now on): systemctl stop pve-ha-crm");
         }
         steps.add("restart the service on this node; running guests are not affected: " + RESTART);
+        if (error.contains("memdb_open failed") && !obstacles.contains("full")) {
+            steps.add("if the restart fails with the same error, the database is damaged: see docs/guides/recover.md");
+        }
         List<String> dependent =
                 DEPENDENT.stream().filter(failedUnits::contains).toList();
         if (!dependent.isEmpty()) {
@@ -72,7 +88,7 @@ public record PmxcfsDiagnosis(String unit, String error, String ha, List<String>
         if (failedUnits.contains("pve-guests")) {
             steps.add("then start the guests that should have started at boot: pvenode startall");
         }
-        if (mayFence) {
+        if (stopsHaFirst) {
             steps.add("when /etc/pve is writable again, on every member: systemctl start pve-ha-crm pve-ha-lrm");
         }
         return steps;
@@ -81,8 +97,11 @@ public record PmxcfsDiagnosis(String unit, String error, String ha, List<String>
     private List<String> causes() {
         List<String> steps = new ArrayList<>();
         if (obstacles.contains("full")) {
-            steps.add(
-                    "free space on the file system of /var/lib/pve-cluster; to find the largest directories: du -xh --max-depth=3 / | sort -h | tail");
+            // Searching the disk can take longer than an armed watchdog allows.
+            steps.add("free space on the file system of /var/lib/pve-cluster"
+                    + (isArmed()
+                            ? "; a few megabytes are enough, for example from apt's cache: apt-get clean"
+                            : "; to find the largest directories: du -xh --max-depth=3 / | sort -h | tail"));
         }
         if (obstacles.contains("name")) {
             steps.add(
@@ -94,9 +113,6 @@ public record PmxcfsDiagnosis(String unit, String error, String ha, List<String>
         }
         if (unit.equals("masked")) {
             steps.add("allow the service to start: systemctl unmask pve-cluster");
-        }
-        if (error.contains("memdb_open failed") && !obstacles.contains("full")) {
-            steps.add("if the restart fails with the same error, the database is damaged: see docs/guides/recover.md");
         }
         return steps;
     }

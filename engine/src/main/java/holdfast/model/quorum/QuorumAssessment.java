@@ -33,6 +33,10 @@ public final class QuorumAssessment {
     private final ConfigAssessment config;
     private final List<String> against = new ArrayList<>();
     private final List<String> unknown = new ArrayList<>();
+
+    /** The repairs of members whose watchdog is about to reset them. They precede all other steps. */
+    private final List<String> urgent = new ArrayList<>();
+
     private final Set<String> next = new LinkedHashSet<>();
     private final Set<String> notes = new LinkedHashSet<>();
     private boolean missingReported;
@@ -198,10 +202,12 @@ public final class QuorumAssessment {
         if (decision == Decision.GO) {
             next.clear();
         }
+        List<String> steps = new ArrayList<>(urgent);
+        steps.addAll(next);
         return new QuorumDecision(
                 decision,
                 reasons,
-                List.copyOf(next),
+                List.copyOf(steps),
                 List.copyOf(notes),
                 reference.map(responder -> facts.count(responder, votes)),
                 votes.flatMap(facts::deviceView),
@@ -351,7 +357,8 @@ public final class QuorumAssessment {
                         notes.add(sentence);
                     } else {
                         against.add(sentence);
-                        next.addAll(repairFiles(responder.node(), responder.state()));
+                        boolean isUrgent = responder.state().pmxcfs().matches(Pmxcfs::isRepairUrgent);
+                        (isUrgent ? urgent : next).addAll(repairFiles(responder.node(), responder.state()));
                     }
                 });
             }

@@ -31,7 +31,10 @@ stop_if_unwritable() {
     echo "/etc/pve cannot be written, although the node has quorum: ${cause##*: }"
     echo "the usual cause is a disk that is or was full; /var/lib/pve-cluster has $free MB free; see journalctl -u pve-cluster"
     echo 'first free space on the node, for example with: apt-get clean'
-    if [ -e /run/watchdog-mux.active ] || [ -s /etc/pve/ha/resources.cfg ]; then
+    if [ -e /run/watchdog-mux.active ]; then
+        echo 'do not delay, and do nothing on another member first: the HA watchdog can reset the node and its guests until /etc/pve works again'
+        echo 'then, on the node: systemctl restart pve-cluster'
+    elif [ -s /etc/pve/ha/resources.cfg ]; then
         echo '/etc/pve then stays unwritable until its service restarts; HA is active, so the watchdog can reset the node and its guests, now or during that restart'
     else
         echo 'then, on the node: systemctl restart pve-cluster'

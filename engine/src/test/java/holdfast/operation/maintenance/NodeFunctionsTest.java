@@ -134,7 +134,7 @@ class NodeFunctionsTest {
     }
 
     @Test
-    void restartIsAdvisedOnlyWithQuorumAndWithoutHa() throws IOException {
+    void restartIsAdvisedWithQuorumUnlessOnlyOtherMembersAreArmed() throws IOException {
         program("sleep", "true");
         program("df", "echo; echo disk 1 1 500 1 /");
         program("touch", "echo touch: Input/output error; exit 1");
@@ -144,10 +144,13 @@ class NodeFunctionsTest {
         Files.writeString(members, "\"quorate\": 1");
         assertThat(call("stop_if_unwritable", "none"))
                 .containsSubsequence("free space", "systemctl restart pve-cluster");
-        Files.createDirectory(root.resolve("watchdog-mux.active"));
+        Files.writeString(Files.createDirectory(root.resolve("pve/ha")).resolve("resources.cfg"), "vm: 100\n");
         assertThat(call("stop_if_unwritable", "none"))
                 .contains("watchdog can reset")
                 .doesNotContain("systemctl");
+        Files.createDirectory(root.resolve("watchdog-mux.active"));
+        assertThat(call("stop_if_unwritable", "none"))
+                .containsSubsequence("free space", "do not delay", "systemctl restart pve-cluster");
     }
 
     @Test
