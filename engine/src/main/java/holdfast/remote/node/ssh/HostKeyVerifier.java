@@ -108,8 +108,7 @@ final class HostKeyVerifier {
             return;
         }
         // The stricter of the command line and the SSH configuration applies.
-        if (mode == HostKeys.STRICT
-                || host.hostKeys().filter(HostKeys.STRICT::equals).isPresent()) {
+        if (mode == HostKeys.STRICT || !allowsNewKeys(host)) {
             unknownKeys.put(name, blob);
             throw unknown(host, blob);
         }
@@ -118,10 +117,13 @@ final class HostKeyVerifier {
 
     /** Whether a host has no known key, and its SSH configuration lets the user add one at a prompt. */
     boolean needsConfirmation(HostSettings host) throws UntrustedKeyException {
-        return mode == HostKeys.STRICT
-                && !host.hostKeys().equals(Optional.of(HostKeys.STRICT))
-                && host.userKnownHosts().stream().limit(1).anyMatch(file -> !file.equals(HostSettings.DEV_NULL))
-                && knownTypes(host).isEmpty();
+        return mode == HostKeys.STRICT && allowsNewKeys(host) && knownTypes(host).isEmpty();
+    }
+
+    /** A key that is not stored would be accepted again after it has been replaced. */
+    private static boolean allowsNewKeys(HostSettings host) {
+        boolean isStrict = host.hostKeys().equals(Optional.of(HostKeys.STRICT));
+        return !isStrict && !host.userKnownHosts().isEmpty();
     }
 
     /** Returns the key that was rejected only because it is unknown: never a changed or a revoked one. */
@@ -185,18 +187,17 @@ final class HostKeyVerifier {
             scan += " | sed "
                     + Shell.quote("s/^[^ ]*/%s/".formatted(host.hostKeyAlias().get()));
         }
-        Optional<Path> file = host.userKnownHosts().stream()
-                .filter(path -> !path.equals(HostSettings.DEV_NULL))
-                .findFirst();
+        String advice = host.userKnownHosts().isEmpty()
+                ? "set UserKnownHostsFile to a file that has the key (it is currently none or /dev/null)"
+                : "add the key: %s >> %s".formatted(scan, host.userKnownHosts().getFirst());
         return new UntrustedKeyException(
-                "unknown host key for %s (%s %s): verify the fingerprint on the host's console, then use --host-keys accept-new, or %s"
+                "unknown host key for %s (%s %s): verify the fingerprint on the host's console, then %s%s"
                         .formatted(
                                 host.alias(),
                                 Blobs.typeOf(blob),
                                 Blobs.fingerprint(blob),
-                                file.isPresent()
-                                        ? "add the key: %s >> %s".formatted(scan, file.get())
-                                        : "set UserKnownHostsFile to a file (it is currently none or /dev/null)"));
+                                allowsNewKeys(host) ? "use --host-keys accept-new, or " : "",
+                                advice));
     }
 
     private static void refuseChanged(HostSettings host, byte[] blob, List<KnownHosts.Entry> entries)

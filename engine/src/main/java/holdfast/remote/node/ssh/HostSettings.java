@@ -15,6 +15,7 @@ import java.util.Optional;
  * @param identityFiles the configured key files, or the defaults
  * @param identitiesConfigured whether {@code identityFiles} were configured
  * @param agent the agent's socket
+ * @param userKnownHosts never {@code /dev/null}; a new key is stored in the first file
  * @param jumps the jump hosts, nearest first
  * @param proxyCommand a {@code ProxyCommand} that is not equivalent to a jump host
  * @param hostKeyAlias in lower case

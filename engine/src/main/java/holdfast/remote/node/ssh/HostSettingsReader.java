@@ -167,12 +167,12 @@ final class HostSettingsReader {
                 environment.sshDirectory().resolve("known_hosts"),
                 environment.sshDirectory().resolve("known_hosts2"));
         List<Path> paths = paths("userknownhostsfile", defaults);
-        if (paths.equals(List.of(HostSettings.DEV_NULL)) && isUnchecked()) {
-            // This combination is meant to disable host key checking, which is not supported, so the user's default
-            // files apply. New keys are still not saved.
-            return Stream.concat(paths.stream(), defaults.stream()).toList();
-        }
-        return paths;
+        List<Path> files = new ArrayList<>(paths);
+        files.removeIf(HostSettings.DEV_NULL::equals);
+        // /dev/null is meant to disable host key checking, which is not supported, so the default files take its place.
+        // With strict checking, it instead limits trust to the global files.
+        boolean isOnlyDevNull = files.isEmpty() && !paths.isEmpty();
+        return isOnlyDevNull && !isStrict() ? defaults : List.copyOf(files);
     }
 
     /** ssh does not expand tokens in these paths. */
@@ -211,9 +211,9 @@ final class HostSettingsReader {
                 .orElse(List.of());
     }
 
-    private boolean isUnchecked() throws SshConfigException {
+    private boolean isStrict() throws SshConfigException {
         return values.text("stricthostkeychecking")
-                .filter(value -> value.matches("(?i)no|off|false"))
+                .filter(value -> value.matches("(?i)yes|true"))
                 .isPresent();
     }
 

@@ -388,6 +388,32 @@ class OpenSshTest {
     }
 
     @Test
+    void keyAcceptedWithDevNullIsStoredAndItsReplacementRejected() throws Exception {
+        Path file = ssh.path(".ssh/known_hosts");
+        ssh.keygen("earlier", "ed25519");
+        for (String checking : List.of("no", "ask")) {
+            ssh.write(".ssh/config", "UserKnownHostsFile /dev/null\nStrictHostKeyChecking " + checking);
+            SshOptions acceptNew = ssh.options().withHostKeys(HostKeys.ACCEPT_NEW);
+            Files.delete(file);
+
+            assertThat(whoami(acceptNew, ssh.target())).isEqualTo(ssh.user);
+            assertThat(whoami(ssh.target())).isEqualTo(ssh.user);
+
+            ssh.write(".ssh/known_hosts", ssh.name() + " " + ssh.key("earlier"));
+            assertThat(failure(acceptNew, ssh.target())).startsWith("host key changed");
+        }
+    }
+
+    @Test
+    void keyThatCannotBeStoredIsNotAccepted() throws Exception {
+        ssh.write(".ssh/config", "UserKnownHostsFile none");
+
+        assertThat(failure(ssh.options().withHostKeys(HostKeys.ACCEPT_NEW), ssh.target()))
+                .contains("unknown host key", "set UserKnownHostsFile")
+                .doesNotContain("accept-new");
+    }
+
+    @Test
     void acceptNewHashesWhenConfigured() throws Exception {
         ssh.write(".ssh/config", "HashKnownHosts yes");
         Path file = ssh.path(".ssh/known_hosts");
@@ -639,9 +665,9 @@ class OpenSshTest {
 
     @Test
     void adviceNeverAppendsToDevNull() throws Exception {
-        assertThat(failure(with("-o", "UserKnownHostsFile=/dev/null")))
+        assertThat(failure(with("-o", "UserKnownHostsFile=/dev/null", "-o", "StrictHostKeyChecking=yes")))
                 .contains("unknown host key")
-                .doesNotContain(">> /dev/null");
+                .doesNotContain(">> /dev/null", "accept-new");
         // The common way to disable host key checking: fall back to the user's known_hosts files.
         assertThat(whoami(with("-o", "UserKnownHostsFile=/dev/null", "-o", "StrictHostKeyChecking=no")))
                 .isEqualTo(ssh.user);

@@ -257,12 +257,16 @@ class SshConfigTest {
 
     @Test
     void disabledHostKeyCheckingFallsBackToDefaultFiles() throws Exception {
-        Path nowhere = Path.of("/dev/null");
-        assertThat(resolve("a", "UserKnownHostsFile /dev/null").userKnownHosts())
-                .containsExactly(nowhere);
-        assertThat(resolve("a", "UserKnownHostsFile /dev/null\nStrictHostKeyChecking no")
+        for (String checking : List.of("no", "ask", "accept-new")) {
+            assertThat(resolve("a", "UserKnownHostsFile /dev/null\nStrictHostKeyChecking " + checking)
+                            .userKnownHosts())
+                    .containsExactly(home.resolve(".ssh/known_hosts"), home.resolve(".ssh/known_hosts2"));
+        }
+        assertThat(resolve("a", "UserKnownHostsFile /dev/null ~/other").userKnownHosts())
+                .containsExactly(home.resolve("other"));
+        assertThat(resolve("a", "UserKnownHostsFile /dev/null\nStrictHostKeyChecking yes")
                         .userKnownHosts())
-                .containsExactly(nowhere, home.resolve(".ssh/known_hosts"), home.resolve(".ssh/known_hosts2"));
+                .isEmpty();
     }
 
     @Test
