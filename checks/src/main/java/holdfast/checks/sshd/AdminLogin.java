@@ -91,7 +91,7 @@ public final class AdminLogin {
         }
         return Stream.of(methods.split(" ")).anyMatch(list -> list.matches("any|publickey"))
                 ? Optional.empty()
-                : Optional.of("AuthenticationMethods %s requires more than a key".formatted(methods));
+                : Optional.of(caller.whyKeyIsNotEnough("a key"));
     }
 
     private static Set<String> fingerprints(Stream<LoginKey> keys) {

@@ -16,7 +16,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The relevant lines of sshd's files, in reading order. They explain a result, but do not determine it.
+ * The relevant lines of sshd's files, in reading order. They explain a result, and determine it only in {@link
+ * #excludesByGroup}.
  *
  * @param main the first file that sshd reads
  * @param lines every setting, with its Match block
@@ -171,6 +172,39 @@ record ConfigLines(String main, List<Line> lines, Optional<Line> include, List<L
                 .or(() -> candidates.stream()
                         .filter(line -> line.match().isEmpty())
                         .findFirst());
+    }
+
+    /**
+     * Whether AllowGroups is certain to refuse a connection. The groups of most users are not read, but sshd's result
+     * shows that a user is in none of them: a member would have the AuthenticationMethods of that group's Match block.
+     */
+    boolean excludesByGroup(Sshd.Caller caller) {
+        String groups = caller.settings().get("allowgroups");
+        return groups != null && Stream.of(groups.split(" ")).allMatch(group -> isOutside(group, caller));
+    }
+
+    private boolean isOutside(String group, Sshd.Caller caller) {
+        String effective = caller.settings().getOrDefault("authenticationmethods", "any");
+        for (Line line : lines) {
+            boolean isInBlock = !line.match().isEmpty();
+            if (isInBlock && line.keyword().equals("authenticationmethods") && mayApply(line.match(), caller)) {
+                if (same(line.value().replaceAll("\\s+", " "), effective)) {
+                    return false;
+                }
+                if (matchesEveryMember(line.match(), group)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    private static boolean matchesEveryMember(String match, String group) {
+        List<String> words = Globs.words(match).toList();
+        return words.size() == 2
+                && words.getFirst().equalsIgnoreCase("group")
+                && !words.getLast().contains("!")
+                && List.of(words.getLast().split(",", -1)).contains(group);
     }
 
     /** Describes the line that determines a setting, its location, and why no drop-in precedes it. */

@@ -82,7 +82,7 @@ record EmergencyLogin(Account account, Sshd.Caller caller, LoginKeys keys, Accou
         if (Stream.of(methods.split(" ")).noneMatch(this::canAuthenticate)) {
             return Optional.of(new FaultMessage(
                     FaultId.of("authentication-methods", methods),
-                    "AuthenticationMethods %s requires more than the user's key".formatted(methods)));
+                    caller.whyKeyIsNotEnough("the user's key")));
         }
         if (!usesPam() && account.password() == Password.LOCKED) {
             return Optional.of(

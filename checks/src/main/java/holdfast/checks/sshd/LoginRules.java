@@ -66,6 +66,7 @@ final class LoginRules {
                 AccessPath.KEY,
                 caller -> caller.isRootAllowed()
                         && caller.acceptsKeys()
+                        && !caller.hasOnlyMethodNone()
                         && !caller.setting(ROOT).equals("no")));
         rules.add(rule(
                 Layer.ROOT_LOGIN,
@@ -76,7 +77,7 @@ final class LoginRules {
                 .flatMap(part -> part)
                 .distinct()
                 .forEach(user ->
-                        rules.add(rule(Layer.PASSWORDS, user, AccessPath.PASSWORD, Sshd.Caller::allowsPassword)));
+                        rules.add(rule(Layer.PASSWORDS, user, AccessPath.PASSWORD, this::admitsPassword)));
         // Only some members of a group are queried, so any other user may have the login that they lose.
         if (sshd.written().matches().stream()
                 .anyMatch(line -> line.value().matches("(?i).*\\b(group\\b|user\\W+\\S*[*?]).*"))) {
@@ -112,7 +113,11 @@ final class LoginRules {
         Sshd.Caller after = fixed.apply(caller);
         return caller.user().equals("root")
                 ? after.rootLogin().compareTo(caller.rootLogin()) < 0
-                : caller.allowsPassword() && !after.allowsPassword();
+                : admitsPassword(caller) && !admitsPassword(after);
+    }
+
+    private boolean admitsPassword(Sshd.Caller caller) {
+        return caller.allowsPassword() && !sshd.written().excludesByGroup(caller);
     }
 
     private AccessRule rule(Layer layer, String user, String method, Predicate<Sshd.Caller> admits) {

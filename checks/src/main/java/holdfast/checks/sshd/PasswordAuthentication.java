@@ -166,8 +166,11 @@ public final class PasswordAuthentication implements Check.WithFiles<PasswordSou
                         open.stream().anyMatch(caller -> caller.address().equals(address)));
         return FaultId.addTo(
                         fail(
-                                "%s can log in with a password from %s: %s",
+                                "%s can log in with %s from %s: %s",
                                 describeUsers(open),
+                                open.stream().allMatch(Sshd.Caller::hasOnlyMethodNone)
+                                        ? "an empty password"
+                                        : "a password",
                                 everywhere
                                         ? "any address"
                                         : open.stream()
@@ -197,6 +200,14 @@ public final class PasswordAuthentication implements Check.WithFiles<PasswordSou
     private static String describeUsers(List<Sshd.Caller> open) {
         List<String> users =
                 open.stream().map(Sshd.Caller::user).distinct().sorted().toList();
-        return users.contains("nobody") ? "any user" : Plural.list(users, 3);
+        if (!users.contains("nobody")) {
+            return Plural.list(users, 3);
+        }
+        for (String keyword : List.of("allowgroups", "allowusers")) {
+            if (open.stream().allMatch(caller -> caller.settings().containsKey(keyword))) {
+                return "users that %s admits".formatted(ConfigLines.canonicalName(keyword));
+            }
+        }
+        return "any user";
     }
 }

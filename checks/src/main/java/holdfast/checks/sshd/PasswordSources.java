@@ -61,7 +61,7 @@ record PasswordSources(Sshd sshd, LoginExceptions exceptions, Map<String, List<S
     }
 
     boolean isTooOpen(Sshd.Caller caller) {
-        return acceptsPassword(caller) && !isListed(caller);
+        return acceptsPassword(caller) && !isListed(caller) && !sshd.written().excludesByGroup(caller);
     }
 
     private Stream<Sshd.Caller> aroundListed() {

@@ -16,9 +16,9 @@ final class Settings {
     private static final Pattern KNOWN = Pattern.compile(String.join(
             "|",
             "(password|kbdinteractive|challengeresponse|pubkey|hostbased|gssapi)authentication (yes|no)",
-            "(usepam|usedns|refuseconnection) (yes|no)",
+            "(usepam|usedns|refuseconnection|permitemptypasswords) (yes|no)",
             "permitrootlogin (yes|no|without-password|prohibit-password|forced-commands-only)",
-            "authenticationmethods (any|(%s[ ,]?+)++)".formatted(METHOD),
+            "authenticationmethods (any|((none|%1$s(,%1$s)*+)( |$))++)".formatted(METHOD),
             "(maxauthtries|maxsessions|requiredrsasize|revokedkeyschanged) \\d{1,10}",
             "((allow|deny)(users|groups)|pubkeyaccepted(algorithms|keytypes)|principals) .+",
             "(forcecommand|chrootdirectory|revokedkeys|authorized(keys|principals)command) .+"));

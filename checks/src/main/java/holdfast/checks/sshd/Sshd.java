@@ -68,6 +68,7 @@ record Sshd(
         implements Partial {
 
     private static final String LIKE = "like ";
+    private static final String NONE = "none";
 
     /** The sections whose failure is reported by the checks that need them. */
     private static final List<String> MAY_FAIL = List.of("unloaded", "people", "fingerprints");
@@ -207,11 +208,37 @@ record Sshd(
             if (methods.equals("any")) {
                 return plain || interactive;
             }
+            if (allowsEmptyPassword()) {
+                return true;
+            }
             // Each list is an alternative, and all of its methods are required.
             return Stream.of(methods.split("\\s+"))
                     .anyMatch(list -> Stream.of(list.split(","))
                             .allMatch(method -> (method.equals("password") && plain)
                                     || (method.startsWith("keyboard-interactive") && interactive)));
+        }
+
+        /** Whether the method {@code none} can succeed. It asks for nothing, and tries an empty password (auth2-none.c). */
+        boolean allowsEmptyPassword() {
+            return methodLists().contains(NONE)
+                    && setting("passwordauthentication").equals("yes")
+                    && !settings.getOrDefault("permitemptypasswords", "yes").equals("no");
+        }
+
+        /** Whether sshd accepts no credential at all, which is a common way to deny the users outside a group. */
+        boolean hasOnlyMethodNone() {
+            return methodLists().stream().allMatch(NONE::equals);
+        }
+
+        private List<String> methodLists() {
+            return List.of(settings.getOrDefault("authenticationmethods", "any").split("\\s+"));
+        }
+
+        /** Explains why AuthenticationMethods refuses a login with a key alone. */
+        String whyKeyIsNotEnough(String key) {
+            return hasOnlyMethodNone()
+                    ? "AuthenticationMethods none blocks the login from " + from()
+                    : "AuthenticationMethods %s requires more than %s".formatted(setting("authenticationmethods"), key);
         }
 
         /** Returns the setting that allows passwords, for messages. */
@@ -233,7 +260,7 @@ record Sshd(
             if (!isRootAllowed()) {
                 return RootLogin.NO;
             }
-            boolean keys = acceptsKeys();
+            boolean keys = acceptsKeys() && !hasOnlyMethodNone();
             return switch (setting("permitrootlogin")) {
                 case "no" -> RootLogin.NO;
                 case "yes" -> allowsPassword() ? RootLogin.YES : keys ? RootLogin.PROHIBIT_PASSWORD : RootLogin.NO;

@@ -408,7 +408,12 @@ sub listed {
 
 # The settings for each type of connection that was queried.
 my %printed;
-sub settings_section { my ($caller, $response) = @_; return section("ask $caller", join "\n", $response =~ /^((?:$keywords) .*)$/mg) }
+sub settings_section {
+    my ($caller, $response) = @_;
+    # The method "none" succeeds only with an empty password.
+    my $wanted = $response =~ /^authenticationmethods .*\bnone\b/m ? "$keywords|permitemptypasswords" : $keywords;
+    return section("ask $caller", join "\n", $response =~ /^((?:$wanted) .*)$/mg);
+}
 my %first;
 my %responses = $laddr eq "" ? () : (seen_as("root", "203.0.113.77", "$laddr/$lport") => $general);
 sub query_sshd {

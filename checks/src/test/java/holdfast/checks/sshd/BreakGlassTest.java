@@ -73,6 +73,7 @@ final class BreakGlassTest {
             refuseconnection         | yes                 | RefuseConnection
             pubkeyacceptedalgorithms | rsa-sha2-512        | PubkeyAcceptedAlgorithms excludes ED25519
             authenticationmethods    | publickey,publickey | requires more than the user's key
+            authenticationmethods    | none                | AuthenticationMethods none blocks the login
             """)
     void settingThatRejectsUserFailsWithoutLogin(String keyword, String value, String why) {
         SshdNode node = openToOps().forLogins(keyword, value);

@@ -87,6 +87,56 @@ final class PasswordAuthenticationTest {
                 .passes();
     }
 
+    private static SshdNode withMethodNone(String permitsEmpty) {
+        return node().setting("passwordauthentication", "yes")
+                .setting("kbdinteractiveauthentication", "yes")
+                .setting("authenticationmethods", "none")
+                .setting("permitemptypasswords", permitsEmpty);
+    }
+
+    @Test
+    void methodNoneDeniesPasswords() {
+        on(withMethodNone("no")).passes();
+        on(withMethodNone("yes").setting("passwordauthentication", "no")).passes();
+    }
+
+    @Test
+    void methodNoneWithEmptyPasswordsFails() {
+        on(withMethodNone("yes")).fails("any user can log in with an empty password");
+    }
+
+    @Test
+    void methodNoneWithinListIsUnknown() {
+        on(withMethodNone("no").setting("authenticationmethods", "none,password"))
+                .isUnknown("authenticationmethods none,password");
+    }
+
+    private static SshdNode withSecondFactorFor(String match, String allowedGroups) {
+        return node().setting("kbdinteractiveauthentication", "yes")
+                .setting("allowgroups", allowedGroups)
+                .matchedUser("mgr")
+                .line(MAIN, 120, "Match User mgr Address " + SshdNode.CLIENT)
+                .line(MAIN, 121, "AuthenticationMethods publickey")
+                .line(MAIN, 122, "Match " + match)
+                .line(MAIN, 123, "AuthenticationMethods publickey,keyboard-interactive")
+                .setting("mgr", SshdNode.CLIENT, "authenticationmethods", "publickey")
+                .setting("mgr", SshdNode.OUTSIDE, "authenticationmethods", "publickey,keyboard-interactive")
+                .setting("mgr", "2001:db8:ffff::77", "authenticationmethods", "publickey,keyboard-interactive");
+    }
+
+    @Test
+    void usersOutsideAllowGroupsHaveNoPasswordLogin() {
+        on(withSecondFactorFor("Group sshauth", "sshauth")).passes();
+    }
+
+    @Test
+    void allowedGroupThatMayNeedNoKeyFails() {
+        String fault = "users that AllowGroups admits can log in with a password";
+        on(withSecondFactorFor("Group sshauth", "sshauth staff")).fails(fault);
+        on(withSecondFactorFor("Group sshauth,!staff", "sshauth")).fails(fault);
+        on(withSecondFactorFor("Group sshauth LocalPort 22", "sshauth")).fails(fault);
+    }
+
     @Test
     void keyboardInteractiveWithPamDeviceCountsAsPassword() {
         on(node().setting("kbdinteractiveauthentication", "yes")

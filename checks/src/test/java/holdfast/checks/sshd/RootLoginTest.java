@@ -155,6 +155,9 @@ final class RootLoginTest {
 
     @Test
     void passwordCombinedWithKeyIsNotPasswordLogin() {
+        on(installed().setting("authenticationmethods", "none").setting("permitemptypasswords", "no"))
+                .under("sshd: { root_login: no }")
+                .passes();
         on(installed().setting("authenticationmethods", "publickey,password"))
                 .failsAs(Severity.MEDIUM, "root can log in with a key");
     }

@@ -653,8 +653,8 @@ public final class SshConnector implements Connector, HostKeyScanner {
                     context,
                     "%s: the server accepted the %s, but requires a second factor (%s)"
                             .formatted(host.login(), context.signedWith().isPresent() ? "key" : "password", methods),
-                    "if that is a password, %s; holdfast cannot enter one-time codes, so for those set 'AuthenticationMethods publickey' in a Match block for this account and address"
-                            .formatted(context.password.isPresent() ? "check it" : "use -k"));
+                    "if that is a password, %s; %s"
+                            .formatted(context.password.isPresent() ? "check it" : "use -k", exemption(context)));
         }
         if (offered.isEmpty()) {
             advice = context.identities.isEmpty()
@@ -695,6 +695,17 @@ public final class SshConnector implements Connector, HostKeyScanner {
                                 accepts,
                                 ended == null || ended.contains("No more authentication methods") ? "" : "; " + ended),
                 advice);
+    }
+
+    /** sshd uses the first Match block that sets a keyword, and Debian's sshd_config includes the drop-in files first. */
+    private static String exemption(ConnectionContext context) {
+        ClientSession session = context.session;
+        String source = "ADDRESS";
+        if (session != null && session.getLocalAddress() instanceof InetSocketAddress local && !local.isUnresolved()) {
+            source = local.getAddress().getHostAddress().replaceFirst("%.*", "");
+        }
+        return "holdfast cannot enter one-time codes, so for those exempt this login before all other Match blocks: add the lines 'Match User %s Address %s' and 'AuthenticationMethods publickey' to /etc/ssh/sshd_config.d/01-logins.conf on the node, and reload sshd"
+                .formatted(context.host.user(), source);
     }
 
     private String nothingToOffer(HostSettings host) {

@@ -543,7 +543,9 @@ class OpenSshTest {
                     "Host gate\nHostName 127.0.0.1\nPort %d\nHost pve1\nProxyJump gate\n".formatted(gate.port));
             ssh.write(".ssh/known_hosts", gate.name() + " " + ssh.key("host_ed25519"));
             assertThatThrownBy(() -> whoami(gate.target()))
-                    .hasMessageContaining("accepted the key, but requires a second factor");
+                    .hasMessageContaining("accepted the key, but requires a second factor")
+                    .hasMessageContaining("before all other Match blocks")
+                    .hasMessageContaining("'Match User %s Address 127.0.0.1'", ssh.user);
             assertThatThrownBy(() -> whoami(new Target(
                             "pve1", "pve1", OptionalInt.empty(), Optional.empty(), Optional.empty(), false, false)))
                     .hasMessageContaining("ProxyCommand env ssh -S ~/.ssh/jump-gate -W '[%h]:%p' gate");
