@@ -55,13 +55,17 @@ public record Accounts(
     public static Probe<Accounts> probe(Policy policy) {
         List<String> users = policy.loginUsers();
         return Probe.both(
-                Probe.command(
-                        "accounts",
-                        Perl.command(SCRIPT, users.toArray(String[]::new)),
-                        Duration.ofSeconds(25),
-                        output -> Sections.parse(output.stdout()).finished()),
+                sections(policy),
                 SudoRules.probe(users, policy.host().acceptedSudoCommands()),
                 (sections, sudo) -> parse(sections, sudo, !users.isEmpty()));
+    }
+
+    static Probe<Sections> sections(Policy policy) {
+        return Probe.command(
+                "accounts",
+                Perl.command(SCRIPT, policy.loginUsers().toArray(String[]::new)),
+                Duration.ofSeconds(25),
+                output -> Sections.parse(output.stdout()).finished());
     }
 
     private static Accounts parse(Sections sections, SudoRules sudo, boolean withLogins) {

@@ -53,6 +53,14 @@ for my $user (sort keys %rows) {
     last if @lines > 500;
 }
 section("accounts", join("\n", @lines), $is_complete && @lines <= 500 ? 0 : 1);
+# The accounts and passwords that expire within 14 days, and on which day.
+my @expiring;
+for my $user (sort keys %shadow) {
+    my (undef, undef, undef, $changed, undef, $lasts, undef, undef, $expires) = map { $_ // "" } @{$shadow{$user}}[0 .. 8];
+    my %day = (account => $expires, password => "$changed $lasts" =~ /^\d+ \d+$/ ? $changed + $lasts : "");
+    push @expiring, map { "$user\t$_\t$day{$_}" } grep { $day{$_} =~ /^\d+$/ && $day{$_} >= $today && $day{$_} <= $today + 14 } sort keys %day;
+}
+section("expiring", join "\n", @expiring) if @expiring;
 if (@ARGV) {
     my %listed;
     section("pam", join "\n", grep { !$listed{$_}++ } map { pam_modules($_, $_, "", 0) } "sshd", installed("sudo") ? "sudo" : ());

@@ -9,12 +9,16 @@ import holdfast.model.accounts.Accounts.PamModule;
 import holdfast.model.accounts.SudoRules.Kind;
 import holdfast.model.accounts.SudoRules.Rule;
 import holdfast.model.policy.Policies;
+import holdfast.remote.probe.LoginUsed;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.Sections;
 import holdfast.testkit.ScriptNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -77,6 +81,32 @@ final class AccountScriptsTest {
         Reading<Accounts> reading = probe.read(node.read(probe));
         assertThat(reading).isInstanceOf(Reading.Known.class);
         return ((Reading.Known<Accounts>) reading).value();
+    }
+
+    @Test
+    void onlyTheLoginThatExpiresWithinTwoWeeksIsNoted() {
+        long today = LocalDate.now(ZoneOffset.UTC).toEpochDay();
+        node.file("/etc/shadow", """
+                root:!:%1$d:0:99999:7:::
+                ops:!:%1$d:0:90:7::%2$d:
+                later:!:%1$d:0:100:7::%3$d:
+                """.formatted(today - 80, today + 2, today + 20));
+        Problems problems = new Problems();
+        Probe<Sections> probe = Accounts.sections(
+                Policies.of(Yaml.read("policy.yml", "{}", problems).orElseThrow(), problems)
+                        .base());
+        Sections sections = probe.read(node.read(probe)).orThrow();
+
+        List<LoginExpiry> found = LoginExpiry.parse(sections, new LoginUsed("ops", true));
+
+        assertThat(found)
+                .containsExactly(
+                        new LoginExpiry("ops", LoginExpiry.Kind.ACCOUNT, LocalDate.ofEpochDay(today + 2)),
+                        new LoginExpiry("ops", LoginExpiry.Kind.PASSWORD, LocalDate.ofEpochDay(today + 10)));
+        assertThat(found.getFirst().note(List.of("pve1"))).contains("pve1").endsWith("chage -E -1 ops");
+        assertThat(found.getLast().note(List.of("pve1"))).endsWith("chage -M -1 ops");
+        assertThat(LoginExpiry.parse(sections, new LoginUsed("root", true))).isEmpty();
+        assertThat(LoginExpiry.parse(sections, new LoginUsed("later", true))).isEmpty();
     }
 
     @Test

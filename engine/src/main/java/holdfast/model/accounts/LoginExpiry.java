@@ -1,0 +1,55 @@
+package holdfast.model.accounts;
+
+import holdfast.base.text.Plural;
+import holdfast.base.text.Shell;
+import holdfast.model.policy.Policy;
+import holdfast.remote.probe.LoginUsed;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.Sections;
+import java.time.LocalDate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/** The account of holdfast's own login, or its password, expires soon. PAM then refuses a login with a key too. */
+public record LoginExpiry(String user, Kind kind, LocalDate day) {
+
+    /** What expires. */
+    public enum Kind {
+        ACCOUNT,
+        PASSWORD
+    }
+
+    /** Shares its command with {@link Accounts#probe}. */
+    public static Probe<List<LoginExpiry>> probe(Policy policy) {
+        return Probe.both(Accounts.sections(policy), new Probe.Login(), LoginExpiry::parse);
+    }
+
+    static List<LoginExpiry> parse(Sections sections, LoginUsed login) {
+        List<LoginExpiry> found = new ArrayList<>();
+        for (String line : sections.text("expiring").orElse("").lines().toList()) {
+            String[] field = Accounts.fields(line, 3);
+            if (field[0].equals(login.user())) {
+                found.add(new LoginExpiry(
+                        field[0],
+                        Kind.valueOf(field[1].toUpperCase(Locale.ROOT)),
+                        LocalDate.ofEpochDay(Long.parseLong(field[2]))));
+            }
+        }
+        return List.copyOf(found);
+    }
+
+    /** Returns the note for the nodes that have this expiry. */
+    public String note(List<String> nodes) {
+        String subject = switch (kind) {
+            case ACCOUNT -> "the account " + user;
+            case PASSWORD -> "the password of " + user;
+        };
+        String advice = switch (kind) {
+            case ACCOUNT -> "set a later date, or remove the expiry as root there: chage -E -1 ";
+            case PASSWORD -> "change the password, or remove its expiry as root there: chage -M -1 ";
+        };
+        return "%s expires on %s on %s, and holdfast then cannot log in, even with a key; %s%s"
+                .formatted(subject, day, Plural.list(nodes, 5), advice, Shell.word(user));
+    }
+}
