@@ -191,12 +191,18 @@ record ConfigLines(String main, List<Line> lines, Optional<Line> include, List<L
                 if (same(line.value().replaceAll("\\s+", " "), effective)) {
                     return false;
                 }
-                if (matchesEveryMember(line.match(), group)) {
+                if (isAlwaysRead(line.file()) && matchesEveryMember(line.match(), group)) {
                     return true;
                 }
             }
         }
         return false;
+    }
+
+    /** A file that is included within a Match block also has that block's condition. */
+    private boolean isAlwaysRead(String file) {
+        boolean includesDropIns = include.filter(line -> line.match().isEmpty()).isPresent();
+        return file.equals(main) || (includesDropIns && file.matches("/etc/ssh/sshd_config\\.d/[^/]+\\.conf"));
     }
 
     private static boolean matchesEveryMember(String match, String group) {

@@ -154,10 +154,13 @@ final class RootLoginTest {
     }
 
     @Test
-    void passwordCombinedWithKeyIsNotPasswordLogin() {
+    void methodNoneDeniesRoot() {
         on(installed().setting("authenticationmethods", "none").setting("permitemptypasswords", "no"))
-                .under("sshd: { root_login: no }")
                 .passes();
+    }
+
+    @Test
+    void passwordCombinedWithKeyIsNotPasswordLogin() {
         on(installed().setting("authenticationmethods", "publickey,password"))
                 .failsAs(Severity.MEDIUM, "root can log in with a key");
     }
