@@ -81,8 +81,7 @@ record EmergencyLogin(Account account, Sshd.Caller caller, LoginKeys keys, Accou
         }
         if (Stream.of(methods.split(" ")).noneMatch(this::canAuthenticate)) {
             return Optional.of(new FaultMessage(
-                    FaultId.of("authentication-methods", methods),
-                    caller.whyKeyIsNotEnough("the user's key")));
+                    FaultId.of("authentication-methods", methods), caller.whyKeyIsNotEnough("the user's key")));
         }
         if (!usesPam() && account.password() == Password.LOCKED) {
             return Optional.of(

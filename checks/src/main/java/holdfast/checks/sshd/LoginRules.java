@@ -76,8 +76,7 @@ final class LoginRules {
         Stream.of(Stream.of("root"), users.stream(), sshd.callers().stream().map(Sshd.Caller::user))
                 .flatMap(part -> part)
                 .distinct()
-                .forEach(user ->
-                        rules.add(rule(Layer.PASSWORDS, user, AccessPath.PASSWORD, this::admitsPassword)));
+                .forEach(user -> rules.add(rule(Layer.PASSWORDS, user, AccessPath.PASSWORD, this::admitsPassword)));
         // Only some members of a group are queried, so any other user may have the login that they lose.
         if (sshd.written().matches().stream()
                 .anyMatch(line -> line.value().matches("(?i).*\\b(group\\b|user\\W+\\S*[*?]).*"))) {

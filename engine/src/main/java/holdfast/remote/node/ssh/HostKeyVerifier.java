@@ -117,7 +117,9 @@ final class HostKeyVerifier {
 
     /** Whether a host has no known key, and its SSH configuration lets the user add one at a prompt. */
     boolean needsConfirmation(HostSettings host) throws UntrustedKeyException {
-        return mode == HostKeys.STRICT && allowsNewKeys(host) && knownTypes(host).isEmpty();
+        return mode == HostKeys.STRICT
+                && allowsNewKeys(host)
+                && knownTypes(host).isEmpty();
     }
 
     /** A key that is not stored would be accepted again after it has been replaced. */

@@ -8,7 +8,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Converts the configuration values and arguments for one host to typed settings. */
 final class HostSettingsReader {
