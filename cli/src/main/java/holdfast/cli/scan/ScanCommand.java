@@ -364,6 +364,7 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
             Scan.Result result = scan.run(assignments);
             past.finish();
             result.missedMembers(loaded).forEach(notices);
+            result.expiringLogins().forEach(notices);
             Alias.describe(result.aliases()).ifPresent(notices);
             Run run = new Run(
                             RunOptions.runId(started),

@@ -6,6 +6,8 @@ import holdfast.cli.Invocation;
 import holdfast.lab.embedded.SimulatedCluster;
 import holdfast.lab.embedded.SimulatedNode;
 import java.io.IOException;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
@@ -42,6 +44,25 @@ final class SshdScanTest {
                 assertThat(run.with("unknown")).as(fault.getKey()).containsExactly("pve1 sshd.root-login");
                 assertThat(run.message("pve1", "sshd.root-login")).contains(fault.getKey());
             }
+        }
+    }
+
+    @Test
+    void expiringLoginIsNotedAndChangesNoExitCode() throws IOException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(2)) {
+            String[] options = {"--checks", "sshd.break-glass", "-u", "ops", "-b"};
+            Invocation before = SimulatedScan.run(cluster, options);
+            LocalDate day = LocalDate.now(ZoneOffset.UTC).plusDays(2);
+            SimulatedNode node = cluster.node(2);
+            node.file(
+                    "/etc/shadow",
+                    node.read("/etc/shadow").replaceFirst("(?m)^(ops:.*)::$", "$1:%d:".formatted(day.toEpochDay())));
+
+            Invocation after = SimulatedScan.run(cluster, options);
+
+            assertThat(before.err()).doesNotContain("chage");
+            assertThat(after.err()).contains("pve2", day.toString(), "chage -E -1 ops");
+            assertThat(after.code()).isEqualTo(before.code()).isZero();
         }
     }
 

@@ -1,6 +1,7 @@
 package holdfast.audit.scan;
 
 import holdfast.audit.check.Check;
+import holdfast.model.accounts.LoginExpiry;
 import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.Certificates;
 import holdfast.model.proxmox.Membership;
@@ -39,6 +40,7 @@ final class ProbePlan {
     private final List<Probe.Local<?>> locals;
     private final List<CheckGroup> groups;
     private final Policy policy;
+    private final Probe<List<LoginExpiry>> loginExpiry;
     private final Map<Service, Probe<Sections>> services = new EnumMap<>(Service.class);
 
     /**
@@ -48,6 +50,7 @@ final class ProbePlan {
      */
     ProbePlan(List<Check<?>> checks, Policy policy, Interner interner) {
         this.policy = policy;
+        this.loginExpiry = shared(LoginExpiry.probe(policy), interner);
         ALWAYS.forEach(probe -> add(shared(probe, interner)));
         for (Service service : Service.FOR_ACCESS) {
             Probe<Sections> probe = shared(ServiceProbe.of(service, policy), interner);
@@ -101,6 +104,11 @@ final class ProbePlan {
                 .then(output -> NextLoad.of(service, output, clients))
                 .ifKnown(load -> faults.addAll(load.faults())));
         return List.copyOf(faults);
+    }
+
+    /** It adds no command, so its result is known only if a selected check reads the accounts. */
+    Probe<List<LoginExpiry>> loginExpiry() {
+        return loginExpiry;
     }
 
     /** All commands to run, without duplicates. */

@@ -12,6 +12,7 @@ import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
 import holdfast.inventory.OverrideGap;
 import holdfast.model.access.ApiUse;
+import holdfast.model.accounts.LoginExpiry;
 import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.Membership;
 import holdfast.remote.cached.ApiUsageHistory;
@@ -145,6 +146,20 @@ public final class Scan {
                             .toList();
         }
 
+        /** Returns a note for each account or password that expires soon and that this run logs in with. */
+        public List<String> expiringLogins() {
+            Map<LoginExpiry, List<String>> hosts = new LinkedHashMap<>();
+            for (Seen node : seen) {
+                for (LoginExpiry expiry : node.loginExpiries()) {
+                    hosts.computeIfAbsent(expiry, first -> new ArrayList<>())
+                            .add(node.assignment().target().name());
+                }
+            }
+            List<String> notes = new ArrayList<>();
+            hosts.forEach((expiry, names) -> notes.add(expiry.note(names)));
+            return notes;
+        }
+
         /** Returns the hosts of each cluster, in the order of {@code clusters}. */
         public List<ClusterHosts> clusterHosts(Inventory entire) {
             Map<String, Membership> read = new HashMap<>();
@@ -168,12 +183,14 @@ public final class Scan {
      * @param source the collected data, or why there is none; retained only if the scan was for a fix
      * @param membership the cluster it belongs to
      * @param loginFailure the cause, if the login failed
+     * @param loginExpiries what will soon end the login of this run
      */
     public record Seen(
             Assignment assignment,
             Reading<Source> source,
             Reading<Membership> membership,
-            Optional<LoginFailure> loginFailure) {
+            Optional<LoginFailure> loginFailure,
+            List<LoginExpiry> loginExpiries) {
 
         public boolean failedWith(LoginFailure failure) {
             return loginFailure.equals(Optional.of(failure));
@@ -325,7 +342,8 @@ public final class Scan {
                                 ? node.source(memory(home), members.computeIfAbsent(home, Datacenter::sources))
                                 : NOT_KEPT,
                         node.membership,
-                        node.loginFailure));
+                        node.loginFailure,
+                        node.loginExpiries));
             }
             return compared(new Result(nodes, clusters, seen, ScannedNode.aliases(scanned), uses), datacenters);
         }

@@ -4,6 +4,7 @@ import holdfast.audit.check.Check;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.NodeResult;
 import holdfast.inventory.Assignment;
+import holdfast.model.accounts.LoginExpiry;
 import holdfast.model.proxmox.Membership;
 import holdfast.model.proxmox.NodeFacts;
 import holdfast.model.proxmox.Pmxcfs;
@@ -44,6 +45,9 @@ final class ScannedNode {
 
     final Optional<LoginFailure> loginFailure;
 
+    /** Empty unless a selected check reads the accounts. */
+    final List<LoginExpiry> loginExpiries;
+
     private final boolean isPmxcfsDown;
     private final Set<String> timedOut;
     private final String address;
@@ -67,6 +71,9 @@ final class ScannedNode {
         this.loginFailure = reading.loginFailure();
         this.loadFaults = source.map(known -> probePlan.loadFaults(known, collected.flatMap(NodeData::hostKey)))
                 .orElse(List.of());
+        this.loginExpiries = assignment.target().local()
+                ? List.of()
+                : source.then(probePlan.loginExpiry()::read).orElse(List.of());
         this.isPmxcfsDown = source.then(Pmxcfs.PROBE::read).matches(Pmxcfs::isDown);
         this.timedOut = collected.map(data -> data.readings().timedOut()).orElse(Set.of());
         this.address =

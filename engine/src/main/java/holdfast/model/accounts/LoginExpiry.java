@@ -49,7 +49,7 @@ public record LoginExpiry(String user, Kind kind, LocalDate day) {
             case ACCOUNT -> "set a later date, or remove the expiry as root there: chage -E -1 ";
             case PASSWORD -> "change the password, or remove its expiry as root there: chage -M -1 ";
         };
-        return "%s expires on %s on %s, and holdfast then cannot log in, even with a key; %s%s"
-                .formatted(subject, day, Plural.list(nodes, 5), advice, Shell.word(user));
+        return "on %s, %s expires on %s, and holdfast then cannot log in, even with a key; %s%s"
+                .formatted(Plural.list(nodes, 5), subject, day, advice, Shell.word(user));
     }
 }
