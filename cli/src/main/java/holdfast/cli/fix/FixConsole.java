@@ -84,6 +84,7 @@ record FixConsole(
     public void scanned(Scan.Result scan) {
         review.requireEntire(scan, request.inventory());
         scan.missedMembers(request.inventory()).forEach(run.fleet().notices());
+        scan.expiringLogins().forEach(run.fleet().notices());
     }
 
     @Override

@@ -121,7 +121,8 @@ record EndedAccess(
                             seen.assignment().policy().holding(held.keySet())),
                     seen.source(),
                     seen.membership(),
-                    seen.loginFailure());
+                    seen.loginFailure(),
+                    seen.loginExpiries());
             all.set(index, holding);
             nodes.set(
                     index,
