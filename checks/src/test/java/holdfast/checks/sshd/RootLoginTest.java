@@ -154,6 +154,12 @@ final class RootLoginTest {
     }
 
     @Test
+    void methodNoneDeniesRoot() {
+        on(installed().setting("authenticationmethods", "none").setting("permitemptypasswords", "no"))
+                .passes();
+    }
+
+    @Test
     void passwordCombinedWithKeyIsNotPasswordLogin() {
         on(installed().setting("authenticationmethods", "publickey,password"))
                 .failsAs(Severity.MEDIUM, "root can log in with a key");

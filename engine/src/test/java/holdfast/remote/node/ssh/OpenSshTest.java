@@ -388,6 +388,32 @@ class OpenSshTest {
     }
 
     @Test
+    void keyAcceptedWithDevNullIsStoredAndItsReplacementRejected() throws Exception {
+        Path file = ssh.path(".ssh/known_hosts");
+        ssh.keygen("earlier", "ed25519");
+        for (String checking : List.of("no", "ask")) {
+            ssh.write(".ssh/config", "UserKnownHostsFile /dev/null\nStrictHostKeyChecking " + checking);
+            SshOptions acceptNew = ssh.options().withHostKeys(HostKeys.ACCEPT_NEW);
+            Files.delete(file);
+
+            assertThat(whoami(acceptNew, ssh.target())).isEqualTo(ssh.user);
+            assertThat(whoami(ssh.target())).isEqualTo(ssh.user);
+
+            ssh.write(".ssh/known_hosts", ssh.name() + " " + ssh.key("earlier"));
+            assertThat(failure(acceptNew, ssh.target())).startsWith("host key changed");
+        }
+    }
+
+    @Test
+    void keyThatCannotBeStoredIsNotAccepted() throws Exception {
+        ssh.write(".ssh/config", "UserKnownHostsFile none");
+
+        assertThat(failure(ssh.options().withHostKeys(HostKeys.ACCEPT_NEW), ssh.target()))
+                .contains("unknown host key", "set UserKnownHostsFile")
+                .doesNotContain("accept-new");
+    }
+
+    @Test
     void acceptNewHashesWhenConfigured() throws Exception {
         ssh.write(".ssh/config", "HashKnownHosts yes");
         Path file = ssh.path(".ssh/known_hosts");
@@ -517,7 +543,9 @@ class OpenSshTest {
                     "Host gate\nHostName 127.0.0.1\nPort %d\nHost pve1\nProxyJump gate\n".formatted(gate.port));
             ssh.write(".ssh/known_hosts", gate.name() + " " + ssh.key("host_ed25519"));
             assertThatThrownBy(() -> whoami(gate.target()))
-                    .hasMessageContaining("accepted the key, but requires a second factor");
+                    .hasMessageContaining("accepted the key, but requires a second factor")
+                    .hasMessageContaining("before all other Match blocks")
+                    .hasMessageContaining("'Match User %s Address 127.0.0.1'", ssh.user);
             assertThatThrownBy(() -> whoami(new Target(
                             "pve1", "pve1", OptionalInt.empty(), Optional.empty(), Optional.empty(), false, false)))
                     .hasMessageContaining("ProxyCommand env ssh -S ~/.ssh/jump-gate -W '[%h]:%p' gate");
@@ -639,9 +667,9 @@ class OpenSshTest {
 
     @Test
     void adviceNeverAppendsToDevNull() throws Exception {
-        assertThat(failure(with("-o", "UserKnownHostsFile=/dev/null")))
+        assertThat(failure(with("-o", "UserKnownHostsFile=/dev/null", "-o", "StrictHostKeyChecking=yes")))
                 .contains("unknown host key")
-                .doesNotContain(">> /dev/null");
+                .doesNotContain(">> /dev/null", "accept-new");
         // The common way to disable host key checking: fall back to the user's known_hosts files.
         assertThat(whoami(with("-o", "UserKnownHostsFile=/dev/null", "-o", "StrictHostKeyChecking=no")))
                 .isEqualTo(ssh.user);
