@@ -23,9 +23,11 @@ final class RollbackScenarioTest extends Scenario {
             ForceCommand logger -t acceptance-login-broken lost; false
             """;
 
+    private static final String DROP_IN = "/etc/ssh/sshd_config.d/00-holdfast-crypto.conf";
+
     /** The login that would verify the change waits for its rollback, so the kill comes before any confirmation. */
     private static final String DELAY_VERIFICATION =
-            "while [ -e /etc/ssh/sshd_config.d/00-holdfast-crypto.conf ]; do sleep 1; done\n";
+            "while [ -e " + DROP_IN + " ]; do sleep 1; done\n";
 
     private static final String BROKEN_LOGINS = "journalctl -q -o cat -t acceptance-login-broken | wc -l";
 
@@ -70,7 +72,7 @@ final class RollbackScenarioTest extends Scenario {
         assertThat(wasRunning).as(fix.kill().out()).isTrue();
 
         // Many rejected logins would make sshd block this machine, so the node's file is watched first.
-        node.await("the change is rolled back", "[ ! -e /etc/ssh/sshd_config.d/00-holdfast-crypto.conf ]");
+        Await.within(Duration.ofMinutes(2), "the node has rolled the change back", () -> !node.has(DROP_IN));
         Await.within(Duration.ofMinutes(1), "sshd has its former configuration", sshd::acceptsWeakClient);
         assertThat(before.remainingDifferences(cluster)).isEmpty();
         assertThat(node.has("/var/lib/holdfast/lock")).isFalse();
