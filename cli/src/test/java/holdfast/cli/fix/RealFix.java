@@ -2,6 +2,8 @@ package holdfast.cli.fix;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.operation.fix.OperatorVerifier;
+import holdfast.operation.fix.OperatorGuard;
 import holdfast.audit.check.Check;
 import holdfast.audit.scan.Progress;
 import holdfast.audit.scan.Scan;
@@ -181,7 +183,8 @@ final class RealFix {
                     .run(Arrays.stream(nodes)
                             .map(node -> new Assignment(target(node, user), wanted))
                             .toList());
-            return new Planner(sessions(connector), selected, templates, 4, List.of(), "tester", "lab")
+            OperatorGuard guard = OperatorGuard.of(sessions(connector), List.of(), 4, false);
+return new Planner(sessions(connector), selected, templates, 4, List.of(), "tester", "lab", guard)
                     .plan(scanned, InventoryLogins.READ_ONLY, List.of());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -274,7 +277,7 @@ final class RealFix {
                                 journal::add,
                                 new HookWatcher(),
                                 InventoryLogins.READ_ONLY)
-                        .run(plan, Map.of("command", "fix"));
+                        .run(plan, Map.of("command", "fix"), OperatorVerifier.NONE);
             } catch (JournalException e) {
                 throw new IllegalStateException(e);
             }
