@@ -30,7 +30,7 @@ final class LabCluster {
             node.writeFile(Marker.PATH, MARKER);
             node.shortenDelays();
             node.useMirror();
-            node.sh("rm -f /run/watchdog-mux.active");
+            node.sh("rm -f /run/watchdog-mux.active /etc/pve/ha/manager_status");
         });
         return lab;
     }

@@ -32,8 +32,10 @@ final class OffboardingScenarioTest extends Scenario {
         assertThat(sshLogins(key)).containsOnly(0);
         // An open session would remain as a manual step.
         cluster.onEveryNode(node -> node.await("the logins have ended", "! pgrep -u " + ACCOUNT));
+        // The lab's stand-ins cannot issue the session with which holdfast verifies its work, so that is unknown there.
+        int code = cluster.first().hasProgram("qm") ? 0 : 3;
 
-        holdfast.expect(0, "access", "offboard", USER, "--linux-user", ACCOUNT, "--ssh-key", key + ".pub", "--yes");
+        holdfast.expect(code, "access", "offboard", USER, "--linux-user", ACCOUNT, "--ssh-key", key + ".pub", "--yes");
 
         assertThat(apiLogins(password)).containsOnly(401);
         assertThat(sshLogins(key)).doesNotContain(0);
