@@ -512,9 +512,8 @@ final class InitCommand implements Callable<Integer> {
             file.get().write(chosen.text());
             println("updated " + project.relative(file.get().path()));
         }
-        // In an Ansible inventory, this setting would replace remote_user before the account exists. On a node,
-        // holdfast
-        // does not have the account's key.
+        // In an Ansible inventory, this setting would replace remote_user before the account exists.
+        // On a node, holdfast does not have the account's key.
         chosen.administrator()
                 .filter(name -> operator.isEmpty())
                 .filter(name -> !fleet.isAdopted()

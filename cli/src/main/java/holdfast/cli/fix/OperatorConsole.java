@@ -30,11 +30,11 @@ record OperatorConsole(FleetContext fleet, OutsideLogins outside, Confirmation c
 
     /** Returns the lines for the summary of the plan. */
     List<PlanLine> summary() {
-        if (outside.run().isEmpty()) {
+        if (!outside.needTest()) {
             return List.of();
         }
-        LocalRun run = outside.run().get();
-        String start = "holdfast runs on %s, so its own login does not show that you can get in. "
+        LocalRun run = outside.run().orElseThrow();
+        String start = "holdfast runs on %s, so its own login does not show that you can log in. "
                 .formatted(Clean.line(run.machine(), 100));
         if (outside.logins().isEmpty()) {
             return List.of(new PlanLine(
@@ -90,8 +90,14 @@ record OperatorConsole(FleetContext fleet, OutsideLogins outside, Confirmation c
     }
 
     @Override
-    public void ignored(AcceptedLogin login) {
-        fleet.notices().progress().interrupt("note: the login %s is not the requested one".formatted(login.describe()));
+    public void ignored(AcceptedLogin login, boolean hasCredential) {
+        String why = hasCredential
+                ? "because of its address; connect directly from your own computer, without a tunnel or a member as the jump host"
+                : "because it is not the requested login";
+        fleet.notices()
+                .progress()
+                .interrupt(String.join(
+                        "\n", wrapped("note: the login %s does not count, %s".formatted(login.describe(), why))));
     }
 
     /** A multiplexed connection would reuse the old login, and verify nothing. */

@@ -4,12 +4,15 @@ import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
 import holdfast.base.text.PublicKeyLine;
 import holdfast.checks.sshd.RecentLogins;
+import holdfast.checks.sshd.RootAccess;
 import holdfast.cli.console.Prompts;
 import holdfast.cli.console.UsageError;
 import holdfast.inventory.Host;
 import holdfast.model.accounts.AccessPath;
+import holdfast.model.policy.Admin;
 import holdfast.model.policy.LoginExceptions;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyEntry;
 import holdfast.operation.operator.LocalRun;
 import holdfast.operation.operator.OperatorSession;
 import holdfast.remote.probe.LoginUsed;
@@ -18,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -28,7 +32,7 @@ record OperatorQuestions(OperatorSurvey operator, PolicyDraft draft, Prompts pro
     private static final String HOW_TO_CREATE_KEY = """
             To create a key, run this on your own computer, not on the node (on Windows, in PowerShell):
               ssh-keygen -t ed25519
-            Then show its public half, and paste that line here:
+            Then show the public key, and paste that line here:
               cat ~/.ssh/id_ed25519.pub""";
 
     /** Says what is known about the session. */
@@ -53,8 +57,9 @@ record OperatorQuestions(OperatorSurvey operator, PolicyDraft draft, Prompts pro
      */
     Survey asOperator(Survey found, Optional<Boolean> wantsAccount) {
         boolean keepsOwnAccount = hasSudoKeyLogin(found) && !wantsAccount.orElse(false);
-        boolean needsKey = wantsAccount.orElseGet(() -> !keepsOwnAccount && !draft.has(found, this::hasAccount));
-        Optional<PublicKeyLine> key = operator.sessionKey().or(() -> needsKey ? askForKey() : Optional.empty());
+        boolean needsKey = wantsAccount.orElseGet(() -> !keepsOwnAccount && !draft.has(found, this::keepsKeyLogin));
+        warnOfNodeKeys(found);
+        Optional<PublicKeyLine> key = operator.sessionKey().or(() -> needsKey ? askForKey(found) : Optional.empty());
         if (key.isEmpty() && wantsAccount.orElse(false)) {
             say(
                     "warning: --admin-user sets up no account, because your public key is not known. To paste it, run init in a terminal without --yes.");
@@ -70,11 +75,52 @@ record OperatorQuestions(OperatorSurvey operator, PolicyDraft draft, Prompts pro
         return new Survey(nodes, found.errors(), found.others());
     }
 
-    /** Whether the operator logs in with their own key to an account that has sudo. No fix ends such a login. */
+    /** Whether the operator's own key opens an account with sudo on every node. No fix ends such a login. */
     private boolean hasSudoKeyLogin(Survey found) {
         OperatorSession session = operator.session();
-        return session.key().filter(key -> !operator.nodeKeys().contains(key)).isPresent()
-                && found.users().contains(session.login().orElseThrow().user());
+        Optional<String> key = session.key().filter(own -> !operator.nodeKeys().contains(own));
+        if (key.isEmpty()) {
+            return false;
+        }
+        String user = session.login().orElseThrow().user();
+        // The key of a certificate authority is listed for no account.
+        Predicate<RootAccess> acceptsKey = access -> access.users().contains(user)
+                && access.keys().stream()
+                        .anyMatch(listed -> listed.fingerprint().equals(key.get())
+                                && (listed.user().equals(user)
+                                        || operator.sessionKey().isEmpty()));
+        return found.nodes().stream().allMatch(node -> node.access().matches(acceptsKey));
+    }
+
+    /** Whether the policy has an account that can be the operator's. A session with a password speaks against that. */
+    private boolean keepsKeyLogin(Policy policy) {
+        Optional<String> passwordUser = operator.session()
+                .login()
+                .filter(login -> login.method().equals(AccessPath.PASSWORD))
+                .map(AccessPath::user);
+        return hasAccount(policy) && passwordUser.isEmpty();
+    }
+
+    /** An earlier version took the node's key for the operator's. */
+    private void warnOfNodeKeys(Survey found) {
+        boolean logsInAsRoot =
+                found.nodes().stream().allMatch(node -> node.login().user().equals("root"));
+        for (Admin admin :
+                logsInAsRoot ? draft.effective(found.hosts().getFirst()).host().admins() : List.<Admin>of()) {
+            List<String> ofNode = admin.fingerprints().stream()
+                    .filter(operator.nodeKeys()::contains)
+                    .toList();
+            if (!ofNode.isEmpty()) {
+                say(
+                        "warning: host.admins lets the node's own key log in as %s from any address. To remove it, run afterward:"
+                                .formatted(admin.name()));
+                say("  "
+                        + PolicyEntry.remove(
+                                        "host.admins",
+                                        ofNode.equals(admin.fingerprints()) ? admin.name() : ofNode.getFirst())
+                                .command());
+            }
+        }
     }
 
     private boolean hasAccount(Policy policy) {
@@ -93,24 +139,32 @@ record OperatorQuestions(OperatorSurvey operator, PolicyDraft draft, Prompts pro
         return !operator.run().isInside(login.source()) && !(isFromOperator && hasOwnCredential);
     }
 
-    private Optional<PublicKeyLine> askForKey() {
+    private Optional<PublicKeyLine> askForKey(Survey found) {
         if (!prompts.enabled()) {
             return Optional.empty();
         }
         say("With your SSH key, holdfast fix can set up an administrator account, and end password logins.");
-        List<PublicKeyLine> known = operator.keys();
+        List<PublicKeyLine> known = new ArrayList<>(operator.keys());
+        for (PublicKeyLine key :
+                draft.effective(found.hosts().getFirst()).host().allAdminKeys()) {
+            boolean isNew =
+                    known.stream().noneMatch(other -> other.fingerprint().equals(key.fingerprint()));
+            if (isNew && !operator.nodeKeys().contains(key.fingerprint())) {
+                known.add(key);
+            }
+        }
         if (!known.isEmpty()) {
-            say("These keys have root access now. If one of them is yours, type its number:");
+            say("These keys have root access, or get it by the policy. If one of them is yours, type its number:");
             for (int i = 0; i < known.size(); i++) {
                 say("  %d  %s".formatted(i + 1, known.get(i).describe()));
             }
         }
         HOW_TO_CREATE_KEY.lines().forEach(this::say);
-        return prompts.optional("Your public key", Optional.empty(), answer -> key(answer, known));
+        return prompts.optional("Your public key", Optional.empty(), answer -> key(answer, known, found));
     }
 
     /** The message never repeats the answer, which can be a part of a private key. */
-    private PublicKeyLine key(String answer, List<PublicKeyLine> known) {
+    private PublicKeyLine key(String answer, List<PublicKeyLine> known, Survey found) {
         if (answer.matches("[1-9]\\d?") && Integer.parseInt(answer) <= known.size()) {
             return known.get(Integer.parseInt(answer) - 1);
         }
@@ -119,17 +173,17 @@ record OperatorQuestions(OperatorSurvey operator, PolicyDraft draft, Prompts pro
                 .orElseThrow(
                         () -> new UsageError(
                                 "that is not a complete public key; paste the one line of the .pub file, which starts with a word such as ssh-ed25519, or type 'none'"));
-        boolean isFromNode = key.comment().startsWith("root@")
-                && isNodeName(key.comment().substring("root@".length()).replaceFirst("\\..*", ""));
+        boolean isFromNode = nodeNames(found).anyMatch(name -> (key.comment() + ".").startsWith("root@" + name + "."));
         if (isFromNode || operator.nodeKeys().contains(key.fingerprint())) {
             throw new UsageError("that key was created on a node; create one on your own computer, or type 'none'");
         }
         return key;
     }
 
-    private boolean isNodeName(String name) {
-        return operator.run().nodes().containsKey(name)
-                || operator.run().machine().replaceFirst("\\..*", "").equals(name);
+    private static Stream<String> nodeNames(Survey found) {
+        return found.nodes().stream()
+                .flatMap(node -> node.place().view().stream())
+                .flatMap(view -> Stream.concat(Stream.of(view.nodeName()), view.memberNames().stream()));
     }
 
     /** Keeps root's key login for the addresses from which holdfast connects. The members have that login anyway. */
@@ -174,14 +228,27 @@ record OperatorQuestions(OperatorSurvey operator, PolicyDraft draft, Prompts pro
                                         sources.stream().map(Cidr::shortest).toList())));
     }
 
-    /** Keeps the operator's present login if the policy has no account with the operator's key. */
+    /**
+     * Keeps the operator's present login if the policy has no account with the operator's key.
+     *
+     * @param cluster a part of the result of {@link #asOperator}
+     */
     void keepOperatorsLogin(Survey cluster) {
-        if (hasSudoKeyLogin(cluster) && !draft.has(cluster, this::hasAccount)) {
+        if (draft.has(cluster, policy -> policy.host().allAdminKeys().stream().anyMatch(cluster::isOwnKey))) {
+            return;
+        }
+        if (hasSudoKeyLogin(cluster)) {
             String user = operator.session().login().orElseThrow().user();
             draft.approve(cluster, "sshd.break_glass", List.of(user), Map.of(user, "your own account"));
             say("You keep your key login as %s. It is listed in sshd.break_glass.".formatted(user));
+            return;
         }
-        if (draft.has(cluster, this::hasAccount)) {
+        if (draft.has(cluster, this::keepsKeyLogin)) {
+            return;
+        }
+        if (!prompts.enabled() && draft.has(cluster, this::hasAccount)) {
+            say(
+                    "warning: holdfast fix ends the password logins that the policy does not list. If no key in the policy is yours, run init again in a terminal.");
             return;
         }
         Optional<String> user = passwordUser();

@@ -194,10 +194,10 @@ public final class PolicyOptions {
                         part -> out.println(
                                 "warning: no account in host.admins has your SSH key, so holdfast fix cannot harden SSH with it. To add one, run init with --admin-user and a new name."));
         approved.forEach(access::write);
-        onNode.ifPresent(questions -> surveyed.clusters().forEach(cluster -> {
-            questions.keepOwnLogin(cluster);
-            questions.keepOperatorsLogin(cluster);
-        }));
+        onNode.ifPresent(questions -> {
+            surveyed.clusters().forEach(questions::keepOwnLogin);
+            found.clusters().forEach(questions::keepOperatorsLogin);
+        });
         for (Survey part : lackingBackup(found, draft, prompts)) {
             if (!isRecommended) {
                 announce(part, found, prompts);

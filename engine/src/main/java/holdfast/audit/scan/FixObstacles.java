@@ -102,7 +102,7 @@ public final class FixObstacles {
     /** Replaces {@link #onlyRoot} where holdfast runs in the node's own cluster. */
     public static Remedy.Refused noOutsideLogin() {
         return Remedy.refused(
-                "holdfast runs on a node, and the policy names no login with which you get in from your own computer",
+                "holdfast runs on a node, and the policy names no login for your own computer",
                 ADD_OUTSIDE_LOGIN,
                 CONSOLE_ONLY);
     }

@@ -55,6 +55,14 @@ public record OwnCluster(Controller controller) {
                 && namesOutsideLogin(policy);
     }
 
+    /**
+     * Whether holdfast's login in its own cluster is not that of an administrator account. As root, it stays so even if a
+     * forwarded agent has an administrator's key, because a timer would lack that key.
+     */
+    public static boolean isNoAdministrator(LoginUsed login, Policy policy) {
+        return login.user().equals("root") || policy.host().accountOf(login).isEmpty();
+    }
+
     /** Whether the policy names a login that does not depend on root's keys, which need pve-cluster. */
     public static boolean namesOutsideLogin(Policy policy) {
         return policy.loginUsers().stream().anyMatch(user -> !user.equals("root"))

@@ -94,14 +94,14 @@ final class RefusalForecast {
             return login.otherServer().map(server -> FixObstacles.otherServer(NODE, server));
         }
         Policy policy = node.assignment.policy();
-        if (!fix.needs().contains(Remedy.Need.BREAK_GLASS)
-                || policy.host().accountOf(login).isPresent()) {
+        if (!fix.needs().contains(Remedy.Need.BREAK_GLASS)) {
             return Optional.empty();
         }
-        if (isInOwnCluster(node)) {
+        if (OwnCluster.isNoAdministrator(login, policy) && isInOwnCluster(node)) {
             return OwnCluster.namesOutsideLogin(policy) ? Optional.empty() : Optional.of(FixObstacles.noOutsideLogin());
         }
         return FixObstacles.breakGlassUsers(policy, login).stream().allMatch("root"::equals)
+                        && policy.host().accountOf(login).isEmpty()
                 ? Optional.of(FixObstacles.onlyRoot(NODE))
                 : Optional.empty();
     }

@@ -4,7 +4,6 @@ import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.model.accounts.AccessRule.Layer;
-import holdfast.model.policy.ApprovedAccess;
 import holdfast.model.policy.PolicyEntry;
 import java.time.LocalDate;
 import java.util.ArrayList;
@@ -53,7 +52,7 @@ public record AccessComparison(String node, AccessEffect change, AccessEffect ru
                         List.of(client.id()),
                         /* isOwn= */ false,
                         /* isUrgent= */ true)));
-        blockedSessions().forEach(open -> losses.add(sessionLoss(open, followsPolicy)));
+        blockedSessions().forEach(open -> losses.add(sessionLoss(open)));
         others.stream()
                 .limit(SHOWN)
                 .forEach(client -> losses.add(inUse(describe(client), List.of(client))
@@ -107,13 +106,12 @@ public record AccessComparison(String node, AccessEffect change, AccessEffect ru
         return use.sessions().stream().filter(change::ends).toList();
     }
 
-    /** A saved plan does not compare this line, because sessions come and go. The login behind it has its own line. */
-    private PlannedLoss sessionLoss(RecentClient open, boolean followsPolicy) {
+    /** A saved plan does not compare this line, because sessions come and go. Its login has a line with the advice. */
+    private PlannedLoss sessionLoss(RecentClient open) {
         String address = open.from().shortest();
         String text = "open on %s: %s session from %s, whose address the firewall would block"
-                .formatted(node, open.path().service().equals(AccessPath.SSH) ? "an SSH" : "a web", address);
-        return new PlannedLoss(text, List.of(), /* isOwn= */ false, /* isUrgent= */ true)
-                .keptBy(followsPolicy ? List.of(PolicyEntry.add(ApprovedAccess.NETWORKS, address)) : List.of());
+                .formatted(node, open.path().service().equals(AccessPath.SSH) ? "an SSH" : "a web or API", address);
+        return new PlannedLoss(text, List.of(), /* isOwn= */ false, /* isUrgent= */ true);
     }
 
     private PlannedLoss inUse(String text, List<RecentClient> clients) {

@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * What sshd's files say about one credential of one account, from one address.
@@ -18,6 +19,10 @@ import java.util.Set;
  * @param obstacles the keywords that refuse the login, in lower case
  */
 public record SshdAdmission(AccessPath path, Cidr source, Set<String> obstacles) {
+    /** The obstacle of a credential that sshd accepts only after another one. */
+    public static final String FIRST_FACTOR = "first factor";
+
+    private static final String METHODS = "authenticationmethods";
 
     /** Returns the read-only command that queries sshd for each user and address. */
     public static String command(Collection<String> users, Collection<Cidr> sources) {
@@ -67,6 +72,12 @@ public record SshdAdmission(AccessPath path, Cidr source, Set<String> obstacles)
     private static SshdAdmission of(SshdLogin login, Cidr source, String method, List<String> againstMethod) {
         List<String> obstacles = new ArrayList<>(login.againstAccount());
         obstacles.addAll(againstMethod);
+        String last = method.equals(AccessPath.PASSWORD) ? "password|keyboard-interactive(:\\w+)?" : "publickey";
+        boolean completesLogin =
+                Stream.of(login.setting(METHODS).split(" ")).anyMatch(list -> list.matches(".+,(" + last + ")"));
+        if (completesLogin && obstacles.remove(METHODS)) {
+            obstacles.add(FIRST_FACTOR);
+        }
         return new SshdAdmission(AccessPath.login(login.client().user(), method), source, Set.copyOf(obstacles));
     }
 

@@ -11,12 +11,16 @@ import java.util.regex.Pattern;
 enum AccessPart {
     /** Authorized keys and accounts. Only their removal counts. */
     KEYS,
+    /** sshd, and the configuration of PAM and sudo on which a login as an administrator depends. */
     SSHD,
-    FIREWALL;
+    FIREWALL,
+    /** Anything else that can affect logins. The operator is not asked to test it. */
+    OTHER;
 
     private static final Pattern SSHD_FILES =
-            Pattern.compile("/etc/(ssh/sshd_config.*|default/ssh|pam\\.d/sshd|hosts\\.(allow|deny))");
-    private static final Pattern FIREWALL_FILES = Pattern.compile("/etc/pve/(firewall/cluster|nodes/[^/]+/host)\\.fw");
+            Pattern.compile("/etc/(ssh/sshd_config.*|default/ssh|hosts\\.(allow|deny))");
+    private static final Pattern FIREWALL_FILES =
+            Pattern.compile("/etc/(pve/(firewall/cluster|nodes/[^/]+/host)\\.fw|(nftables|iptables|ufw).*)");
 
     /** Returns the parts that a target changes. The rollback of an interrupted run only restores what worked before. */
     static Set<AccessPart> changedBy(TargetPlan target) {
@@ -28,7 +32,9 @@ enum AccessPart {
         if (undoesAccount || KeyRemovals.removesKey(target)) {
             parts.add(KEYS);
         }
-        if (ReloadGuard.services(target).contains(Service.SSHD) || changesFile(target, SSHD_FILES)) {
+        if (ReloadGuard.services(target).contains(Service.SSHD)
+                || changesFile(target, SSHD_FILES)
+                || PasswordLogins.areTested(target)) {
             parts.add(SSHD);
         }
         if (changesFile(target, FIREWALL_FILES)) {
@@ -39,7 +45,15 @@ enum AccessPart {
                 parts.add(FIREWALL);
             }
         }
+        if (parts.isEmpty() && target.canLockOut() && target.stage() != Stage.ACCOUNT) {
+            parts.add(OTHER);
+        }
         return parts;
+    }
+
+    /** Whether the operator is asked to verify a change of these parts. */
+    static boolean needTestLogin(Set<AccessPart> parts) {
+        return !parts.isEmpty() && !parts.contains(OTHER);
     }
 
     private static boolean changesFile(TargetPlan target, Pattern paths) {

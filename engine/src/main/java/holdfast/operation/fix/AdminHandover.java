@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -40,17 +41,25 @@ record AdminHandover(Optional<String> ready, Optional<TargetPlan> inventory, Opt
      * Decides for every node.
      *
      * @param accounts the plans that create or complete the account
+     * @param keepsOwnLogin the nodes on which holdfast never uses an administrator account
      */
     static Map<String, AdminHandover> byNode(
-            Scan.Result scanned, List<TargetPlan> accounts, Logins logins, InventoryLogins editor, int forks)
+            Scan.Result scanned,
+            List<TargetPlan> accounts,
+            Predicate<Assignment> keepsOwnLogin,
+            Logins logins,
+            InventoryLogins editor,
+            int forks)
             throws InterruptedException {
         Set<String> planned =
                 accounts.stream().map(plan -> plan.executor().target().name()).collect(Collectors.toSet());
         Set<String> aliased = scanned.aliases().stream()
                 .flatMap(alias -> Stream.of(alias.name(), alias.of()))
                 .collect(Collectors.toSet());
-        List<Integer> indexes =
-                IntStream.range(0, scanned.nodes().size()).boxed().toList();
+        List<Integer> indexes = IntStream.range(0, scanned.nodes().size())
+                .filter(index -> !keepsOwnLogin.test(scanned.seen().get(index).assignment()))
+                .boxed()
+                .toList();
         Map<String, AdminHandover> all = new LinkedHashMap<>();
         Parallel.map(forks, indexes, index -> {
                     String name = scanned.nodes().get(index).name();

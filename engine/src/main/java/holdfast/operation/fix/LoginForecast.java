@@ -94,7 +94,7 @@ record LoginForecast(TargetPlan target, Assignment node, AdminLogins before) {
         return new SshdAdmission(login.path(), login.source(), Set.copyOf(obstacles));
     }
 
-    /** A new key fares like the account's other keys. Nothing is known about a new account until it exists. */
+    /** A new key has the same obstacles as the account's other keys. Nothing is known about a new account until it exists. */
     private Set<String> obstaclesOfKeys(String user, Cidr source) {
         return before.all().stream()
                 .filter(login -> login.path().user().equals(user) && !login.byPassword())

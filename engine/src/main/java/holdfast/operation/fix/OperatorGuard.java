@@ -197,7 +197,7 @@ public final class OperatorGuard {
                     after.put(node.target().name(), new LoginForecast(target, node, before).after());
                 }
                 case Reading.Unknown<AdminLogins>(var why) -> {
-                    if (parts.contains(AccessPart.SSHD) || parts.contains(AccessPart.KEYS)) {
+                    if (AccessPart.needTestLogin(parts)) {
                         objections.add(lockouts.ofUnknownLogins(Clean.line(why, 300)));
                     }
                 }

@@ -47,8 +47,12 @@ public final class OperatorVerifier {
     public interface Listener {
         void requested(Request request);
 
-        /** Called once for each new login from outside the cluster that is not the requested one. */
-        void ignored(AcceptedLogin login);
+        /**
+         * Called once for each other login.
+         *
+         * @param hasCredential whether only its address is not the requested one
+         */
+        void ignored(AcceptedLogin login, boolean hasCredential);
     }
 
     /**
@@ -79,13 +83,18 @@ public final class OperatorVerifier {
         Expected expected = found.get();
         LocalRun run = outside.run().orElseThrow();
         Set<AccessPart> done = verified.computeIfAbsent(attempt.plan.lane(), lane -> EnumSet.noneOf(AccessPart.class));
-        boolean asks = dialog.isPresent() && !expected.logins().isEmpty() && !done.containsAll(expected.parts());
+        // A test of one member's own rules says nothing about those of the cluster.
+        boolean changesClusterFirewall =
+                attempt.plan.stage() == Stage.CLUSTER && expected.parts().contains(AccessPart.FIREWALL);
+        boolean isVerified = done.containsAll(expected.parts()) && !changesClusterFirewall;
+        boolean canAsk =
+                dialog.isPresent() && !expected.logins().isEmpty() && AccessPart.needTestLogin(expected.parts());
         RootSession session = round.on(attempt.target);
         if (expected.keepsLogin() && !expected.parts().equals(Set.of(AccessPart.FIREWALL))) {
             requireLoginSettings(attempt, run, session);
         }
-        if (!asks) {
-            return done.containsAll(expected.parts()) ? Optional.empty() : Optional.of(UNTESTED);
+        if (isVerified || !canAsk) {
+            return isVerified ? Optional.empty() : Optional.of(UNTESTED);
         }
         AcceptedLogin login = await(attempt, run, session, request(attempt, run, expected));
         done.addAll(expected.parts());
@@ -145,14 +154,18 @@ public final class OperatorVerifier {
         Set<String> reported = new HashSet<>();
         while (attempt.left().compareTo(RESERVE) > 0) {
             for (AcceptedLogin login : watch.get().logins()) {
-                if (run.isInside(login.source())) {
-                    continue;
-                }
-                if (isRequested(login, request)) {
+                boolean hasCredential = hasRequestedCredential(login.path(), request);
+                boolean isOutside = !run.isInside(login.source());
+                boolean isFromOperator = isOutside
+                        && request.source()
+                                .map(source -> source.covers(login.source()))
+                                .orElse(true);
+                if (hasCredential && isFromOperator) {
                     return login;
                 }
-                if (reported.add(login.describe())) {
-                    listener.ignored(login);
+                // The members and holdfast log in all the time.
+                if ((isOutside || hasCredential) && reported.add(login.describe())) {
+                    listener.ignored(login, hasCredential);
                 }
             }
             Thread.sleep(POLL_INTERVAL.toMillis());
@@ -161,8 +174,10 @@ public final class OperatorVerifier {
                 false, true, "you did not log in again from outside the cluster before the rollback timer expired");
     }
 
-    private static boolean isRequested(AcceptedLogin login, Request request) {
-        return request.logins().contains(login.path())
-                && request.source().map(source -> source.covers(login.source())).orElse(true);
+    /** Any key of an account can be a certificate, or come from a command. */
+    private static boolean hasRequestedCredential(AccessPath login, Request request) {
+        boolean mayBeExternalKey = login.method().startsWith("SHA256:")
+                && request.logins().contains(AccessPath.login(login.user(), AccessPath.KEY));
+        return request.logins().contains(login) || mayBeExternalKey;
     }
 }

@@ -49,9 +49,14 @@ public final class OutsideLogins {
         this.byTarget = byTarget;
     }
 
-    /** Returns the run if it changes SSH or the firewall of holdfast's own cluster. */
+    /** Present if holdfast runs on a node. */
     public Optional<LocalRun> run() {
-        return run.filter(any -> !byTarget.isEmpty());
+        return run;
+    }
+
+    /** Whether the plan changes SSH or the firewall of holdfast's own cluster. */
+    public boolean needTest() {
+        return byTarget.values().stream().anyMatch(expected -> AccessPart.needTestLogin(expected.parts()));
     }
 
     public boolean isConsoleOnly() {
@@ -61,6 +66,7 @@ public final class OutsideLogins {
     /** Returns the logins with which the operator can verify the changes. */
     public List<AccessPath> logins() {
         return byTarget.values().stream()
+                .filter(expected -> AccessPart.needTestLogin(expected.parts()))
                 .flatMap(expected -> expected.logins().stream())
                 .distinct()
                 .toList();

@@ -123,7 +123,8 @@ public final class Planner {
                         .anyMatch(proposal -> proposal.steps().needs().contains(Remedy.Need.BREAK_GLASS));
         Map<String, AdminHandover> handovers = !needsAccount
                 ? Map.of()
-                : AdminHandover.byNode(scanned, accounts, new Logins(sessions), inventory, forks);
+                : AdminHandover.byNode(
+                        scanned, accounts, operatorGuard::lacksAdminKey, new Logins(sessions), inventory, forks);
         List<TargetPlan> targets = new ArrayList<>();
         accounts.forEach(account -> targets.add(
                 account.with(node -> AdminHandover.verifying(account.account().orElseThrow(), node))));

@@ -15,6 +15,7 @@ import holdfast.remote.node.Target;
 import holdfast.remote.probe.LoginTest;
 import holdfast.remote.probe.LoginUsed;
 import holdfast.remote.probe.Source;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.FixRisk;
 import holdfast.remote.remedy.Remedy;
@@ -154,9 +155,17 @@ final class Preconditions {
     }
 
     private Optional<RefusalReason> missing(Remedy.Need need, Draft draft) {
+        boolean keepsOwnLogin = operatorGuard.lacksAdminKey(draft.executor().assignment());
         return switch (need) {
-            case ADMIN_KEY -> adminKey(draft.executor());
-            case ADMIN_LOGIN -> handover(draft.executor()).obstacle();
+            case ADMIN_KEY -> keepsOwnLogin ? Optional.empty() : adminKey(draft.executor());
+            case ADMIN_LOGIN ->
+                keepsOwnLogin
+                        ? Optional.of(new RefusalReason(
+                                "the fix would end holdfast's own login as root from this node",
+                                List.of(Advice.of(
+                                        "keep that login; init adds it to the policy, and prints any further step",
+                                        Advice.INIT))))
+                        : handover(draft.executor()).obstacle();
             case BREAK_GLASS ->
                 draft.verifiedOn().stream()
                         .map(this::breakGlass)

@@ -55,6 +55,7 @@ public record AcceptedLogin(AccessPath path, Cidr source, int port) {
         return switch (login.method()) {
             case OTHER_METHOD -> "";
             case AccessPath.PASSWORD -> " with a password";
+            case AccessPath.KEY -> " with a certificate or an external key";
             default -> " with the key " + login.method();
         };
     }

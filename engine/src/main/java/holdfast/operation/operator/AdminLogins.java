@@ -64,7 +64,7 @@ public record AdminLogins(
                 session.query("(" + command + "\n)", LIMIT, OUTPUT_LIMIT).output();
         Set<String> nodeKeys = run.nodeKeys(node.target().name(), keys);
         return SshdAdmission.parse(Sections.parse(output))
-                .map(all -> withSessionLogin(withoutUnsetPasswords(all, administrators), run.session()))
+                .map(all -> withSessionLogin(withoutUnsetPasswords(all, administrators), run.session(), nodeKeys))
                 .map(all -> new AdminLogins(all, sources, keys, nodeKeys, run.session(), node.policy()));
     }
 
@@ -105,8 +105,9 @@ public record AdminLogins(
                 .toList();
     }
 
-    /** The session shows that its login has any second factor, and which certificate or external key is the operator's. */
-    private static List<SshdAdmission> withSessionLogin(List<SshdAdmission> all, OperatorSession session) {
+    /** The session shows that the operator has both factors of its login, and which certificate or external key is the operator's. */
+    private static List<SshdAdmission> withSessionLogin(
+            List<SshdAdmission> all, OperatorSession session, Set<String> nodeKeys) {
         if (session.login().isEmpty()) {
             return all;
         }
@@ -114,10 +115,16 @@ public record AdminLogins(
         boolean isExternalKey = session.key().isPresent()
                 && all.stream().noneMatch(login -> login.path().equals(own));
         AccessPath listed = isExternalKey ? AccessPath.login(own.user(), AccessPath.KEY) : own;
+        boolean hasKey = all.stream()
+                .anyMatch(login -> login.path().user().equals(own.user())
+                        && !login.byPassword()
+                        && !nodeKeys.contains(login.path().method()));
         List<SshdAdmission> result = new ArrayList<>();
         for (SshdAdmission login : all) {
             Set<String> obstacles = new HashSet<>(login.obstacles());
-            obstacles.remove("authenticationmethods");
+            if (hasKey) {
+                obstacles.remove(SshdAdmission.FIRST_FACTOR);
+            }
             result.add(login.path().equals(listed) ? new SshdAdmission(own, login.source(), obstacles) : login);
         }
         return result;
@@ -182,11 +189,7 @@ public record AdminLogins(
                 .toList();
         List<SshdAdmission> likely = own.isEmpty() ? counted(/* isUndo= */ false) : own;
         return (likely.isEmpty() ? working() : likely)
-                .stream()
-                        .map(SshdAdmission::path)
-                        .filter(path -> !path.method().equals(AccessPath.KEY))
-                        .distinct()
-                        .toList();
+                .stream().map(SshdAdmission::path).distinct().toList();
     }
 
     public AdminLogins with(List<SshdAdmission> others) {

@@ -19,6 +19,7 @@ import holdfast.remote.session.Sessions;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -52,7 +53,7 @@ public record LocalRun(String machine, Map<String, Node> nodes, Set<Cidr> inside
     /**
      * One node.
      *
-     * @param lacksAdminKey whether holdfast's login belongs to no administrator account of the policy
+     * @param lacksAdminKey see {@link OwnCluster#isNoAdministrator}
      * @param addresses its own
      * @param members the addresses with which its cluster's members log in as root; none for a standalone node
      * @param own holdfast's login to it; empty if that does not use SSH
@@ -68,7 +69,7 @@ public record LocalRun(String machine, Map<String, Node> nodes, Set<Cidr> inside
     /**
      * holdfast's SSH connection, as the node sees it.
      *
-     * @param key the fingerprint; empty after a password
+     * @param key the fingerprint; empty after a password, and with an agent, which may forward the operator's key
      */
     public record OwnLogin(String user, Optional<String> key, Cidr source, Cidr destination, int port) {}
 
@@ -120,7 +121,7 @@ public record LocalRun(String machine, Map<String, Node> nodes, Set<Cidr> inside
             return Optional.of(new Node(
                     node,
                     cluster.isThisMachine(source),
-                    node.policy().host().accountOf(session.login()).isEmpty(),
+                    OwnCluster.isNoAdministrator(session.login(), node.policy()),
                     addresses(network.text("own").orElse("").lines().toList()),
                     addresses(members),
                     ownLogin(session, network.text("connection").orElse(""))));
@@ -149,7 +150,7 @@ public record LocalRun(String machine, Map<String, Node> nodes, Set<Cidr> inside
         }
         return Optional.of(new OwnLogin(
                 session.login().user(),
-                session.login().key(),
+                session.login().key().filter(key -> System.getenv("SSH_AUTH_SOCK") == null),
                 source.get(),
                 destination.get(),
                 Integer.parseInt(words[3])));
@@ -186,7 +187,7 @@ public record LocalRun(String machine, Map<String, Node> nodes, Set<Cidr> inside
         return Objects.requireNonNull(nodes.get(host));
     }
 
-    /** Returns the address at which the operator most likely reaches a node. */
+    /** Returns the address at which the operator most likely reaches a node, with the IP version of the session. */
     public Cidr addressForOperator(String host) {
         Node node = node(host);
         List<Cidr> candidates = new ArrayList<>();
@@ -198,6 +199,9 @@ public record LocalRun(String machine, Map<String, Node> nodes, Set<Cidr> inside
         candidates.addAll(node.addresses());
         return candidates.stream()
                 .filter(address -> !address.isLoopback() && !address.isLinkLocal())
+                .sorted(Comparator.comparing(address -> session.source()
+                        .filter(own -> own.isIpv6() != address.isIpv6())
+                        .isPresent()))
                 .findFirst()
                 .orElse(Cidr.of(InetAddress.getLoopbackAddress()));
     }
@@ -209,7 +213,7 @@ public record LocalRun(String machine, Map<String, Node> nodes, Set<Cidr> inside
 
     /**
      * Returns the fingerprints of the keys that are never an administrator's: those that were created on a member, and
-     * the key of holdfast's own login. With a forwarded agent, the latter is the operator's key.
+     * the key of holdfast's own login, unless the operator's session uses it too.
      */
     public Set<String> nodeKeys(String host, NodeKeys keys) {
         Set<String> fingerprints = new HashSet<>(keys.ofNode());

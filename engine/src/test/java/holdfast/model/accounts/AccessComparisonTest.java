@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.base.text.Cidr;
 import holdfast.model.accounts.AccessRule.Layer;
+import holdfast.remote.probe.LoginUsed;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -38,6 +39,31 @@ final class AccessComparisonTest {
     private static AccessEffect firewall(SourceAddresses before, SourceAddresses after) {
         return AccessEffect.of(
                 List.of(new AccessRule(Layer.FIREWALL, new AccessPath("", AccessPath.SSH, "tcp 22"), before, after)));
+    }
+
+    @Test
+    void namesOpenSessionsThatTheFirewallWouldBlock() {
+        AccessEffect closed = firewall(SourceAddresses.ALL, from("10.0.0.1"));
+        String output = """
+                #: connections
+                22\t10.0.0.1
+                22\t198.51.100.7
+                #= 0
+                #: logins
+                root\t10.0.0.1\tpassword\t1799000000
+                root\t198.51.100.7\tpassword\t1799000000
+                #= 0
+                """;
+        NodeUse use = NodeUse.parse(output, closed, new LoginUsed("ops", true));
+
+        assertThat(new AccessComparison("pve1", closed, closed, use, SshFilter.UNKNOWN).ends(true))
+                .filteredOn(loss -> loss.text().startsWith("open on pve1"))
+                .singleElement()
+                .satisfies(loss -> {
+                    assertThat(loss.text()).contains("an SSH session from 198.51.100.7");
+                    // A session that ends before the plan is applied must not invalidate a saved plan.
+                    assertThat(loss.keys()).isEmpty();
+                });
     }
 
     private static AccessComparison compared(AccessEffect effect, SshFilter filter) {

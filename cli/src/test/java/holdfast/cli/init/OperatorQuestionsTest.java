@@ -1,0 +1,273 @@
+package holdfast.cli.init;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import holdfast.audit.scan.ClusterKey;
+import holdfast.base.problem.Problems;
+import holdfast.base.text.Cidr;
+import holdfast.base.text.PublicKeyLine;
+import holdfast.checks.firewall.OwnerServices;
+import holdfast.checks.sshd.RootAccess;
+import holdfast.cli.console.Prompts;
+import holdfast.cli.console.Terminal;
+import holdfast.inventory.Host;
+import holdfast.inventory.Inventory;
+import holdfast.inventory.Login;
+import holdfast.model.accounts.AccessPath;
+import holdfast.model.policy.Policies;
+import holdfast.model.policy.Policy;
+import holdfast.operation.operator.LocalRun;
+import holdfast.operation.operator.OperatorSession;
+import holdfast.operation.operator.OperatorSession.Kind;
+import holdfast.remote.probe.LoginUsed;
+import holdfast.remote.probe.Reading;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.LocalDate;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+/** {@code init} on a standalone node with the address 192.168.1.10. */
+final class OperatorQuestionsTest {
+    private static final PublicKeyLine OWN =
+            key("AAAAC3NzaC1lZDI1NTE5AAAAIOMqqnkVzrm0SdG6UOoqKLsabgH5C9okWi0dh2l9GKJl me@desk");
+    private static final PublicKeyLine OF_NODE =
+            key("AAAAC3NzaC1lZDI1NTE5AAAAIMN8XaBMO1EqU5ccUds5azS2Z3vEyxG9Ushp6kyQBz8I root@pve1");
+    private static final Cidr NODE = network("192.168.1.10");
+    private static final Cidr LAN = network("192.168.1.0/24");
+    private static final Host HOST = Inventory.load(List.of("pve1,")).hosts().getFirst();
+
+    private final ByteArrayOutputStream screen = new ByteArrayOutputStream();
+    private final Deque<String> keyAnswers = new ArrayDeque<>();
+    private final Deque<String> networkAnswers = new ArrayDeque<>();
+    private List<PublicKeyLine> authorized = List.of();
+    private List<String> passwordUsers = List.of("root");
+    private List<String> sudoUsers = List.of();
+    private Optional<String> present = Optional.empty();
+
+    @TempDir
+    private Path directory;
+
+    private static PublicKeyLine key(String text) {
+        return PublicKeyLine.parse("ssh-ed25519 " + text).orElseThrow();
+    }
+
+    private static Cidr network(String text) {
+        return Cidr.parse(text).orElseThrow();
+    }
+
+    private static OperatorSession ssh(String user, String method, String source) {
+        var login = new OperatorSession.Ssh("pve1", AccessPath.login(user, method), Optional.of(NODE));
+        return new OperatorSession(Kind.SSH, Cidr.parse(source), Optional.of(login), Set.of(user));
+    }
+
+    private static OperatorSession withoutLogin(Kind kind, Optional<Cidr> source) {
+        return new OperatorSession(kind, source, Optional.empty(), Set.of("root"));
+    }
+
+    private Survey survey() {
+        String user = sudoUsers.isEmpty() ? "root" : sudoUsers.getFirst();
+        List<RootAccess.Key> keys = authorized.stream()
+                .map(key -> new RootAccess.Key(key.fingerprint(), key.comment(), user, false))
+                .toList();
+        Survey.Node node = new Survey.Node(
+                new Survey.Place(HOST, new ClusterKey(Optional.empty(), Optional.empty()), 1),
+                new LoginUsed("root", true, Optional.of(OF_NODE.fingerprint()), Optional.empty()),
+                Optional.of(OF_NODE.text()),
+                Reading.known(new RootAccess(keys, sudoUsers, Optional.of(NODE))),
+                List.of(),
+                List.of(LAN),
+                List.of(),
+                List.of("no-subscription"),
+                EarlierSetup.NONE,
+                new Survey.Clients(
+                        Reading.known(List.of()),
+                        Reading.unknown("not read"),
+                        policy -> OwnerServices.Closed.NONE,
+                        ExistingAccounts.NONE));
+        return new Survey(List.of(node), List.of(), List.of());
+    }
+
+    /** Accepts every proposal, apart from the queued answers. With options, it does not prompt. */
+    private Policy init(OperatorSession session, String... options) throws IOException {
+        PrintStream out = new PrintStream(screen, true, StandardCharsets.UTF_8);
+        Terminal terminal = new Terminal(out, out, false, false, false, true, 100).withInput(prompt -> {
+            Deque<String> answers = prompt.startsWith("Your public key") ? keyAnswers : networkAnswers;
+            boolean isQueued = prompt.matches("(Your public key|Admin networks).*") && !answers.isEmpty();
+            return Optional.of(isQueued ? answers.remove() : "");
+        });
+        var own = new LocalRun.OwnLogin("root", Optional.of(OF_NODE.fingerprint()), NODE, NODE, 22);
+        var node =
+                new LocalRun.Node(HOST.assignment(Login.NONE), true, true, List.of(NODE), List.of(), Optional.of(own));
+        OperatorSurvey operator = new OperatorSurvey(
+                new LocalRun("pve1", Map.of("pve1", node), Set.of(NODE), session),
+                authorized,
+                Set.of(OF_NODE.fingerprint()),
+                passwordUsers);
+        Path file = directory.resolve("policy.yml");
+        PolicyOptions.Chosen chosen = CommandLine.populateCommand(new PolicyOptions(), options)
+                .policy(
+                        new Fleet(List.of(), List.of(file), List.of(HOST), false),
+                        survey(),
+                        present,
+                        present.isEmpty(),
+                        new Dialog(
+                                Prompts.of(terminal, options.length > 0),
+                                LocalDate.of(2027, 1, 1),
+                                Duration.ofSeconds(30),
+                                (nodes, target) -> true,
+                                false,
+                                Optional.of(operator)));
+        assertThat(keyAnswers).isEmpty();
+        assertThat(networkAnswers).isEmpty();
+        Problems problems = new Problems();
+        Policy policy = Policies.read(List.of(Files.writeString(file, chosen.text())), problems)
+                .base();
+        assertThat(problems.list()).isEmpty();
+        assertThat(policy.sshd().exceptions().rootFrom())
+                .as("holdfast's own login")
+                .containsExactly(NODE);
+        return policy;
+    }
+
+    private String printed() {
+        return screen.toString(StandardCharsets.UTF_8);
+    }
+
+    @Test
+    void proposesKeyAndLanOfTheSession() throws IOException {
+        authorized = List.of(OWN);
+
+        Policy policy = init(ssh("root", OWN.fingerprint(), "192.168.1.50"));
+
+        assertThat(policy.host().allAdminKeys()).containsExactly(OWN);
+        assertThat(policy.firewall().adminNetworks()).containsExactly(LAN);
+        assertThat(policy.sshd().exceptions().passwords()).isEmpty();
+    }
+
+    @Test
+    void warnsThatPublicAddressMayChange() throws IOException {
+        authorized = List.of(OWN);
+
+        Policy policy = init(ssh("root", OWN.fingerprint(), "198.51.100.7"), "--approve-access", "--admin-user=ops");
+
+        assertThat(policy.host().allAdminKeys()).containsExactly(OWN);
+        assertThat(policy.firewall().adminNetworks()).containsExactly(network("198.51.100.7"));
+        assertThat(printed()).contains("198.51.100.7/32 is public, and your provider may change it");
+    }
+
+    @Test
+    void keepsOnlyThePasswordOfTheSessionsUser() throws IOException {
+        passwordUsers = List.of("root", "ops");
+
+        Policy policy = init(ssh("ops", AccessPath.PASSWORD, "192.168.1.50"));
+
+        assertThat(policy.host().accounts()).isEmpty();
+        assertThat(policy.sshd().exceptions().passwordUsers()).containsExactly("ops");
+        assertThat(policy.sshd().exceptions().passwordFrom("ops")).containsExactly(LAN);
+        assertThat(printed()).contains("ssh-keygen -t ed25519", "Windows", "stays open");
+    }
+
+    @Test
+    void acceptsPastedKeyButNeitherPrivateNorNodeKey() throws IOException {
+        keyAnswers.addAll(List.of("b3BlbnNzaC1rZXktdjEAAAAABG5vbmU", OF_NODE.text(), OWN.text()));
+
+        Policy policy = init(ssh("root", AccessPath.PASSWORD, "192.168.1.50"));
+
+        assertThat(policy.host().allAdminKeys()).containsExactly(OWN);
+        assertThat(policy.sshd().exceptions().passwords()).isEmpty();
+        assertThat(printed()).doesNotContain("b3BlbnNzaC1");
+    }
+
+    @Test
+    void colleaguesKeyDoesNotReplaceTheOperatorsPassword() throws IOException {
+        present = Optional.of("host:\n  admins:\n    - { name: anna, keys: ['%s'] }\n".formatted(OWN.text()));
+        OperatorSession session = ssh("root", AccessPath.PASSWORD, "192.168.1.50");
+
+        assertThat(init(session).sshd().exceptions().passwordFrom("root")).containsExactly(LAN);
+
+        keyAnswers.add("1");
+        assertThat(init(session).sshd().exceptions().passwords()).isEmpty();
+    }
+
+    @Test
+    void advisesRemovalOfNodeKeyThatAnEarlierVersionListed() throws IOException {
+        present = Optional.of("host:\n  admins:\n    - { name: pveadmin, keys: ['%s'] }\n".formatted(OF_NODE.text()));
+
+        init(ssh("root", AccessPath.PASSWORD, "192.168.1.50"));
+
+        assertThat(printed()).contains("holdfast policy remove host.admins pveadmin");
+    }
+
+    @Test
+    void keyOfNodeIsNotTheOperatorsEvenFromOutside() throws IOException {
+        Policy policy = init(ssh("root", OF_NODE.fingerprint(), "192.168.1.50"));
+
+        assertThat(policy.host().accounts()).isEmpty();
+    }
+
+    @Test
+    void webShellOffersAuthorizedKeysWithoutDefault() throws IOException {
+        authorized = List.of(OWN);
+        OperatorSession shell = withoutLogin(Kind.WEB_SHELL, Cidr.parse("192.168.1.50"));
+
+        assertThat(init(shell).host().accounts()).isEmpty();
+
+        keyAnswers.add("1");
+        assertThat(init(shell).host().allAdminKeys()).containsExactly(OWN);
+    }
+
+    @Test
+    void doesNotOpenPasswordLoginThatSshdRefuses() throws IOException {
+        passwordUsers = List.of();
+
+        Policy policy = init(withoutLogin(Kind.WEB_SHELL, Cidr.parse("192.168.1.50")));
+
+        assertThat(policy.sshd().exceptions().passwords()).isEmpty();
+    }
+
+    @Test
+    void sudoUserWithKeyBecomesBreakGlassUser() throws IOException {
+        authorized = List.of(OWN);
+        sudoUsers = List.of("ops");
+
+        Policy policy = init(ssh("ops", OWN.fingerprint(), "192.168.1.50"));
+
+        assertThat(policy.sshd().breakGlass()).containsExactly("ops");
+        assertThat(policy.host().accounts()).isEmpty();
+    }
+
+    @Test
+    void consoleAsksForNetworkAndRejectsTheNodesAddress() throws IOException {
+        networkAnswers.addAll(List.of("192.168.1.10", "127.0.0.1", "192.168.1.0/24"));
+
+        Policy policy = init(withoutLogin(Kind.CONSOLE, Optional.empty()));
+
+        assertThat(policy.firewall().adminNetworks()).containsExactly(LAN);
+        assertThat(policy.sshd().exceptions().passwordFrom("root")).containsExactly(LAN);
+    }
+
+    @Test
+    void unknownSessionWithoutPromptsGetsNoAccountAndNoNetwork() throws IOException {
+        authorized = List.of(OWN);
+
+        Policy policy = init(OperatorSession.UNKNOWN, "--approve-access", "--admin-user=ops");
+
+        assertThat(policy.host().accounts()).isEmpty();
+        assertThat(policy.firewall().adminNetworks()).isEmpty();
+        assertThat(policy.sshd().exceptions().passwords()).isEmpty();
+        assertThat(policy.sshd().authorizedKeys()).containsExactly(OWN.fingerprint());
+    }
+}
