@@ -88,7 +88,7 @@ final class RootLoginFix {
                         laterMatch.isPresent()),
                 laterMatch);
         if (facts.login().user().equals("root")
-                && leftToController() == NO
+                && sources.allowedForController() == NO
                 && policy.host().accountOf(facts.login()).isPresent()) {
             return steps.needing(Remedy.Need.ADMIN_LOGIN);
         }
@@ -243,7 +243,7 @@ final class RootLoginFix {
         if (!facts.login().user().equals("root")) {
             return Optional.empty();
         }
-        holdfast.model.policy.RootLogin left = leftToController();
+        holdfast.model.policy.RootLogin left = sources.allowedForController();
         if (left == NO) {
             return Optional.of(Remedy.refused(
                     "holdfast logged in as root%s, so this fix would lock it out"
@@ -267,9 +267,5 @@ final class RootLoginFix {
                         "holdfast logged in as root with a password, so this fix would lock it out",
                         "add this machine's SSH key to root's authorized_keys, and log in with that key"))
                 : Optional.empty();
-    }
-
-    private holdfast.model.policy.RootLogin leftToController() {
-        return facts.client().map(sources::allowed).orElse(policy.sshd().rootLogin());
     }
 }

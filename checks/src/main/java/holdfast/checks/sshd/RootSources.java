@@ -198,6 +198,14 @@ final class RootSources {
                 .findFirst();
     }
 
+    /** Returns the most that the policy allows for this run's own connection. */
+    RootLogin allowedForController() {
+        // The probe lists an address once. It lists no client if holdfast runs on a member.
+        boolean connectsDirectly = !sshd.login().isTunneled() && !sshd.login().usesJumpHost();
+        RootLogin forUnlisted = sshd.hasPeers() && connectsDirectly ? policy.rootLoginFromPeers() : policy.rootLogin();
+        return sshd.client().map(this::allowed).orElse(forUnlisted);
+    }
+
     /** The probe lists an address once, so a client with a member's address appears as that member. */
     boolean admitsTunnel() {
         return sshd.login().isTunneled()

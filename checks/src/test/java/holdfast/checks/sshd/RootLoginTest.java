@@ -454,6 +454,14 @@ final class RootLoginTest {
     }
 
     @Test
+    void rootOnAMemberKeepsTheLoginOfTheMembers() {
+        by("root", true, installed().clustered().reachedFromAMember())
+                .fixedBy(steps -> assertThat(dropIn(steps).rootLogin()).isEqualTo(holdfast.model.policy.RootLogin.NO));
+        by("root", false, installed().clustered().reachedFromAMember())
+                .refusesToFix("holdfast logged in as root with a password");
+    }
+
+    @Test
     void rootKeyLoginMayDisablePasswords() {
         by("root", true, installed())
                 .under("sshd: { root_login: prohibit-password }")
