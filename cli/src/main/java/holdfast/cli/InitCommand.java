@@ -208,6 +208,9 @@ final class InitCommand implements Callable<Integer> {
             store.address();
         }
         Project project = new Project(directory == null ? Path.of(".") : directory);
+        if (!Boolean.FALSE.equals(trust) && !Files.exists(project.settings())) {
+            Trust.requireSafeUnderSudo(project.directory());
+        }
         List<MemberAddress> seeds =
                 members.stream().map(String::strip).map(InitCommand::member).toList();
         if (!seeds.isEmpty() && (!inventory.sources.isEmpty() || inventory.limit != null)) {

@@ -269,7 +269,7 @@ public final class InventoryOptions {
         }
         if (sources.isEmpty()) {
             throw new UsageError(
-                    "no inventory specified; set up a fleet with 'holdfast init root@HOST', use -i FILE or -i pve1,pve2, or add \"inventory: FILE\" to ~/.config/holdfast/config.yml");
+                    "no inventory specified; change to your project's directory, set up a fleet with 'holdfast init root@HOST', use -i FILE or -i pve1,pve2, or add \"inventory: FILE\" to ~/.config/holdfast/config.yml");
         }
         Optional<Setting> stored =
                 projectLimit != null || hasRecordedLimit ? Optional.empty() : Settings.limitOf(sources);

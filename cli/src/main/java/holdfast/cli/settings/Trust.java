@@ -6,6 +6,7 @@ import holdfast.base.yaml.Yaml;
 import holdfast.base.yaml.YamlWriter;
 import holdfast.cli.console.OutputFile;
 import holdfast.cli.console.UsageError;
+import holdfast.remote.node.local.ThisMachine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,6 +36,16 @@ public final class Trust {
     public static String question(Path project) throws IOException {
         return "Trust %s, so that its Ansible, mail and SSH settings apply (they can run programs)?"
                 .formatted(entry(project));
+    }
+
+    /** Stops {@code init} before its questions if root could never use the project that it would write. */
+    public static void requireSafeUnderSudo(Path directory) throws IOException {
+        boolean isUnderSudo = System.getenv("SUDO_USER") != null && ThisMachine.userId() == 0;
+        if (isUnderSudo && Files.isDirectory(directory) && !SettingsReader.hasSafeOwner(directory)) {
+            throw new UsageError(
+                    "cannot set up a project for root in %s, because another user owns that directory and could change the settings; run 'sudo -i', then: mkdir -p ~/holdfast && cd ~/holdfast"
+                            .formatted(directory.toRealPath()));
+        }
     }
 
     /**
