@@ -315,7 +315,7 @@ record NetworkEnvironment(
     Remedy.Steps notingTunnel(Remedy.Steps steps) {
         return clientPort.isPresent() && client.map(ownAddresses::contains).orElse(true)
                 ? steps.noting(
-                        "holdfast connects from the node itself, as through a tunnel, so its new login does not test the firewall")
+                        "holdfast's connection starts on the node itself, so its new login does not test the firewall")
                 : steps;
     }
 }

@@ -44,7 +44,7 @@ record OperatorConsole(FleetContext fleet, OutsideLogins outside, Confirmation c
         String logins = "Afterward, log in %s. ".formatted(describe(outside.logins()));
         String test = confirmation.isGiven() || outside.isConsoleOnly()
                 ? "No login from outside the cluster is tested, so try yours before you close this session."
-                : "holdfast asks you for that login, and rolls back unless it arrives within %s."
+                : "After a change of SSH or the firewall, holdfast asks you for that login, and rolls back unless it arrives within %s."
                         .formatted(time(window));
         return List.of(new PlanLine("login", start + logins + test));
     }
@@ -76,6 +76,9 @@ record OperatorConsole(FleetContext fleet, OutsideLogins outside, Confirmation c
     @Override
     public void requested(Request request) {
         List<String> lines = new ArrayList<>(List.of(""));
+        if (request.isForFirewall()) {
+            lines.add("The firewall has changed.");
+        }
         lines.addAll(wrapped("Keep this session open. On your own computer, log in to %s again within %s:"
                 .formatted(Clean.line(request.node(), 100), time(request.window()))));
         lines.addAll(List.of("", "  " + command(request), ""));

@@ -105,7 +105,7 @@ final class OnNodeScenarioTest extends Scenario {
         String written = node.sh("cat " + file);
         node.write(file, saved + "\n");
         assertThat(fix.exit()).as(fix.out()).isEqualTo(REFUSED);
-        assertThat(fix.out()).contains("policy add firewall.admin_networks " + node.controllerAddress());
+        assertThat(fix.out()).contains("would block " + node.controllerAddress(), "--console-only");
         assertThat(written).doesNotContain("enable");
     }
 
@@ -154,7 +154,7 @@ final class OnNodeScenarioTest extends Scenario {
 
     private void runTimer(HoldfastOnNode onNode) {
         Node node = cluster.last();
-        cleanUp.run(node, "yes '' | head -n 5 | %s schedule remove --name=acceptance || :".formatted(PROGRAM));
+        cleanUp.run(node, "%s schedule remove acceptance || :".formatted(PROGRAM));
 
         ExecOutcome install = onNode.start(
                         ADMINISTRATOR,
@@ -162,7 +162,7 @@ final class OnNodeScenarioTest extends Scenario {
                 .finish();
 
         // Unknown results of other checks fail the unit, but do not concern the login.
-        assertThat(install.exit()).as(install.out()).isIn(0, 3);
+        assertThat(install.out()).contains("holdfast-acceptance.timer is active");
         assertThat(node.sh("journalctl -q -o cat --since=-20min -u holdfast-acceptance.service"))
                 .containsPattern("\n *%d nodes?: \\d+ clean(, \\d+ with \\w+( results)?)*, [\\d.]+ s"
                         .formatted(cluster.nodes().size()))

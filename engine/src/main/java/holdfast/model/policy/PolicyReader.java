@@ -211,7 +211,8 @@ final class PolicyReader {
                 } else if (field.required()) {
                     problems.add(
                             map.where(),
-                            prefix + path + ": " + type.one() + " is missing the required field " + field.name());
+                            prefix + path + ": " + type.one() + " is missing the required field '" + field.name()
+                                    + "'");
                 }
             }
             if (problems.size() == before) {

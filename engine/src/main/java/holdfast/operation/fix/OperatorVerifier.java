@@ -58,11 +58,18 @@ public final class OperatorVerifier {
     /**
      * A request to log in to a node.
      *
+     * @param isForFirewall whether the change concerns only the firewall
      * @param logins any of these is enough
      * @param source the address from which the login must come, if there is one
      */
     public record Request(
-            String node, Cidr address, int port, List<AccessPath> logins, Optional<Cidr> source, Duration window) {}
+            String node,
+            boolean isForFirewall,
+            Cidr address,
+            int port,
+            List<AccessPath> logins,
+            Optional<Cidr> source,
+            Duration window) {}
 
     /** Without a dialog, only sshd's settings are examined. */
     public OperatorVerifier(OutsideLogins outside, Optional<Dialog> dialog) {
@@ -131,6 +138,7 @@ public final class OperatorVerifier {
         LocalRun.Node node = run.node(attempt.target.name());
         return new Request(
                 attempt.target.name(),
+                expected.parts().equals(Set.of(AccessPart.FIREWALL)),
                 run.addressForOperator(attempt.target.name()),
                 node.own().map(LocalRun.OwnLogin::port).orElse(22),
                 logins,
@@ -140,7 +148,7 @@ public final class OperatorVerifier {
 
     private AcceptedLogin await(Attempt attempt, LocalRun run, RootSession session, Request request)
             throws StepFailedException, NodeException, InterruptedException {
-        attempt.step("wait for your new login");
+        attempt.step("prepare the test login");
         Optional<LoginWatch> watch = LoginWatch.start(session);
         if (watch.isEmpty()) {
             throw new StepFailedException(
@@ -151,6 +159,7 @@ public final class OperatorVerifier {
         attempt.arm(session, Applier.AWAITING_OPERATOR, request.window());
         Listener listener = dialog.orElseThrow().listener();
         listener.requested(request);
+        attempt.step("wait for your new login");
         Set<String> reported = new HashSet<>();
         while (attempt.left().compareTo(RESERVE) > 0) {
             for (AcceptedLogin login : watch.get().logins()) {
