@@ -8,9 +8,6 @@ import java.util.List;
 /** New connections to the nodes with {@code ssh} and {@code curl}. They show what an operator would get. */
 public final class Client {
 
-    /** The status of a request that got no response, or whose certificate was not trusted. */
-    public static final int NO_RESPONSE = 0;
-
     private final TestCluster cluster;
     private final Workspace workspace;
     private final Path sshConfig;

@@ -82,22 +82,14 @@ public final class Holdfast implements AutoCloseable {
 
     /** Runs a command that connects to the nodes, and requires an exit code. */
     public Invocation expect(int code, String... words) {
-        return requireCode(code, run(words));
+        Invocation run = run(words);
+        assertThat(run.code()).as(run.out() + run.err()).isEqualTo(code);
+        return run;
     }
 
     /** Runs a command that connects to the nodes. Adds the options for the inventory and the login. */
     public Invocation run(String... words) {
         return start(words).finish();
-    }
-
-    /** Runs a command that connects to no node, such as {@code policy set}, and requires success. */
-    public Invocation runLocally(String... words) {
-        return requireCode(0, launch(List.of(words)).finish());
-    }
-
-    private static Invocation requireCode(int code, Invocation run) {
-        assertThat(run.code()).as(run.out() + run.err()).isEqualTo(code);
-        return run;
     }
 
     /** Scans with these checks, and returns the report. */

@@ -18,9 +18,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /** One member has all guests, and is rebooted. Each kind of guest on each storage has its own line in the result. */
+// Container nodes have no guests, so ./verify would prepare a cluster only to skip this class.
+@Tag("exhaustive")
 final class PatchNightScenarioTest extends Scenario {
 
     private static final String SINCE_LAST_BOOT = "/run/holdfast-acceptance-before-patch-night";

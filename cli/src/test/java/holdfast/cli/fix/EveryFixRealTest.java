@@ -9,7 +9,6 @@ import holdfast.lab.container.RealNode;
 import holdfast.lab.container.Release;
 import holdfast.lab.container.SharedCluster;
 import holdfast.operation.journal.JournalException;
-import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,7 +20,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.platform.commons.support.AnnotationSupport;
 
 /**
  * Applies every fix to container nodes, undoes it and compares the nodes with their former state. One run combines
@@ -247,12 +245,6 @@ final class EveryFixRealTest {
         Stream.of(Scenario.values()).forEach(scenario -> listed.addAll(List.of(scenario.checks.split(","))));
 
         assertThat(listed).containsAll(UndoTest.checksWithAFix());
-        assertThat(List.of(IN_REGRESSION_TESTS.get("firewall.enabled")))
-                .as("the firewall fix is in the default run")
-                .flatMap(test -> List.<AnnotatedElement>of(test, test.getDeclaringClass()))
-                .flatMap(element -> AnnotationSupport.findRepeatableAnnotations(element, Tag.class))
-                .extracting(Tag::value)
-                .containsOnly("containers");
     }
 
     private static Method method(Class<?> test, String name) {

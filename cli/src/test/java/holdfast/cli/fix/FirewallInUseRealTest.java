@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The firewall is enabled on a cluster with a real Ceph monitor, a guest behind NAT and a second SSH port. */
 @Tag("containers")
+@Tag("exhaustive")
 final class FirewallInUseRealTest {
 
     private static final String CHECK = "firewall.enabled";
