@@ -185,7 +185,7 @@ public final class PolicyOptions {
                 isNew && recommend(found, draft, safeAccount, dialog).confirm();
         Optional<String> administrator = lackingAccount.flatMap(part -> isRecommended && safeAccount.isPresent()
                 ? safeAccount
-                : administrator(part, hasApprovedKeys, accounts(part, draft), prompts));
+                : administrator(part, hasApprovedKeys, accounts(part, draft), onNode.isPresent(), prompts));
         administrator.ifPresent(
                 name -> addAccount(lackingAccount.get(), name, draft, isCommon.test(lackingAccount.get()), prompts));
         draft.lacking(found, policy -> hasOwnAccount(found, policy))
@@ -485,7 +485,8 @@ public final class PolicyOptions {
                 "To keep them, add a person or a CI job that runs holdfast to host.admins in policy.yml, and the address of a tool to sshd.root_login_from.");
     }
 
-    private Optional<String> administrator(Survey found, boolean approved, List<String> taken, Prompts prompts) {
+    private Optional<String> administrator(
+            Survey found, boolean approved, List<String> taken, boolean isOnNode, Prompts prompts) {
         boolean hasKey = !found.publicKeys().isEmpty() || !found.ownKeys().isEmpty();
         if (adminUser != null) {
             Optional<String> given = Prompts.unlessNone(adminUser, name -> name);
@@ -506,6 +507,10 @@ public final class PolicyOptions {
             return Optional.empty();
         }
         Optional<String> proposed = proposedAccount(found, approved, taken);
+        // On a node, an older policy can have given the usual name to the node's key.
+        if (proposed.isEmpty() && isOnNode) {
+            proposed = Optional.of(ExistingAccounts.separate(found, "owner", taken));
+        }
         prompts.terminal()
                 .say(
                         "Before holdfast fix restricts root's SSH login, it sets up an account with your key and sudo without a password.");
