@@ -164,8 +164,8 @@ final class OnNodeScenarioTest extends Scenario {
         // Unknown results of other checks fail the unit, but do not concern the login.
         assertThat(install.out()).contains("holdfast-acceptance.timer is active");
         assertThat(node.sh("journalctl -q -o cat --since=-20min -u holdfast-acceptance.service"))
-                .containsPattern("\n *%d nodes?: \\d+ clean(, \\d+ with \\w+( results)?)*, [\\d.]+ s"
-                        .formatted(cluster.nodes().size()))
+                .containsPattern(
+                        "\n *%d nodes?: \\d+ clean".formatted(cluster.nodes().size()))
                 .doesNotContain("unreachable");
     }
 

@@ -32,9 +32,11 @@ enum AccessPart {
         if (undoesAccount || KeyRemovals.removesKey(target)) {
             parts.add(KEYS);
         }
-        if (ReloadGuard.services(target).contains(Service.SSHD)
+        boolean concernsSshd = ReloadGuard.services(target).contains(Service.SSHD)
                 || changesFile(target, SSHD_FILES)
-                || PasswordLogins.areTested(target)) {
+                || PasswordLogins.areTested(target);
+        // sshd has no settings for a whole cluster, so a login after such a change must not stand for a later one.
+        if (concernsSshd && target.stage() != Stage.CLUSTER) {
             parts.add(SSHD);
         }
         if (changesFile(target, FIREWALL_FILES)) {
