@@ -296,9 +296,9 @@ public record CronJob(
                         .orElse("");
     }
 
-    /** Escapes {@code $(NAME)}, which Kubernetes expands in container arguments. */
+    /** Doubles every dollar sign, because the kubelet expands {@code $(NAME)} and reduces {@code $$} to {@code $}. */
     private static String expanded(String word) {
-        return word.replace("$(", "$$(");
+        return word.replace("$", "$$");
     }
 
     private static Map<String, Object> map(Object... entries) {

@@ -130,6 +130,13 @@ final class CronJobTest {
         assertThat(words).containsExactly("scan", "-i", "$$(HOME) \"x\" %d: # 'y'", "/etc/holdfast/secrets/ssh-key");
     }
 
+    @Test
+    void everyDollarSignInAnArgumentIsDoubled() {
+        JsonNode container = pod(job(new TimerSpec.Daily(4, 30), new UnitArgument("a$$b $(HOME) $x $$(HOME) $")))
+                .at("/containers/0");
+        assertThat(container.at("/args/1").asString()).isEqualTo("a$$$$b $$(HOME) $$x $$$$(HOME) $$");
+    }
+
     /** Runs the script in a real shell, with a program that exits with the given code. */
     private static int runScript(Path reports, Path bin, int code) throws Exception {
         Files.writeString(bin.resolve("holdfast"), "#!/bin/sh\nexit " + code + "\n")
@@ -138,7 +145,7 @@ final class CronJobTest {
         String script = pod(job(new TimerSpec.Daily(4, 30)))
                 .at("/containers/0/command/2")
                 .asString()
-                .replace("$$(", "$(")
+                .replace("$$", "$")
                 .replace("/var/lib/holdfast/reports", reports.toString())
                 .replace("PATH=$PATH:", "PATH=%s:".formatted(bin))
                 .replace("* 600 /", "* 0 /");
