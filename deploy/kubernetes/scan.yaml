@@ -4,7 +4,8 @@
 #   kubectl create secret generic holdfast-keys --from-file=ssh-key=id_ed25519 --from-file=pgpass="$HOME/.pgpass"
 #   kubectl create secret generic holdfast-ssh --from-file=known_hosts="$HOME/.ssh/known_hosts"
 # db-ca.crt is the CA certificate of the database server. Add the CA files that the policy names to holdfast-fleet.
-# The inventory must name no key of its own. For a nightly scan, put "spec" under a CronJob's jobTemplate.
+# The inventory must set ansible_user, because the pod would log in as holdfast-pod. It must name no key of its own.
+# For a nightly scan, put "spec" under a CronJob's jobTemplate.
 apiVersion: batch/v1
 kind: Job
 metadata:

@@ -202,6 +202,12 @@ final class PodFiles {
     }
 
     private void requireLogin() {
+        // The default login name is the local user's, which is another one in the pod.
+        if (!inputs.hostsWithoutUser().isEmpty()) {
+            refusals.add(
+                    "it has no login name for %s, so add -u USER after the --, or set User in the SSH configuration"
+                            .formatted(Plural.list(List.copyOf(inputs.hostsWithoutUser()), 5)));
+        }
         if (inputs.of(Role.NAMED_KEY, Role.OFFERED_KEY).isEmpty()) {
             refusals.add("it has no SSH key, so add --private-key FILE after the --");
         }

@@ -23,8 +23,10 @@ import java.util.stream.Stream;
 /**
  * The files that a scan reads although its arguments do not name them. With those arguments and the credentials, this is
  * everything that a schedule must make available, in any format.
+ *
+ * @param hostsWithoutUser the hosts and jump hosts whose login name would be that of the scan's own user
  */
-record ScanInputs(Set<Input> all) {
+record ScanInputs(Set<Input> all, Set<String> hostsWithoutUser) {
 
     private static final Pattern DATABASE_FILE = Pattern.compile("[?&]ssl(?:rootcert|cert|key)=([^&]+)");
 
@@ -66,7 +68,7 @@ record ScanInputs(Set<Input> all) {
     }
 
     static ScanInputs of(ScanArguments arguments, ScanArguments.Parsed scan, List<Host> hosts, Notices notices) {
-        ScanInputs inputs = new ScanInputs(new LinkedHashSet<>());
+        ScanInputs inputs = new ScanInputs(new LinkedHashSet<>(), new LinkedHashSet<>());
         inputs.addLogins(scan.ssh(), hosts, arguments.has(SettingKey.PRIVATE_KEY.option()), notices);
         for (Host host : hosts) {
             Stream.of(
@@ -124,6 +126,11 @@ record ScanInputs(Set<Input> all) {
                 missingAmong(target.sshArguments()).forEach(file -> add(file, Role.SSH));
                 files.knownHosts().forEach(file -> add(file, Role.HOST_KEYS));
                 files.others().forEach(file -> add(file, Role.SSH));
+                if (!target.local()) {
+                    sessions.connector()
+                            .scanner()
+                            .ifPresent(scanner -> hostsWithoutUser.addAll(scanner.hostsWithoutUser(target)));
+                }
             }
         }
     }

@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
             "Examples:",
             "  holdfast schedule print -- -i /etc/holdfast/fleet.yml --since approved",
             "  holdfast schedule print --format cron --on-calendar 'Mon 04:30' -- -i fleet.yml --report html=fleet.html",
-            "  holdfast schedule print --format kubernetes --image registry.example.com/holdfast:1 -- -i fleet.yml --private-key id_ed25519"
+            "  holdfast schedule print --format kubernetes --image registry.example.com/holdfast:1 -- -i fleet.yml -u root --private-key id_ed25519"
         })
 final class SchedulePrintCommand implements Callable<Integer> {
 

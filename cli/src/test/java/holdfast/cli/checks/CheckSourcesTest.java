@@ -155,7 +155,7 @@ final class CheckSourcesTest {
     @Test
     void scheduledScansNameTheChecks() throws IOException {
         Path file = write(checks, "sub/a.yml", check("site.a"));
-        String scan = "-- -i 127.0.0.1, -F %s --private-key %s --checks site.a --checks-dir"
+        String scan = "-- -i 127.0.0.1, -u root -F %s --private-key %s --checks site.a --checks-dir"
                 .formatted(
                         write(home, "ssh_config", "UserKnownHostsFile " + write(home, "hosts", "")),
                         write(home, "key", "a key"));

@@ -42,7 +42,7 @@ final class PodFilesTest {
     void prepare() throws IOException {
         write("key", "a key\n");
         write("hosts", "");
-        write("ssh_config", "UserKnownHostsFile DIR/hosts\n");
+        write("ssh_config", "User root\nUserKnownHostsFile DIR/hosts\n");
         hosts("ansible_ssh_private_key_file: DIR/key, ansible_become_password: SECRET");
     }
 
@@ -96,6 +96,27 @@ final class PodFilesTest {
         assertThat(refused.out()).isEmpty();
         assertThat(refused.err()).contains("/key", "second has a passphrase", "/included", "/group_vars");
         assertThat(print("--format cron", "").err()).contains("second has a passphrase", "--agent-socket");
+    }
+
+    @Test
+    void hostWithoutLoginNameIsRefused() throws IOException {
+        write("ssh_config", "UserKnownHostsFile DIR/hosts\nHost pve2\nUser ops\n");
+        hosts("", "ansible_user: ops", "");
+
+        Invocation refused = manifest("--private-key DIR/key");
+
+        assertThat(refused.code()).isEqualTo(2);
+        assertThat(refused.err()).contains("no login name for pve0, so add -u USER");
+        assertThat(manifest("--private-key DIR/key -u root").code()).isZero();
+    }
+
+    @Test
+    void jumpHostWithoutLoginNameIsRefused() throws IOException {
+        write("ssh_config", "UserKnownHostsFile DIR/hosts\nHost pve0\nProxyJump bastion\n");
+        assertThat(manifest("-u root").err()).contains("no login name for the jump host bastion");
+
+        write("ssh_config", "UserKnownHostsFile DIR/hosts\nHost pve0\nProxyJump ops@bastion\n");
+        assertThat(manifest("-u root").err()).doesNotContain("no login name");
     }
 
     @Test

@@ -19,6 +19,11 @@ public interface HostKeyScanner {
         return SshFiles.NONE;
     }
 
+    /** Returns those of a target and its jump hosts that have no login name, and therefore get the local user's. */
+    default List<String> hostsWithoutUser(Target target) {
+        return List.of();
+    }
+
     /**
      * Resolves a target against the SSH configuration, without connecting.
      *

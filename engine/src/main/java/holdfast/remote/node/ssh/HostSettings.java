@@ -11,6 +11,7 @@ import java.util.Optional;
  * @param alias the name as given
  * @param host the name or address to connect to
  * @param portConfigured whether the port is set explicitly in any of these sources
+ * @param userConfigured whether {@code user} is set explicitly, and is not the local user's name by default
  * @param from the local end of the connection
  * @param identityFiles the configured key files, or the defaults
  * @param identitiesConfigured whether {@code identityFiles} were configured
@@ -28,6 +29,7 @@ record HostSettings(
         int port,
         boolean portConfigured,
         String user,
+        boolean userConfigured,
         LocalEnd from,
         List<Path> identityFiles,
         boolean identitiesConfigured,
@@ -75,6 +77,7 @@ record HostSettings(
                 other,
                 true,
                 user,
+                userConfigured,
                 from,
                 identityFiles,
                 identitiesConfigured,

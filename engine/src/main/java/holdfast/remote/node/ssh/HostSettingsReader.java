@@ -86,6 +86,7 @@ final class HostSettingsReader {
                 tokens.port(),
                 values.line("port") != null,
                 tokens.user(),
+                values.line("user") != null,
                 new LocalEnd(family(values), values.text("bindaddress"), values.text("bindinterface")),
                 configured ? paths(values.identities()) : defaultKeys(),
                 configured,

@@ -242,6 +242,25 @@ public final class SshConnector implements Connector, HostKeyScanner {
         }
     }
 
+    @Override
+    public List<String> hostsWithoutUser(Target target) {
+        try {
+            return configured(target, () -> {
+                HostSettings host = configs.resolve(target);
+                List<String> names = new ArrayList<>(host.userConfigured() ? List.of() : List.of(target.name()));
+                for (HostSettings jump : JumpHosts.chain(host, configs)) {
+                    if (!jump.userConfigured()) {
+                        names.add(target.secretArguments() ? "a jump host" : "the jump host " + jump.alias());
+                    }
+                }
+                return names;
+            });
+        } catch (NodeException e) {
+            // The scan itself reports this for its host.
+            return List.of();
+        }
+    }
+
     private static List<Path> existing(List<Path> files) {
         return files.stream().filter(Files::isRegularFile).toList();
     }
