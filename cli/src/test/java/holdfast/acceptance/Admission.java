@@ -23,6 +23,7 @@ final class Admission {
         admission.examineMembership();
         admission.examineMarkers();
         admission.examineGuests();
+        admission.examineRecords();
         return List.copyOf(admission.reasons);
     }
 
@@ -95,7 +96,7 @@ final class Admission {
         for (String storage : marker.storages()) {
             if (!node.all("storage").contains(storage)) {
                 reasons.add(
-                        "The storage %s cannot be listed on %s, so its volumes are unknown. Activate it, or remove it from the marker."
+                        "The storage %s cannot be listed on %s, so its volumes are unknown. Activate it with the content 'Disk image', or remove it from the marker."
                                 .formatted(storage, node.name()));
             }
         }
@@ -116,6 +117,16 @@ final class Admission {
                             "The suite did not create the guest %s, and would interrupt it. Use a cluster without guests."
                                     .formatted(guest));
                 }
+            }
+        }
+    }
+
+    private void examineRecords() {
+        for (Survey node : nodes) {
+            for (String path : node.all("old-record")) {
+                reasons.add(
+                        "A run was killed more than a day ago, and its clean-up would overwrite later changes on %s. If you have made none, run there: touch %s"
+                                .formatted(node.name(), path));
             }
         }
     }

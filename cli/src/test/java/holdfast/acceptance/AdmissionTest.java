@@ -64,6 +64,14 @@ final class AdmissionTest {
     }
 
     @Test
+    void oldRecordIsNotReplayed() {
+        assertThat(refusals(MARKED + "old-record /var/lib/record\n", MARKED))
+                .singleElement()
+                .asString()
+                .contains("on pve1", "touch /var/lib/record");
+    }
+
+    @Test
     void guestOfAKilledRunIsNotForeign() {
         String guest = "guest 9000\ntagged 9000\nvolume 9000 nas:vm-9000-disk-0\n";
 

@@ -21,9 +21,8 @@ public final class CleanUp {
     private static final String START = RECORD + "/start";
     private static final String SCRIPT = "record.sh";
 
-    /** The first step of every scenario restores the configuration of sshd. The lock shows that its run has ended. */
-    static final String RESTORE_LOGINS =
-            "[ -e %1$s ] && sudo -n flock -w 5 %1$s sh %2$s/steps/0001/undo".formatted(Marker.PATH, RECORD);
+    /** The first step of every scenario restores the configuration of sshd. */
+    private static final String RESTORE_LOGINS = "if [ -e %1$s ]; then sh %1$s; fi".formatted(RECORD + "/steps/0001/undo");
 
     private static final String ROLL_BACK_UNFINISHED_RUNS = """
             for run in /var/lib/holdfast/*/; do
@@ -138,13 +137,15 @@ public final class CleanUp {
     /** Reverses the recorded changes, deletes the record, and returns how the cluster differs from the start. */
     List<String> finish() {
         cluster.awaitNodes();
+        cluster.onEveryNode(node -> node.exec(ClusterOpener.AWAIT_BOOT));
         // A run that was killed while it wrote or deleted its record has nothing to compare.
         boolean hasStart = !cluster.fromEveryNode(node -> node.has(START)).contains(false);
         if (hasStart) {
             cluster.onEveryNode(node -> node.exec(ROLL_BACK_UNFINISHED_RUNS));
         }
-        recordedSteps()
-                .forEach((number, nodes) -> TestCluster.inParallel(nodes, node -> node.call(SCRIPT, "undo", number)));
+        // Root's login must work again before a step removes the administrator's.
+        cluster.onEveryNode(node -> node.sh(RESTORE_LOGINS));
+        recordedSteps().forEach((number, nodes) -> TestCluster.inParallel(nodes, node -> node.call(SCRIPT, "undo", number)));
         List<String> differences = List.of();
         if (hasStart) {
             ClusterState start = ClusterState.read(cluster, "cat " + START);

@@ -1,5 +1,6 @@
 package holdfast.acceptance;
 
+import holdfast.base.text.Shell;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
 import holdfast.inventory.Login;
@@ -16,7 +17,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /** Connects to the hosts of an inventory, and refuses them unless they are one marked test cluster. */
 final class ClusterOpener {
 
-    private static final String AWAIT_BOOT = "systemctl is-system-running --wait";
+    static final String AWAIT_BOOT = "timeout 300 systemctl is-system-running --wait";
+    private static final String SURVEY = ScriptFile.beside(Survey.class, "survey.sh");
 
     private final Workspace workspace;
     private final RestartCommand restart;
@@ -70,7 +72,7 @@ final class ClusterOpener {
         }
         ExecOutcome survey = workspace.logged(
                 target.name() + "# survey.sh",
-                () -> session.run(ScriptFile.beside(Survey.class, "survey.sh") + "survey", ""));
+                () -> session.run(SURVEY + "survey", ""));
         if (survey.exit() != 0) {
             refusals.add("%s could not be read: %s. Make sure that it is a working Proxmox VE node."
                     .formatted(target.name(), survey.err().strip()));
@@ -95,7 +97,8 @@ final class ClusterOpener {
             failure = session.open();
         }
         boolean mayBeHardened = failure.orElse("").contains("Permission denied");
-        if (mayBeHardened && session.runAs(CleanUp.ADMINISTRATOR, CleanUp.RESTORE_LOGINS).exit() == 0) {
+        String reopen = "sudo -n sh -c " + Shell.quote(SURVEY + "reopen_logins");
+        if (mayBeHardened && session.runAs(CleanUp.ADMINISTRATOR, reopen).exit() == 0) {
             Await.within(Node.PATIENCE, "root can log in to " + name, () -> session.open().isEmpty());
             failure = Optional.empty();
         }

@@ -112,7 +112,9 @@ public final class Holdfast implements AutoCloseable {
 
     private Running launch(List<String> words) {
         String name = "holdfast-" + (started.size() + 1);
-        List<String> command = new ArrayList<>(program());
+        // If the suite is killed, holdfast must not change a node during the next run's clean-up.
+        List<String> command = new ArrayList<>(List.of("setpriv", "--pdeathsig", "KILL"));
+        command.addAll(program());
         command.addAll(words);
         ProcessBuilder builder = new ProcessBuilder(command)
                 .directory(home.directory().resolve("project").toFile())

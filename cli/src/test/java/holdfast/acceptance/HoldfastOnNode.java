@@ -21,6 +21,9 @@ public final class HoldfastOnNode implements AutoCloseable {
     /** It prompts although its input is a pipe, and keeps its history and settings in {@link #DIRECTORY}. */
     public static final String PROGRAM = DIRECTORY + "/holdfast";
 
+    /** Without a terminal, the end of a session does not end its programs. */
+    private static final String END_PROGRAM = "pkill -f %s || :".formatted(Shell.quote("^" + DIRECTORY + "/.*/bin/java "));
+
     private static final String LAUNCHER = """
             #!/bin/sh
             cd %1$s/project || exit
@@ -31,6 +34,7 @@ public final class HoldfastOnNode implements AutoCloseable {
 
     private final Workspace workspace;
     private final Client client;
+    private final CleanUp cleanUp;
     private final Node node;
     private final Path key;
     private final List<Process> started = new ArrayList<>();
@@ -39,6 +43,7 @@ public final class HoldfastOnNode implements AutoCloseable {
     public HoldfastOnNode(TestCluster cluster, Client client, CleanUp cleanUp, Node node) {
         this.workspace = cluster.workspace();
         this.client = client;
+        this.cleanUp = cleanUp;
         this.node = node;
         this.key = cluster.privateKey();
         cleanUp.run(node, "rm -rf " + DIRECTORY);
@@ -111,6 +116,7 @@ public final class HoldfastOnNode implements AutoCloseable {
     }
 
     private Session start(ProcessBuilder ssh, String script) {
+        cleanUp.run(node, END_PROGRAM);
         try {
             Path output = Files.createTempFile(workspace.directory(), "session-", ".out");
             workspace.log("session on %s: %s".formatted(node.name(), script));
@@ -164,10 +170,9 @@ public final class HoldfastOnNode implements AutoCloseable {
         }
     }
 
-    /** Without a terminal, the end of a session does not end its programs. */
     @Override
     public void close() {
-        node.exec("pkill -f " + Shell.quote("^" + DIRECTORY + "/.*/bin/java "));
+        node.exec(END_PROGRAM);
         started.forEach(process -> process.destroyForcibly().onExit().join());
     }
 }

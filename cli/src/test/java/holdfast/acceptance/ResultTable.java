@@ -82,10 +82,14 @@ final class ResultTable implements TestExecutionListener {
         add(start.row(), new Row(name(test), result, seconds + " s"));
     }
 
-    /** Adds the result of work that is not a test method. */
+    /** Reports work that is not a scenario. It gets a row only if it has failed, because its success is no pass. */
     void add(String work, List<String> problems) {
+        if (problems.isEmpty()) {
+            progress.accept("%-8s %s".formatted("done", work));
+            return;
+        }
         problems.forEach(problem -> log.accept("FAILED " + work + ": " + problem));
-        add(rows.size(), new Row(work, problems.isEmpty() ? Result.PASSED : Result.FAILED, ""));
+        add(rows.size(), new Row(work, Result.FAILED, ""));
     }
 
     private void add(int position, Row row) {

@@ -80,6 +80,7 @@ final class ResultTableTest {
 
     @Test
     void runWithoutAPassIsNoSuccess() {
+        table.add("Clean-up after a killed run", List.of());
         run("lacksCeph");
 
         assertThat(table.isSuccess()).isFalse();

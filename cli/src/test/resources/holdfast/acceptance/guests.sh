@@ -47,6 +47,8 @@ create_container() {
 
 # Removes the guest if it is on this node and has the suite's tag. Only the disks in its configuration are deleted.
 remove() {
+    # Without /etc/pve, the guest would seem to be gone.
+    [ -e /etc/pve/.members ]
     for kind in qm:qemu-server pct:lxc; do
         program=${kind%:*}
         file=/etc/pve/${kind#*:}/$1.conf

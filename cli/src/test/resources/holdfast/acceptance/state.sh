@@ -2,10 +2,12 @@
 # The caller appends a call of one function.
 set -eu
 
-# The tools for accounts leave backups and a lock file. Proxmox VE rewrites some of its files by itself.
+# The tools for accounts leave backups and a lock file, and LVM keeps copies of its metadata.
+# Proxmox VE rewrites some of its files by itself.
 # Neither an empty file in /etc/pve nor the order of the lines in its lists has a meaning.
 files() {
-    find /etc /root/.ssh -path /etc/pve -prune -o \( -name '*-' -o -name .pwd.lock -o -name ld.so.cache \) -prune \
+    find /etc /root/.ssh \( -path /etc/pve -o -path /etc/lvm/archive -o -path /etc/lvm/backup \) -prune \
+        -o \( -name '*-' -o -name .pwd.lock -o -name ld.so.cache \) -prune \
         -o -type l -printf 'link %p %l\n' -o -type f -printf 'mode %p %m %u:%g\n' -exec sha256sum {} + |
         sed -E 's/^([0-9a-f]{64})  (.*)/file \2 \1/'
     # find fails if HA replaces its status file at that moment, so the shell lists the directories.
@@ -41,9 +43,21 @@ state() {
     settings
 }
 
-# The records of holdfast's runs stay after an undo, but not after the suite.
+# Lists the disks in the marker's range of VMIDs. The lab's nodes have no pvesm.
+volumes() {
+    marker=/etc/holdfast-acceptance.conf
+    command -v pvesm >/dev/null || return 0
+    range=$(sed -n 's/^vmids: *//p' "$marker")
+    for storage in $(sed -n 's/^storages://p' "$marker" | tr , ' '); do
+        pvesm list "$storage" --content images |
+            awk -v first="${range%-*}" -v last="${range#*-}" 'NR > 1 && $5 >= first + 0 && $5 <= last + 0 { print "volume", $1 }'
+    done
+}
+
+# The records of holdfast's runs and the scenario's guests stay after an undo, but not after the clean-up.
 state_with_runs() {
     state
+    volumes
     for path in /var/lib/holdfast/*; do
         if [ -e "$path" ]; then echo "directory $path"; fi
     done

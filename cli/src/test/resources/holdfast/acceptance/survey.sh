@@ -35,20 +35,35 @@ guests() {
 }
 
 # Lists the disks of guests on every active storage. The lab's nodes have no pvesm.
+# Proxmox VE takes a foreign disk for a VM's, so it hides that disk unless the storage allows the content "images".
 storages() {
     command -v pvesm >/dev/null || return 0
-    for storage in $(pvesm status | awk '$3 == "active" { print $1 }'); do
+    for storage in $(pvesm status --content images | awk '$3 == "active" { print $1 }'); do
         if volumes=$(pvesm list "$storage"); then
             echo "storage $storage"
-            echo "$volumes" | awk '$3 == "images" || $3 == "rootdir" { print "volume", $5, $1 }'
+            echo "$volumes" | awk '($3 == "images" || $3 == "rootdir") && $5 != "" { print "volume", $5, $1 }'
         fi
     done
+}
+
+# The owner may have changed the recorded files since then.
+old_record() {
+    if [ -d "$RECORD" ]; then find "$RECORD" -maxdepth 0 -mmin +1440 -printf 'old-record %p\n'; fi
+}
+
+# Restores sshd's configuration after a killed run, unless the admission would refuse the cluster for its guests or its
+# record. The first step of every scenario saves that configuration. The lock shows that the run has ended.
+reopen_logins() {
+    [ -e "$MARKER" ] && [ -e /etc/pve/.members ] && [ -z "$(old_record)" ] || exit 1
+    [ "$(guests | grep -c '^guest ')" = "$(guests | grep -c '^tagged ')" ] || exit 1
+    flock -w 5 "$MARKER" sh "$RECORD/steps/0001/undo"
 }
 
 survey() {
     connection
     membership
     guests
+    old_record
     if [ -e "$MARKER" ]; then
         echo "marked yes"
         awk '{ print "marker", $0 }' "$MARKER"

@@ -100,8 +100,10 @@ final class PatchNightScenarioTest extends Scenario {
         results.add(dynamicTest(name(subject, storage), () -> abort(reason)));
     }
 
-    private static String name(String subject, Storage storage) {
-        return "… %s on %s (%s)".formatted(subject, storage.name(), storage.type());
+    /** The name of a storage can contain an address, so the result has its position in the marker. */
+    private String name(String subject, Storage storage) {
+        int position = cluster.marker().storages().indexOf(storage.name()) + 1;
+        return "… %s on storage %d (%s)".formatted(subject, position, storage.type());
     }
 
     /** A maintenance that stops leaves its lock, and Ceph's flag on the member's OSDs. */
