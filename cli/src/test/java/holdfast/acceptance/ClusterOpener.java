@@ -95,8 +95,12 @@ final class ClusterOpener {
             failure = session.open();
         }
         boolean mayBeHardened = failure.orElse("").contains("Permission denied");
-        if (mayBeHardened && session.runAs(CleanUp.ADMINISTRATOR, CleanUp.RESTORE_LOGINS).exit() == 0) {
-            Await.within(Node.PATIENCE, "root can log in to " + name, () -> session.open().isEmpty());
+        if (mayBeHardened
+                && session.runAs(CleanUp.ADMINISTRATOR, CleanUp.RESTORE_LOGINS).exit() == 0) {
+            Await.within(
+                    Node.PATIENCE,
+                    "root can log in to " + name,
+                    () -> session.open().isEmpty());
             failure = Optional.empty();
         }
         return failure;

@@ -123,7 +123,8 @@ public final class Node {
     /** Waits until a script succeeds. */
     public void await(String what, String script) {
         // The node repeats the script, which keeps the log short.
-        String polling = "for attempt in $(seq 10); do (%s\n) >/dev/null 2>&1 && exit; sleep 0.5; done; exit 1".formatted(script);
+        String polling = "for attempt in $(seq 10); do (%s\n) >/dev/null 2>&1 && exit; sleep 0.5; done; exit 1"
+                .formatted(script);
         Await.within(PATIENCE, what + " on " + name(), () -> succeeds(polling));
     }
 

@@ -81,7 +81,8 @@ public final class TestCluster implements AutoCloseable {
     /** Waits until every member has quorum and sees all others. */
     public void awaitMembers() {
         String complete =
-                "pvecm status | grep -q '^Quorate: *Yes' && [ $(grep -c '\"online\": 1' /etc/pve/.members) = %d ]".formatted(nodes.size());
+                "pvecm status | grep -q '^Quorate: *Yes' && [ $(grep -c '\"online\": 1' /etc/pve/.members) = %d ]"
+                        .formatted(nodes.size());
         onEveryNode(node -> node.await("all members are online", complete));
     }
 

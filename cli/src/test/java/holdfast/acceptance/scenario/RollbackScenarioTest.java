@@ -26,8 +26,7 @@ final class RollbackScenarioTest extends Scenario {
     private static final String DROP_IN = "/etc/ssh/sshd_config.d/00-holdfast-crypto.conf";
 
     /** The login that would verify the change waits for its rollback, so the kill comes before any confirmation. */
-    private static final String DELAY_VERIFICATION =
-            "while [ -e " + DROP_IN + " ]; do sleep 1; done\n";
+    private static final String DELAY_VERIFICATION = "while [ -e " + DROP_IN + " ]; do sleep 1; done\n";
 
     private static final String BROKEN_LOGINS = "journalctl -q -o cat -t acceptance-login-broken | wc -l";
 
