@@ -22,7 +22,8 @@ public final class CleanUp {
     private static final String SCRIPT = "record.sh";
 
     /** The first step of every scenario restores the configuration of sshd. */
-    private static final String RESTORE_LOGINS = "if [ -e %1$s ]; then sh %1$s; fi".formatted(RECORD + "/steps/0001/undo");
+    private static final String RESTORE_LOGINS =
+            "if [ -e %1$s ]; then sh %1$s; fi".formatted(RECORD + "/steps/0001/undo");
 
     private static final String ROLL_BACK_UNFINISHED_RUNS = """
             for run in /var/lib/holdfast/*/; do
@@ -145,7 +146,8 @@ public final class CleanUp {
         }
         // Root's login must work again before a step removes the administrator's.
         cluster.onEveryNode(node -> node.sh(RESTORE_LOGINS));
-        recordedSteps().forEach((number, nodes) -> TestCluster.inParallel(nodes, node -> node.call(SCRIPT, "undo", number)));
+        recordedSteps()
+                .forEach((number, nodes) -> TestCluster.inParallel(nodes, node -> node.call(SCRIPT, "undo", number)));
         List<String> differences = List.of();
         if (hasStart) {
             ClusterState start = ClusterState.read(cluster, "cat " + START);

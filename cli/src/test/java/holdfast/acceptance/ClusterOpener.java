@@ -70,9 +70,7 @@ final class ClusterOpener {
             session.close();
             return Optional.empty();
         }
-        ExecOutcome survey = workspace.logged(
-                target.name() + "# survey.sh",
-                () -> session.run(SURVEY + "survey", ""));
+        ExecOutcome survey = workspace.logged(target.name() + "# survey.sh", () -> session.run(SURVEY + "survey", ""));
         if (survey.exit() != 0) {
             refusals.add("%s could not be read: %s. Make sure that it is a working Proxmox VE node."
                     .formatted(target.name(), survey.err().strip()));
@@ -99,7 +97,10 @@ final class ClusterOpener {
         boolean mayBeHardened = failure.orElse("").contains("Permission denied");
         String reopen = "sudo -n sh -c " + Shell.quote(SURVEY + "reopen_logins");
         if (mayBeHardened && session.runAs(CleanUp.ADMINISTRATOR, reopen).exit() == 0) {
-            Await.within(Node.PATIENCE, "root can log in to " + name, () -> session.open().isEmpty());
+            Await.within(
+                    Node.PATIENCE,
+                    "root can log in to " + name,
+                    () -> session.open().isEmpty());
             failure = Optional.empty();
         }
         return failure;

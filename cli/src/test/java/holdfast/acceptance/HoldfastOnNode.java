@@ -22,7 +22,8 @@ public final class HoldfastOnNode implements AutoCloseable {
     public static final String PROGRAM = DIRECTORY + "/holdfast";
 
     /** Without a terminal, the end of a session does not end its programs. */
-    private static final String END_PROGRAM = "pkill -f %s || :".formatted(Shell.quote("^" + DIRECTORY + "/.*/bin/java "));
+    private static final String END_PROGRAM =
+            "pkill -f %s || :".formatted(Shell.quote("^" + DIRECTORY + "/.*/bin/java "));
 
     private static final String LAUNCHER = """
             #!/bin/sh

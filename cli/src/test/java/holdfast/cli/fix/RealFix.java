@@ -2,8 +2,6 @@ package holdfast.cli.fix;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.operation.fix.OperatorVerifier;
-import holdfast.operation.fix.OperatorGuard;
 import holdfast.audit.check.Check;
 import holdfast.audit.scan.Progress;
 import holdfast.audit.scan.Scan;
@@ -19,6 +17,8 @@ import holdfast.lab.container.RealNode;
 import holdfast.model.policy.Policies;
 import holdfast.model.policy.Policy;
 import holdfast.operation.fix.InventoryLogins;
+import holdfast.operation.fix.OperatorGuard;
+import holdfast.operation.fix.OperatorVerifier;
 import holdfast.operation.fix.Outcome;
 import holdfast.operation.fix.Plan;
 import holdfast.operation.fix.Planner;
@@ -184,7 +184,7 @@ final class RealFix {
                             .map(node -> new Assignment(target(node, user), wanted))
                             .toList());
             OperatorGuard guard = OperatorGuard.of(sessions(connector), List.of(), 4, false);
-return new Planner(sessions(connector), selected, templates, 4, List.of(), "tester", "lab", guard)
+            return new Planner(sessions(connector), selected, templates, 4, List.of(), "tester", "lab", guard)
                     .plan(scanned, InventoryLogins.READ_ONLY, List.of());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
