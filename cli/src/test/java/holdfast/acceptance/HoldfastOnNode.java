@@ -25,14 +25,6 @@ public final class HoldfastOnNode implements AutoCloseable {
     private static final String END_PROGRAM =
             "pkill -f %s || :".formatted(Shell.quote("^" + DIRECTORY + "/.*/bin/java "));
 
-    private static final String LAUNCHER = """
-            #!/bin/sh
-            cd %1$s/project || exit
-            export XDG_STATE_HOME="${XDG_STATE_HOME:-%1$s/state}" XDG_CONFIG_HOME=%1$s/config
-            exec %2$s -XX:TieredStopAtLevel=1 -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED \\
-                -Dholdfast.program="$0" -Dholdfast.launcher="$0" -Dholdfast.stdin.terminal=true -cp %3$s holdfast.cli.Main "$@"
-            """;
-
     private final Workspace workspace;
     private final Client client;
     private final CleanUp cleanUp;
@@ -67,7 +59,14 @@ public final class HoldfastOnNode implements AutoCloseable {
         String java = Shell.quote(DIRECTORY + javaHome + "/bin/java");
         assumeTrue(node.succeeds(java + " -version"), "this machine's Java does not run on the nodes");
         String copies = classPath.stream().map(entry -> DIRECTORY + entry).collect(Collectors.joining(":"));
-        node.write(PROGRAM, LAUNCHER.formatted(DIRECTORY, java, Shell.quote(copies)));
+        String launcher = """
+                #!/bin/sh
+                cd %1$s/project || exit
+                export XDG_STATE_HOME="${XDG_STATE_HOME:-%1$s/state}" XDG_CONFIG_HOME=%1$s/config
+                exec %2$s -XX:TieredStopAtLevel=1 -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED \\
+                    -Dholdfast.program="$0" -Dholdfast.launcher="$0" -Dholdfast.stdin.terminal=true -cp %3$s holdfast.cli.Main "$@"
+                """.formatted(DIRECTORY, java, Shell.quote(copies));
+        node.write(PROGRAM, launcher);
         node.sh("chmod 755 " + PROGRAM);
     }
 
