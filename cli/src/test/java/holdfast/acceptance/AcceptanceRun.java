@@ -81,8 +81,10 @@ final class AcceptanceRun implements Callable<Integer> {
         System.out.println("\n" + result);
         System.out.println("verify: this result has no addresses or secrets, and is saved in "
                 + workspace.write("result.md", result));
-        if (!table.isSuccess()) {
+        if (table.hasFailure()) {
             System.out.println("verify: FAILED. For the causes, search for FAILED in " + workspace.logFile());
+        } else if (!table.isSuccess()) {
+            System.out.println("verify: no scenario could run on this cluster. The table has the reasons.");
         }
         return table.isSuccess();
     }
@@ -98,6 +100,7 @@ final class AcceptanceRun implements Callable<Integer> {
         rows.put(
                 "holdfast",
                 "commit %s, on Java %d".formatted(commit, Runtime.version().feature()));
+        rows.put("Scenarios", scenarios.length == 0 ? "all" : "a selection");
         rows.putAll(Versions.of(cluster.fromEveryNode(node -> new Survey(node.call("versions.sh", "versions")))));
         return rows;
     }

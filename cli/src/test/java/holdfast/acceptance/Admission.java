@@ -96,7 +96,7 @@ final class Admission {
         for (String storage : marker.storages()) {
             if (!node.all("storage").contains(storage)) {
                 reasons.add(
-                        "The storage %s cannot be listed on %s, so its volumes are unknown. Activate it with the content 'Disk image', or remove it from the marker."
+                        "The storage %s cannot be listed on %s, so its volumes are unknown. Remove it from the marker, or set it up with the content 'Disk image'."
                                 .formatted(storage, node.name()));
             }
         }

@@ -109,7 +109,11 @@ final class ResultTable implements TestExecutionListener {
 
     /** A run in which nothing passed has shown nothing, so it is no success. */
     boolean isSuccess() {
-        return count(Result.FAILED) == 0 && count(Result.PASSED) > 0;
+        return !hasFailure() && count(Result.PASSED) > 0;
+    }
+
+    boolean hasFailure() {
+        return count(Result.FAILED) > 0;
     }
 
     private long count(Result result) {
