@@ -27,7 +27,8 @@ sub trace {
         $accounts{getpwuid(status_of($process, "Uid")) // ""} = 1;
         return add_tmux_clients($process, $child, $depth) if $name eq "tmux: server" && $depth < 3;
         return add_ssh($child, @chain[$i .. $#chain]) if $name =~ /^sshd(?:-session)?$/;
-        return add_web_shell(hex $1, $2) if title_of($process) =~ /^task UPID:[^:]+:\w+:\w+:([0-9A-F]{8}):vncshell::([^:\s]+):/;
+        my ($started, $user) = title_of($process) =~ /^task UPID:[^:]+:\w+:\w+:([0-9A-F]{8}):vncshell::([^:\s]+):/;
+        return add_web_shell(hex $started, $user) if defined $user;
         return add("console") if $name eq "login" && $i == $#chain;
     }
     return add("unknown");
@@ -59,9 +60,10 @@ sub add_web_shell {
     my ($started, $user) = @_;
     my %is_close = map { log_time($started + $_) => 1 } -1 .. 10;
     my ($log) = output("grep", "-hsE", '"POST [^ ]*/(termproxy|vncshell) ', "/var/log/pveproxy/access.log.1", "/var/log/pveproxy/access.log");
+    my $request = qr{"POST /api2/\w+/nodes/[^/]+/\w+ [^"]*" 200 };
     my %addresses;
     for (split /\n/, $log) {
-        my ($address, $time) = m{^(\S+) - \Q$user\E \[(\S+) [^]]*\] "POST /api2/\w+/nodes/[^/]+/\w+ [^"]*" 200 } or next;
+        my ($address, $time) = /^(\S+) - \Q$user\E \[(\S+) [^]]*\] $request/ or next;
         $addresses{$address} = 1 if $is_close{$time};
     }
     return add("web", keys %addresses == 1 ? keys %addresses : ());
