@@ -5,6 +5,7 @@ import static holdfast.acceptance.HoldfastOnNode.PROGRAM;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import holdfast.base.text.Shell;
 import holdfast.acceptance.HoldfastOnNode;
 import holdfast.acceptance.HoldfastOnNode.Session;
 import holdfast.acceptance.Node;
@@ -58,6 +59,7 @@ final class OnNodeScenarioTest extends Scenario {
         cluster.assumeNoWatchdog();
         cleanUp.removeAdministrator(cluster.nodes());
         cleanUp.restoreFirewall();
+        removeKeyFromOtherAccounts();
         HoldfastOnNode onNode = install();
 
         ExecOutcome init = onNode.start("root", init(PROGRAM, "--admin-user=" + ADMINISTRATOR))
@@ -74,6 +76,17 @@ final class OnNodeScenarioTest extends Scenario {
                 dynamicTest("… a fix waits for the owner's new login", () -> fix(onNode)),
                 dynamicTest("… the timer logs in to every member", () -> runTimer(onNode)),
                 dynamicTest("… undo does not remove the session's account", () -> undo(onNode)));
+    }
+
+    /** As on a new installation, the owner must have no other login than root's. */
+    private void removeKeyFromOtherAccounts() {
+        String search = "grep -lsF %s /home/*/.ssh/authorized_keys || :".formatted(Shell.quote(keyText(cluster.publicKey())));
+        for (Node node : cluster.nodes()) {
+            for (String file : node.sh(search).lines().toList()) {
+                cleanUp.restore(node, "", file);
+                node.sh("rm " + Shell.quote(file));
+            }
+        }
     }
 
     private static String keyText(String line) {
