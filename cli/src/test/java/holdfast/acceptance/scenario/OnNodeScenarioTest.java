@@ -5,11 +5,11 @@ import static holdfast.acceptance.HoldfastOnNode.PROGRAM;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
-import holdfast.base.text.Shell;
 import holdfast.acceptance.HoldfastOnNode;
 import holdfast.acceptance.HoldfastOnNode.Session;
 import holdfast.acceptance.Node;
 import holdfast.acceptance.Scenario;
+import holdfast.base.text.Shell;
 import holdfast.lab.container.ExecOutcome;
 import java.util.List;
 import java.util.UUID;
@@ -80,7 +80,8 @@ final class OnNodeScenarioTest extends Scenario {
 
     /** As on a new installation, the owner must have no other login than root's. */
     private void removeKeyFromOtherAccounts() {
-        String search = "grep -lsF %s /home/*/.ssh/authorized_keys || :".formatted(Shell.quote(keyText(cluster.publicKey())));
+        String search =
+                "grep -lsF %s /home/*/.ssh/authorized_keys || :".formatted(Shell.quote(keyText(cluster.publicKey())));
         for (Node node : cluster.nodes()) {
             for (String file : node.sh(search).lines().toList()) {
                 cleanUp.restore(node, "", file);
