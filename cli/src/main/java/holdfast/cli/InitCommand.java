@@ -50,6 +50,7 @@ import holdfast.cli.settings.Trust;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
 import holdfast.inventory.discovery.Discovered;
+import holdfast.remote.session.Controller;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -208,7 +209,8 @@ final class InitCommand implements Callable<Integer> {
             store.address();
         }
         Project project = new Project(directory == null ? Path.of(".") : directory);
-        if (!Boolean.FALSE.equals(trust) && !Files.exists(project.settings())) {
+        boolean wantsNewTrustedProject = !Boolean.FALSE.equals(trust) && !Files.exists(project.settings());
+        if (wantsNewTrustedProject && Controller.ifProxmox().isPresent()) {
             Trust.requireSafeUnderSudo(project.directory());
         }
         List<MemberAddress> seeds =
