@@ -22,6 +22,7 @@ import holdfast.model.policy.PolicyFiles;
 import holdfast.model.policy.PolicyKeys;
 import holdfast.model.policy.PolicyTarget;
 import holdfast.model.policy.ShortRemovals;
+import holdfast.model.policy.ValueSyntax;
 import holdfast.operation.fix.PlannedFile;
 import java.io.PrintStream;
 import java.util.ArrayList;
@@ -167,8 +168,8 @@ abstract class EntryCommand implements Callable<Integer> {
             // The file has a misspelled key.
             return entry;
         }
-        PolicyKeys.Type type = definitionOf(key).type();
-        if (type instanceof PolicyKeys.Type.Waivers) {
+        ValueSyntax type = definitionOf(key).type();
+        if (type instanceof ValueSyntax.Waivers) {
             throw new UsageError(
                     "policy does not edit waivers; delete one in the policy file, and add or renew one with holdfast waive");
         }
@@ -184,7 +185,7 @@ abstract class EntryCommand implements Callable<Integer> {
             entry = ShortRemovals.completed(
                     files, loaded.hosts().stream().map(Host::policy).distinct().toList(), entry);
         }
-        if (type instanceof PolicyKeys.Type.Maps maps
+        if (type instanceof ValueSyntax.Maps maps
                 && !isEmptyList
                 && !entry.values().stream().allMatch(EntryCommand::isMap)) {
             String fields = maps.fields().stream()

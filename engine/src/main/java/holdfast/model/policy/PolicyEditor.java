@@ -48,7 +48,7 @@ public final class PolicyEditor {
         // One part at a time, because each can be in another item or layer. An administrator has only one item.
         boolean isDivided = (entry.operation() == PolicyEntry.Operation.REMOVE
                         || entry.key().equals(ListItems.ADMINS))
-                && entry.definition().orElseThrow().type() instanceof PolicyKeys.Type.Maps;
+                && entry.definition().orElseThrow().type() instanceof ValueSyntax.Maps;
         Optional<PolicyFiles> edited = Optional.of(files);
         for (String value : entry.values()) {
             for (String item : isDivided ? list.divided(entry.yaml(value)) : List.of(value)) {

@@ -109,8 +109,8 @@ public record PolicyEntry(Operation operation, String key, List<String> values, 
     }
 
     public boolean isList() {
-        PolicyKeys.Type type = definition().map(PolicyKeys.Key::type).orElse(null);
-        return type instanceof PolicyKeys.Type.ListOf || type instanceof PolicyKeys.Type.Maps;
+        ValueSyntax type = definition().map(PolicyKeys.Key::type).orElse(null);
+        return type instanceof ValueSyntax.ListOf || type instanceof ValueSyntax.Maps;
     }
 
     /** Whether it is an approval, an exemption or an address, which another cluster must not inherit. */
@@ -152,11 +152,11 @@ public record PolicyEntry(Operation operation, String key, List<String> values, 
 
     /** Returns one value as YAML on one line. */
     String yaml(String value) {
-        PolicyKeys.Type type = definition().map(PolicyKeys.Key::type).orElse(null);
-        if (type instanceof PolicyKeys.Type.Maps || type instanceof PolicyKeys.Type.Variables) {
+        ValueSyntax type = definition().map(PolicyKeys.Key::type).orElse(null);
+        if (type instanceof ValueSyntax.Maps || type instanceof ValueSyntax.Variables) {
             return YamlEditor.oneLine(value).orElseGet(() -> YamlWriter.line(value));
         }
-        boolean isFlag = type instanceof PolicyKeys.Type.Flag && value.matches("true|false|yes|no");
+        boolean isFlag = type instanceof ValueSyntax.Flag && value.matches("true|false|yes|no");
         return isFlag || value.matches("0|[1-9]\\d{0,8}") ? value : YamlWriter.line(value);
     }
 

@@ -2,277 +2,21 @@ package holdfast.model.policy;
 
 import holdfast.base.text.BackupTarget;
 import holdfast.base.text.Cidr;
-import holdfast.base.text.Clean;
-import holdfast.base.text.Names;
 import holdfast.base.text.PublicKeyLine;
 import holdfast.base.text.Recipient;
 import holdfast.model.access.AccessList;
 import holdfast.model.access.Principal;
 import holdfast.model.access.Tenant;
-import holdfast.model.access.UserConfig;
-import java.time.DateTimeException;
+import holdfast.model.policy.ValueSyntax.Field;
 import java.time.LocalDate;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /** All policy keys. The reader, the JSON Schema and the reference page are derived from this table. */
 public final class PolicyKeys {
-
-    /** The values that a key accepts. */
-    public sealed interface Type {
-        /** Describes the valid values. */
-        String expected();
-
-        /** One of these words. If they include {@code yes} and {@code no}, YAML booleans are accepted for them. */
-        record Choice(List<String> words) implements Type {
-            @Override
-            public String expected() {
-                return String.join(" | ", words);
-            }
-        }
-
-        /** A boolean. */
-        record Flag() implements Type {
-            @Override
-            public String expected() {
-                return "true | false";
-            }
-        }
-
-        /** An integer from {@code min} to {@code max}. */
-        record IntegerRange(int min, int max) implements Type {
-            @Override
-            public String expected() {
-                return "an integer from " + min + " to " + max;
-            }
-        }
-
-        /** A list without duplicates. */
-        record ListOf(Item item) implements Type {
-            @Override
-            public String expected() {
-                return "a list of " + item.plural;
-            }
-        }
-
-        /** A single string. */
-        record One(Item item) implements Type {
-            @Override
-            public String expected() {
-                return item.singular;
-            }
-        }
-
-        /** A certificate file on the controller; empty for none. */
-        record CaFilePath() implements Type {
-            @Override
-            public String expected() {
-                return "the path of a certificate file (PEM)";
-            }
-        }
-
-        /**
-         * A list of maps.
-         *
-         * @param one what each map represents, with its article
-         * @param fields the allowed fields, in reference order
-         */
-        record Maps(String one, List<Field> fields) implements Type {
-            public Maps {
-                fields = List.copyOf(fields);
-            }
-
-            @Override
-            public String expected() {
-                return "a list of maps with " + fields.stream().map(Field::name).collect(Collectors.joining(", "));
-            }
-        }
-
-        /** The variables of check files. */
-        record Variables() implements Type {
-            @Override
-            public String expected() {
-                return "a map of names to values or lists of values";
-            }
-        }
-
-        /** The list of waivers. */
-        record Waivers() implements Type {
-            @Override
-            public String expected() {
-                return "a list of maps, each with " + String.join(", ", WAIVER_KEYS) + ", and optionally subjects";
-            }
-        }
-    }
-
-    /**
-     * A field of a map in a list.
-     *
-     * @param required whether the field is mandatory
-     */
-    public record Field(String name, Type type, boolean required, String doc) {}
-
-    /** The format of a string value or list item. */
-    public enum Item {
-        USER("a Linux user name such as ops", "Linux user names", "^[a-z_][a-z0-9_-]{0,31}$"),
-        ADMIN_USER(
-                "a Linux user name other than root, such as ops, or an empty string",
-                "Linux user names other than root",
-                "^(?!root$)([a-z_][a-z0-9_-]{0,31})?$"),
-        PUBLIC_KEY(
-                "an SSH public key without options, such as the line in ~/.ssh/id_ed25519.pub",
-                "SSH public keys without options",
-                PublicKeyLine.SYNTAX),
-        SERVER("a host name or address", "host names or addresses", "^[A-Za-z0-9_:][A-Za-z0-9_.:-]*$"),
-        ADDRESS("an IP address", "IP addresses", "^[0-9A-Fa-f.:]+$"),
-        FINGERPRINT(
-                "an SSH key fingerprint such as SHA256:47DEQpj8HBSa+/TImW+5JCeuQeRkm5NMpJWZG3hSuFU, or the word host.admins",
-                "SSH key fingerprints as printed by ssh-keygen -l, or the word host.admins",
-                "^(SHA256:[A-Za-z0-9+/]{43}|host[.]admins)$"),
-        GUEST(
-                "a guest ID such as 100, or a pool such as pool:lab",
-                "guest IDs such as 100, or pools such as pool:lab",
-                "^([1-9][0-9]{2,8}|pool:[A-Za-z0-9._-]+(/[A-Za-z0-9._-]+){0,2})$"),
-        BACKUP_KEY(
-                "a backup key fingerprint such as 4a:5b:6c:7d:8e:9f:a0:b1",
-                "backup key fingerprints as printed by proxmox-backup-client key show",
-                "^[0-9a-fA-F]{2}(:[0-9a-fA-F]{2}){7,31}$"),
-        PORT("a port such as 443", "ports such as 443", "^[0-9]{1,5}$"),
-        PORT_RANGE(
-                "a port such as 443, or a range such as '6000:6010'",
-                "ports and ranges such as 443, '6000:6010'",
-                "^[1-9][0-9]{0,4}(:[1-9][0-9]{0,4})?$"),
-        PROTOCOL(
-                "tcp, udp, sctp, icmp, ipv6-icmp, gre, esp, ah, ospf, vrrp, or a protocol number",
-                "IP protocols",
-                "^(tcp|udp|sctp|icmp|ipv6-icmp|gre|esp|ah|ospf|vrrp|[1-9][0-9]?|1[0-9][0-9]|2[0-4][0-9]|25[0-4])$"),
-        NETWORK("a network such as 10.0.0.0/24", "networks such as 10.0.0.0/24", "^[0-9A-Fa-f.:]+(/[0-9]{1,3})?$"),
-        SUBJECT(
-                "a user, group or token such as alice@pve, @ops or ci@pve!deploy",
-                "users, groups and tokens such as alice@pve, @ops, ci@pve!deploy",
-                "^(@[A-Za-z0-9._-]+|[^\\s:/]+@[A-Za-z][A-Za-z0-9._-]+(![A-Za-z][A-Za-z0-9._-]+)?)$"),
-        USER_ID("a user such as alice@pve", "users such as alice@pve", "^[^\\s:/]+@[A-Za-z][A-Za-z0-9._-]+$"),
-        TOKEN_ID(
-                "a token such as ci@pve!deploy",
-                "tokens such as ci@pve!deploy",
-                "^[^\\s:/]+@[A-Za-z][A-Za-z0-9._-]+![A-Za-z][A-Za-z0-9._-]+$"),
-        FRAMEWORK("a framework such as cis", "frameworks such as cis", "^[a-z][a-z0-9-]{0,39}$"),
-        REALM("a realm such as pam", "realms such as pam", "^[A-Za-z][A-Za-z0-9._-]+$"),
-        NAME(
-                "a name (letters, digits, '.', '_' and '-')",
-                "names (letters, digits, '.', '_' and '-')",
-                "^[A-Za-z0-9._-]+$"),
-        POOL(
-                "a pool such as prod or prod/web",
-                "pools such as prod or prod/web",
-                "^[A-Za-z0-9._-]+(/[A-Za-z0-9._-]+){0,2}$"),
-        PATH("an ACL path such as /vms/100", "ACL paths such as /vms/100", "^/[A-Za-z0-9._/-]*$"),
-        CLUSTER(
-                "a cluster name or the SHA-256 of its CA",
-                "cluster names or the SHA-256 of their CAs",
-                "^[A-Za-z0-9][A-Za-z0-9:._-]{0,94}$"),
-        BACKUP_TARGET(
-                "a directory such as /mnt/pve/nas/holdfast or root@backup.example.com:/srv/pve, or an empty string",
-                "directories",
-                "^(|([A-Za-z0-9_][A-Za-z0-9_.-]*@?[A-Za-z0-9_.-]*:)?(/[A-Za-z0-9_.@+-]+)+)$"),
-        RECIPIENT(
-                "an age public key (age1…) or a GPG key fingerprint",
-                "age public keys (age1…) or GPG key fingerprints",
-                "^(age1[a-z0-9]{20,200}|[0-9A-F]{40})$"),
-        SUDO_COMMAND(
-                "a command with its full path, such as /usr/sbin/smartctl -a /dev/*",
-                "commands with their full paths",
-                "^(/|\\^|sudoedit )[^\\x00-\\x1f]{1,500}$"),
-        CHANNEL("enterprise, no-subscription, or an empty string", "channels", "^(|enterprise|no-subscription)$"),
-        COLLECTOR(
-                "a host and port such as logs.example.com:6514, or an empty string",
-                "hosts and ports",
-                "^(|([A-Za-z0-9][A-Za-z0-9.-]{0,252}|\\[[0-9A-Fa-f:.]{2,45}\\]):[1-9][0-9]{0,4})$"),
-        COMMAND("a command on one line, or an empty string", "commands", "^[^\\x00-\\x1f]{0,1000}$"),
-        LINE("a single line of text", "single lines of text", "^[^\\n\\r]{1,500}$"),
-        OPTIONAL_DAY("a date such as 2026-12-31, or an empty string", "dates", "^(|[0-9]{4}-[0-9]{2}-[0-9]{2})$"),
-        DAY("a date such as 2026-12-31", "dates such as 2026-12-31", "^[0-9]{4}-[0-9]{2}-[0-9]{2}$");
-
-        private final String singular;
-        private final String plural;
-        final String pattern;
-
-        Item(String singular, String plural, String pattern) {
-            this.singular = singular;
-            this.plural = plural;
-            this.pattern = pattern;
-        }
-
-        /** Returns why {@code text} is not a valid item; empty if it is valid. */
-        Optional<String> validationError(String text) {
-            boolean valid = switch (this) {
-                case USER -> Names.isLinuxUser(text);
-                case ADMIN_USER -> text.isEmpty() || (Names.isLinuxUser(text) && !text.equals("root"));
-                case PUBLIC_KEY -> PublicKeyLine.parse(text).isPresent();
-                case SERVER -> Names.isHost(text);
-                case ADDRESS -> Cidr.address(text).isPresent();
-                case PORT -> text.matches("[1-9]\\d{0,4}") && Integer.parseInt(text) <= 65_535;
-                case PORT_RANGE ->
-                    text.matches(pattern)
-                            && PrivateService.last(text) <= 65_535
-                            && (!text.contains(":") || PrivateService.first(text) < PrivateService.last(text));
-                case NETWORK -> Cidr.parse(text).isPresent();
-                case SUBJECT -> Principal.parse(text).isPresent();
-                case USER_ID -> Principal.isUser(text);
-                case TOKEN_ID -> Principal.isToken(text);
-                case REALM -> Principal.isRealm(text);
-                case PATH -> UserConfig.path(text).filter(text::equals).isPresent();
-                case DAY -> isDay(text);
-                case OPTIONAL_DAY -> text.isEmpty() || isDay(text);
-                case LINE -> !text.isBlank() && text.length() <= 500 && text.equals(Clean.line(text));
-                case BACKUP_TARGET -> text.isEmpty() || BackupTarget.parse(text).isPresent();
-                case RECIPIENT -> Recipient.parse(text).isPresent();
-                case NAME,
-                        PROTOCOL,
-                        CHANNEL,
-                        COLLECTOR,
-                        COMMAND,
-                        FRAMEWORK,
-                        POOL,
-                        CLUSTER,
-                        FINGERPRINT,
-                        GUEST,
-                        BACKUP_KEY,
-                        SUDO_COMMAND -> text.matches(pattern);
-            };
-            if (valid) {
-                return Optional.empty();
-            }
-            if (this == RECIPIENT && text.startsWith("AGE-SECRET-KEY")) {
-                return Optional.of(
-                        "this is a private key, which decrypts all backups and must not be in a policy; get the public key with age-keygen -y");
-            }
-            if (this == PUBLIC_KEY) {
-                // Do not repeat the value, which could be a private key.
-                return Optional.of("this item is not " + singular
-                        + (text.matches("(?s).*(\\s(ssh|ecdsa|sk)-|-cert-v01@).*")
-                                ? "; for a key with options or a certificate, create the account yourself, then list it in host.root_users, and the fingerprint of the key or its CA in sshd.authorized_keys"
-                                : ""));
-            }
-            Optional<Cidr> network = this == NETWORK ? Cidr.enclosing(text) : Optional.empty();
-            return Optional.of(network.map(enclosing -> text + " has host bits set: use " + enclosing
-                            + " for that entire network, or correct the prefix length")
-                    .orElseGet(() -> "\"" + text + "\" is not " + singular));
-        }
-    }
-
-    private static boolean isDay(String text) {
-        try {
-            return text.length() == 10 && LocalDate.parse(text).getYear() > 0;
-        } catch (DateTimeException e) {
-            return false;
-        }
-    }
 
     /** Whether a value also suits a cluster that is added to the fleet. */
     public enum Scope {
@@ -289,7 +33,7 @@ public final class PolicyKeys {
      * @param get returns the key's value in a merged policy: a string, number, boolean or list of these
      * @param doc the description, in one or two sentences
      */
-    public record Key(String path, Scope scope, Type type, Function<Policy, Object> get, String doc) {
+    public record Key(String path, Scope scope, ValueSyntax type, Function<Policy, Object> get, String doc) {
         String section() {
             return path.contains(".") ? path.substring(0, path.indexOf('.')) : "";
         }
@@ -306,139 +50,162 @@ public final class PolicyKeys {
 
     static final List<String> WAIVER_KEYS = List.of("check", "nodes", "reason", "owner", "expires");
 
-    private static final Type ROOT_LOGIN = new Type.Choice(List.of("no", "prohibit-password", "yes"));
-    private static final Type FLAG = new Type.Flag();
-    private static final Type DAYS = new Type.IntegerRange(0, 3650);
-    private static final Type LIMIT = new Type.IntegerRange(1, 100_000_000);
-    private static final Type MILLISECONDS = new Type.IntegerRange(1, 3_600_000);
+    private static final ValueSyntax ROOT_LOGIN = new ValueSyntax.Choice(List.of("no", "prohibit-password", "yes"));
+    private static final ValueSyntax FLAG = new ValueSyntax.Flag();
+    private static final ValueSyntax DAYS = new ValueSyntax.IntegerRange(0, 3650);
+    private static final ValueSyntax LIMIT = new ValueSyntax.IntegerRange(1, 100_000_000);
+    private static final ValueSyntax MILLISECONDS = new ValueSyntax.IntegerRange(1, 3_600_000);
 
-    private static Field required(String name, Item item, String doc) {
-        return new Field(name, new Type.One(item), true, doc);
+    private static Field required(String name, ItemFormat item, String doc) {
+        return new Field(name, new ValueSyntax.One(item), true, doc);
     }
 
-    private static Field optional(String name, Item item, String doc) {
-        return new Field(name, new Type.One(item), false, doc);
+    private static Field optional(String name, ItemFormat item, String doc) {
+        return new Field(name, new ValueSyntax.One(item), false, doc);
     }
 
-    private static Field listField(String name, Item item, String doc) {
-        return new Field(name, new Type.ListOf(item), false, doc);
+    private static Field listField(String name, ItemFormat item, String doc) {
+        return new Field(name, new ValueSyntax.ListOf(item), false, doc);
     }
 
     private static Field flag(String name, String doc) {
         return new Field(name, FLAG, false, doc);
     }
 
-    private static final Type ADMINS = new Type.Maps(
+    private static final ValueSyntax ADMINS = new ValueSyntax.Maps(
             "an administrator",
             List.of(
-                    required("name", Item.USER, "the name of the Linux account"),
+                    required("name", ItemFormat.USER, "the name of the Linux account"),
                     new Field(
                             "keys",
-                            new Type.ListOf(Item.PUBLIC_KEY),
+                            new ValueSyntax.ListOf(ItemFormat.PUBLIC_KEY),
                             true,
                             "its SSH public keys, each as the line from its .pub file")));
 
-    private static final Type PASSWORD_LOGINS = new Type.Maps(
+    private static final ValueSyntax PASSWORD_LOGINS = new ValueSyntax.Maps(
             "a login",
             List.of(
-                    required("user", Item.USER, "the name of the Linux account"),
-                    new Field("from", new Type.ListOf(Item.NETWORK), true, "the addresses that it logs in from")));
+                    required("user", ItemFormat.USER, "the name of the Linux account"),
+                    new Field(
+                            "from",
+                            new ValueSyntax.ListOf(ItemFormat.NETWORK),
+                            true,
+                            "the addresses that it logs in from")));
 
-    private static final Type PRIVATE_SERVICES = new Type.Maps(
+    private static final ValueSyntax PRIVATE_SERVICES = new ValueSyntax.Maps(
             "a service",
             List.of(
-                    required("protocol", Item.PROTOCOL, "the IP protocol"),
-                    listField("ports", Item.PORT_RANGE, "required for tcp, udp and sctp"),
-                    new Field("from", new Type.ListOf(Item.NETWORK), true, "the addresses of its clients")));
+                    required("protocol", ItemFormat.PROTOCOL, "the IP protocol"),
+                    listField("ports", ItemFormat.PORT_RANGE, "required for tcp, udp and sctp"),
+                    new Field(
+                            "from", new ValueSyntax.ListOf(ItemFormat.NETWORK), true, "the addresses of its clients")));
 
-    private static final Type TENANTS = new Type.Maps(
+    private static final ValueSyntax TENANTS = new ValueSyntax.Maps(
             "a tenant",
             List.of(
-                    required("name", Item.LINE, "the name shown in reports"),
-                    new Field("members", new Type.ListOf(Item.SUBJECT), true, "the tenant's groups, users and tokens"),
-                    listField("pools", Item.POOL, "the tenant's pools, including their members"),
-                    listField("storages", Item.NAME, "the storages that the tenant may use"),
-                    listField("paths", Item.PATH, "additional ACL paths, including everything below them"),
+                    required("name", ItemFormat.LINE, "the name shown in reports"),
+                    new Field(
+                            "members",
+                            new ValueSyntax.ListOf(ItemFormat.SUBJECT),
+                            true,
+                            "the tenant's groups, users and tokens"),
+                    listField("pools", ItemFormat.POOL, "the tenant's pools, including their members"),
+                    listField("storages", ItemFormat.NAME, "the storages that the tenant may use"),
+                    listField("paths", ItemFormat.PATH, "additional ACL paths, including everything below them"),
                     new Field("max_memory_gib", LIMIT, false, "the total memory of the guests in its pools, in GiB"),
                     new Field("max_cores", LIMIT, false, "their total number of virtual CPUs"),
                     new Field("max_disk_gib", LIMIT, false, "the total size of their disks, in GiB")));
 
-    private static final Type LISTS = new Type.Maps(
+    private static final ValueSyntax LISTS = new ValueSyntax.Maps(
             "an access list",
             List.of(
                     optional(
                             "cluster",
-                            Item.CLUSTER,
+                            ItemFormat.CLUSTER,
                             "the cluster name, the SHA-256 of its CA, or a standalone node's name; if omitted, the list applies to every cluster"),
                     new Field(
                             "users",
-                            new Type.Maps(
+                            new ValueSyntax.Maps(
                                     "a user",
                                     List.of(
-                                            required("id", Item.USER_ID, "the user ID"),
+                                            required("id", ItemFormat.USER_ID, "the user ID"),
                                             flag("enabled", "whether the user may log in (default: true)"),
                                             optional(
-                                                    "expires", Item.DAY, "the last day on which the user may log in"))),
+                                                    "expires",
+                                                    ItemFormat.DAY,
+                                                    "the last day on which the user may log in"))),
                             false,
                             "all users"),
                     new Field(
                             "groups",
-                            new Type.Maps(
+                            new ValueSyntax.Maps(
                                     "a group",
                                     List.of(
-                                            required("name", Item.NAME, "the name"),
-                                            listField("members", Item.USER_ID, "the users in the group"))),
+                                            required("name", ItemFormat.NAME, "the name"),
+                                            listField("members", ItemFormat.USER_ID, "the users in the group"))),
                             false,
                             "all groups"),
                     new Field(
                             "tokens",
-                            new Type.Maps(
+                            new ValueSyntax.Maps(
                                     "a token",
                                     List.of(
-                                            required("id", Item.TOKEN_ID, "the full token ID"),
+                                            required("id", ItemFormat.TOKEN_ID, "the full token ID"),
                                             optional(
-                                                    "owner", Item.LINE, "the person or team responsible for the token"),
-                                            optional("purpose", Item.LINE, "what the token is used for"),
+                                                    "owner",
+                                                    ItemFormat.LINE,
+                                                    "the person or team responsible for the token"),
+                                            optional("purpose", ItemFormat.LINE, "what the token is used for"),
                                             listField(
-                                                    "scope", Item.PATH, "the ACL paths that the token is intended for"),
-                                            optional("created", Item.DAY, "the date on which the token was created"),
+                                                    "scope",
+                                                    ItemFormat.PATH,
+                                                    "the ACL paths that the token is intended for"),
+                                            optional(
+                                                    "created",
+                                                    ItemFormat.DAY,
+                                                    "the date on which the token was created"),
                                             optional(
                                                     "rotated",
-                                                    Item.DAY,
+                                                    ItemFormat.DAY,
                                                     "the date on which the current secret was issued"),
                                             optional(
-                                                    "expires", Item.DAY, "the last day on which the token may be used"),
+                                                    "expires",
+                                                    ItemFormat.DAY,
+                                                    "the last day on which the token may be used"),
                                             flag(
                                                     "privilege_separation",
                                                     "whether privilege separation is enabled (default: true)"),
                                             flag(
                                                     "in_use",
                                                     "whether something depends on the token; if true, a fix removes it only with --revoke"),
-                                            listField("from", Item.NETWORK, "the networks that the token is used from"),
+                                            listField(
+                                                    "from",
+                                                    ItemFormat.NETWORK,
+                                                    "the networks that the token is used from"),
                                             new Field(
                                                     "rotate_days",
-                                                    new Type.IntegerRange(1, 3650),
+                                                    new ValueSyntax.IntegerRange(1, 3650),
                                                     false,
                                                     "the maximum age of the secret in days, also for the token's successors (default: access.token_rotation_days)"))),
                             false,
                             "all API tokens"),
                     new Field(
                             "roles",
-                            new Type.Maps(
+                            new ValueSyntax.Maps(
                                     "a role",
                                     List.of(
-                                            required("name", Item.NAME, "the name"),
-                                            listField("privileges", Item.NAME, "the role's privileges"))),
+                                            required("name", ItemFormat.NAME, "the name"),
+                                            listField("privileges", ItemFormat.NAME, "the role's privileges"))),
                             false,
                             "all custom roles"),
                     new Field(
                             "acl",
-                            new Type.Maps(
+                            new ValueSyntax.Maps(
                                     "an ACL entry",
                                     List.of(
-                                            required("path", Item.PATH, "the ACL path"),
-                                            required("subject", Item.SUBJECT, "the user, group or token"),
-                                            required("role", Item.NAME, "the role granted"),
+                                            required("path", ItemFormat.PATH, "the ACL path"),
+                                            required("subject", ItemFormat.SUBJECT, "the user, group or token"),
+                                            required("role", ItemFormat.NAME, "the role granted"),
                                             flag(
                                                     "propagate",
                                                     "whether the entry also applies below the path (default: true)"))),
@@ -449,13 +216,13 @@ public final class PolicyKeys {
             new Key(
                     "profile",
                     Scope.FLEET,
-                    new Type.Choice(PROFILES),
+                    new ValueSyntax.Choice(PROFILES),
                     Policy::profile,
                     "The built-in profile that provides the defaults for all other keys."),
             new Key(
                     "checks_version",
                     Scope.FLEET,
-                    new Type.Choice(CHECKS_VERSIONS),
+                    new ValueSyntax.Choice(CHECKS_VERSIONS),
                     Policy::checksVersion,
                     "The [set of built-in checks](baselines.md#new-checks) that counts. Later checks are shown as new, and affect neither the exit code nor fixes."),
             new Key(
@@ -473,7 +240,7 @@ public final class PolicyKeys {
             new Key(
                     LoginExceptions.ROOT_KEY,
                     Scope.CLUSTER,
-                    new Type.ListOf(Item.NETWORK),
+                    new ValueSyntax.ListOf(ItemFormat.NETWORK),
                     p -> texts(p.sshd().exceptions().rootFrom()),
                     "Addresses and networks from which root must be able to log in with a key, such as a backup server or an Ansible controller. The firewall keeps SSH open for them. Their keys still need approval in sshd.authorized_keys."),
             new Key(
@@ -493,25 +260,25 @@ public final class PolicyKeys {
             new Key(
                     "sshd.max_auth_tries",
                     Scope.FLEET,
-                    new Type.IntegerRange(1, 100),
+                    new ValueSyntax.IntegerRange(1, 100),
                     p -> p.sshd().maxAuthTries(),
                     "The maximum number of authentication attempts per connection. Each key that an SSH agent offers counts as one attempt."),
             new Key(
                     "sshd.break_glass",
                     Scope.FLEET,
-                    new Type.ListOf(Item.USER),
+                    new ValueSyntax.ListOf(ItemFormat.USER),
                     p -> p.sshd().breakGlass(),
                     "Users that must be able to log in with a key and become root. A fix that could cut off access tests these logins after the change; a fix for sshd also tests them beforehand. An empty list means the user that holdfast logs in as."),
             new Key(
                     "sshd.authorized_keys",
                     Scope.CLUSTER,
-                    new Type.ListOf(Item.FINGERPRINT),
+                    new ValueSyntax.ListOf(ItemFormat.FINGERPRINT),
                     p -> p.sshd().authorizedKeys(),
                     "The approved SSH keys for root and for users that can become root, in addition to one key per cluster member and the key that holdfast uses. The keys in host.admins are approved too, so do not repeat them: the entry host.admins represents them. If the list is empty, other keys are a low-severity finding, and a fix does not remove them."),
             new Key(
                     "time.servers",
                     Scope.FLEET,
-                    new Type.ListOf(Item.SERVER),
+                    new ValueSyntax.ListOf(ItemFormat.SERVER),
                     p -> p.time().servers(),
                     "The time servers to configure when applying a fix. fix --reconcile replaces those of an earlier fix. An empty list keeps the node's current servers."),
             new Key(
@@ -529,13 +296,13 @@ public final class PolicyKeys {
             new Key(
                     "pveproxy.port",
                     Scope.FLEET,
-                    new Type.IntegerRange(1, 65535),
+                    new ValueSyntax.IntegerRange(1, 65535),
                     p -> p.pveproxy().port(),
                     "The TCP port of the API and web interface."),
             new Key(
                     "pveproxy.addresses",
                     Scope.CLUSTER,
-                    new Type.ListOf(Item.ADDRESS),
+                    new ValueSyntax.ListOf(ItemFormat.ADDRESS),
                     p -> p.pveproxy().addresses(),
                     "The addresses that pveproxy may listen on. An empty list means all addresses, or the node's LISTEN_IP."),
             new Key(
@@ -547,13 +314,13 @@ public final class PolicyKeys {
             new Key(
                     "firewall.input_policy",
                     Scope.FLEET,
-                    new Type.Choice(List.of("ACCEPT", "REJECT", "DROP")),
+                    new ValueSyntax.Choice(List.of("ACCEPT", "REJECT", "DROP")),
                     p -> p.firewall().inputPolicy().name(),
                     "The action for incoming packets that match no rule. If set to DROP, REJECT is also accepted."),
             new Key(
                     "firewall.admin_networks",
                     Scope.FLEET,
-                    new Type.ListOf(Item.NETWORK),
+                    new ValueSyntax.ListOf(ItemFormat.NETWORK),
                     p -> p.firewall().adminNetworks().stream()
                             .map(Cidr::toString)
                             .toList(),
@@ -561,13 +328,13 @@ public final class PolicyKeys {
             new Key(
                     Policy.Firewall.REQUIRE_NETWORKS,
                     Scope.FLEET,
-                    new Type.Flag(),
+                    new ValueSyntax.Flag(),
                     p -> p.firewall().requiresAdminNetworks(),
                     "Whether the firewall fix is refused while admin_networks is empty, if it would limit SSH to the address that holdfast runs from. init sets it if you decline the admin networks."),
             new Key(
                     "firewall.public_ports",
                     Scope.CLUSTER,
-                    new Type.ListOf(Item.PORT),
+                    new ValueSyntax.ListOf(ItemFormat.PORT),
                     p -> p.firewall().publicPorts().stream()
                             .map(String::valueOf)
                             .toList(),
@@ -607,37 +374,37 @@ public final class PolicyKeys {
             new Key(
                     "certificates.names",
                     Scope.CLUSTER,
-                    new Type.ListOf(Item.SERVER),
+                    new ValueSyntax.ListOf(ItemFormat.SERVER),
                     p -> p.certificates().names(),
                     "The names and addresses that clients use for the API, in addition to the node's own. The certificate must be valid for all of them."),
             new Key(
                     "certificates.ca_file",
                     Scope.FLEET,
-                    new Type.CaFilePath(),
+                    new ValueSyntax.CaFilePath(),
                     p -> p.certificates().caFile().path(),
                     "A file on the controller with the root CAs that your browsers and API clients trust, in addition to those that the nodes trust. A relative path is resolved from the file that sets this key."),
             new Key(
                     "host.root_users",
                     Scope.CLUSTER,
-                    new Type.ListOf(Item.USER),
+                    new ValueSyntax.ListOf(ItemFormat.USER),
                     p -> p.host().rootUsers(),
                     "Linux users that may become root, in addition to root, the users in sshd.break_glass and the user that holdfast logs in as."),
             new Key(
                     "host.accepted_sudo_commands",
                     Scope.CLUSTER,
-                    new Type.ListOf(Item.SUDO_COMMAND),
+                    new ValueSyntax.ListOf(ItemFormat.SUDO_COMMAND),
                     p -> p.host().acceptedSudoCommands(),
                     "Commands that any account may run with sudo without being treated as having root access, written as sudo -l prints them. A program listed without arguments matches every rule for that program."),
             new Key(
                     "host.admin_user",
                     Scope.FLEET,
-                    new Type.One(Item.ADMIN_USER),
+                    new ValueSyntax.One(ItemFormat.ADMIN_USER),
                     p -> p.host().adminUser().orElse(""),
                     "The administrator account that a fix creates on each node, with sudo and without a password. holdfast then logs in with it instead of root. An empty string means no such account."),
             new Key(
                     "host.admin_keys",
                     Scope.FLEET,
-                    new Type.ListOf(Item.PUBLIC_KEY),
+                    new ValueSyntax.ListOf(ItemFormat.PUBLIC_KEY),
                     p -> p.host().adminKeys().stream().map(PublicKeyLine::text).toList(),
                     "The SSH public keys of host.admin_user, each given as the line from its .pub file. They count as approved keys."),
             new Key(
@@ -655,13 +422,13 @@ public final class PolicyKeys {
             new Key(
                     Policy.Fail2ban.REQUIRED,
                     Scope.FLEET,
-                    new Type.Flag(),
+                    new ValueSyntax.Flag(),
                     p -> p.host().fail2ban().isRequired(),
                     "Whether fail2ban must protect SSH and the API before any attack. The fix of host.brute-force then installs it."),
             new Key(
                     Policy.Fail2ban.EXEMPT,
                     Scope.CLUSTER,
-                    new Type.ListOf(Item.NETWORK),
+                    new ValueSyntax.ListOf(ItemFormat.NETWORK),
                     p -> p.host().fail2ban().exempt().stream()
                             .map(Cidr::toString)
                             .toList(),
@@ -669,13 +436,13 @@ public final class PolicyKeys {
             new Key(
                     "logging.max_failed_logins",
                     Scope.FLEET,
-                    new Type.IntegerRange(1, 1_000_000),
+                    new ValueSyntax.IntegerRange(1, 1_000_000),
                     p -> p.logging().maxFailedLogins(),
                     "The maximum number of failed logins per day for one user or source address. More failures are reported as password guessing."),
             new Key(
                     "logging.days",
                     Scope.FLEET,
-                    new Type.IntegerRange(1, 3650),
+                    new ValueSyntax.IntegerRange(1, 3650),
                     p -> p.logging().days(),
                     "How many days the journal and the API access log must be kept on each node."),
             new Key(
@@ -687,31 +454,31 @@ public final class PolicyKeys {
             new Key(
                     "logging.collector",
                     Scope.FLEET,
-                    new Type.One(Item.COLLECTOR),
+                    new ValueSyntax.One(ItemFormat.COLLECTOR),
                     p -> p.logging().collector().orElse(""),
                     "The syslog server that receives the logs."),
             new Key(
                     "logging.transport",
                     Scope.FLEET,
-                    new Type.Choice(List.of("tls", "tcp", "udp")),
+                    new ValueSyntax.Choice(List.of("tls", "tcp", "udp")),
                     p -> p.logging().transport().label(),
                     "How the logs are sent to logging.collector. With tcp and udp they are not encrypted, and with udp their delivery cannot be verified."),
             new Key(
                     "logging.collector_ca",
                     Scope.FLEET,
-                    new Type.CaFilePath(),
+                    new ValueSyntax.CaFilePath(),
                     p -> p.logging().collectorCa().path(),
                     "A file on the controller with the CAs that issue the collector's certificate. If empty, the CAs that the node trusts are used."),
             new Key(
                     "logging.verify_command",
                     Scope.FLEET,
-                    new Type.One(Item.COMMAND),
+                    new ValueSyntax.One(ItemFormat.COMMAND),
                     p -> p.logging().verifyCommand().orElse(""),
                     "A shell command on the controller that exits with 0 if the collector has received the line in $HOLDFAST_MARKER, and with 1 if not."),
             new Key(
                     "updates.channel",
                     Scope.CLUSTER,
-                    new Type.One(Item.CHANNEL),
+                    new ValueSyntax.One(ItemFormat.CHANNEL),
                     p -> p.updates().channel().orElse(""),
                     "The Proxmox repository that a fix configures. If empty, repositories are only checked."),
             new Key(
@@ -723,13 +490,13 @@ public final class PolicyKeys {
             new Key(
                     "updates.supported_until",
                     Scope.FLEET,
-                    new Type.One(Item.OPTIONAL_DAY),
+                    new ValueSyntax.One(ItemFormat.OPTIONAL_DAY),
                     p -> p.updates().supportedUntil().map(LocalDate::toString).orElse(""),
                     "The date until which the installed release counts as supported, for an extended support contract or a release whose end of life holdfast does not know."),
             new Key(
                     "guests.unconfined",
                     Scope.CLUSTER,
-                    new Type.ListOf(Item.GUEST),
+                    new ValueSyntax.ListOf(ItemFormat.GUEST),
                     p -> p.guests().unconfined(),
                     "The guests that may be privileged or unconfined, or have host directories, devices or raw QEMU arguments."),
             new Key(
@@ -747,7 +514,7 @@ public final class PolicyKeys {
             new Key(
                     "guests.without_firewall",
                     Scope.CLUSTER,
-                    new Type.ListOf(Item.GUEST),
+                    new ValueSyntax.ListOf(ItemFormat.GUEST),
                     p -> p.guests().withoutFirewall(),
                     "The guests that need neither a firewall nor an IP filter, such as routers."),
             new Key(
@@ -765,25 +532,25 @@ public final class PolicyKeys {
             new Key(
                     "cluster.min_margin",
                     Scope.FLEET,
-                    new Type.IntegerRange(0, 31),
+                    new ValueSyntax.IntegerRange(0, 31),
                     p -> p.cluster().minMargin(),
                     "The number of votes that a cluster must be able to lose without losing quorum."),
             new Key(
                     "cluster.min_links",
                     Scope.FLEET,
-                    new Type.IntegerRange(1, 8),
+                    new ValueSyntax.IntegerRange(1, 8),
                     p -> p.cluster().minLinks(),
                     "The minimum number of corosync links per member. Two independent networks are recommended."),
             new Key(
                     "cluster.max_latency_ms",
                     Scope.FLEET,
-                    new Type.IntegerRange(1, 60_000),
+                    new ValueSyntax.IntegerRange(1, 60_000),
                     p -> p.cluster().maxLatencyMs(),
                     "The maximum average latency of a corosync link, in milliseconds. Proxmox VE requires less than 5."),
             new Key(
                     "storage.scrub_days",
                     Scope.FLEET,
-                    new Type.IntegerRange(1, 3650),
+                    new ValueSyntax.IntegerRange(1, 3650),
                     p -> p.storage().scrubDays(),
                     "The maximum number of days since the last scrub of a ZFS pool."),
             new Key(
@@ -795,13 +562,13 @@ public final class PolicyKeys {
             new Key(
                     "config.routine_changes",
                     Scope.FLEET,
-                    new Type.Choice(List.of("report", "accept")),
+                    new ValueSyntax.Choice(List.of("report", "accept")),
                     p -> p.acceptsRoutineChanges() ? "accept" : "report",
                     "Whether routine changes, such as a new guest on an approved network, fail config.drift (report) or are only listed (accept)."),
             new Key(
                     "access.administrators",
                     Scope.CLUSTER,
-                    new Type.ListOf(Item.SUBJECT),
+                    new ValueSyntax.ListOf(ItemFormat.SUBJECT),
                     p -> p.access().administrators(),
                     "The users, groups and tokens that may have administrative privileges on /, in addition to root@pam. This means the Administrator role or any role with Permissions.Modify, Sys.Modify or Realm.Allocate. A group includes its members."),
             new Key(
@@ -825,37 +592,37 @@ public final class PolicyKeys {
             new Key(
                     "access.second_factor",
                     Scope.FLEET,
-                    new Type.Choice(List.of("nobody", "administrators", "everybody")),
+                    new ValueSyntax.Choice(List.of("nobody", "administrators", "everybody")),
                     p -> p.access().secondFactor().label(),
                     "Which users with a password login must have a second factor."),
             new Key(
                     "access.without_second_factor",
                     Scope.CLUSTER,
-                    new Type.ListOf(Item.USER_ID),
+                    new ValueSyntax.ListOf(ItemFormat.USER_ID),
                     p -> p.access().withoutSecondFactor(),
                     "Users that are exempt from two-factor authentication, such as a root@pam account reserved for emergencies, or the account of a tool. They do not count as named administrators."),
             new Key(
                     "access.single_administrator",
                     Scope.CLUSTER,
-                    new Type.Flag(),
+                    new ValueSyntax.Flag(),
                     p -> p.access().singleAdministrator(),
                     "Whether one person runs the cluster. This exempts it from access.named-administrators."),
             new Key(
                     "access.create_listed",
                     Scope.FLEET,
-                    new Type.Flag(),
+                    new ValueSyntax.Flag(),
                     p -> p.access().createListed(),
                     "Whether the fix of access.approved-list creates the listed groups, and the listed users of the pve realm with their memberships. It sets no password."),
             new Key(
                     "access.enforced_realms",
                     Scope.FLEET,
-                    new Type.ListOf(Item.REALM),
+                    new ValueSyntax.ListOf(ItemFormat.REALM),
                     p -> p.access().enforcedRealms(),
                     "Realms that must require a second factor for all users. Such a realm accepts TOTP and recovery keys, or Yubico OTP, and rejects WebAuthn."),
             new Key(
                     "access.min_recovery_keys",
                     Scope.FLEET,
-                    new Type.IntegerRange(0, 10),
+                    new ValueSyntax.IntegerRange(0, 10),
                     p -> p.access().minRecoveryKeys(),
                     "The minimum number of unused recovery keys for an administrator with a second factor."),
             new Key(
@@ -909,67 +676,67 @@ public final class PolicyKeys {
             new Key(
                     "backup.to",
                     Scope.CLUSTER,
-                    new Type.One(Item.BACKUP_TARGET),
+                    new ValueSyntax.One(ItemFormat.BACKUP_TARGET),
                     p -> p.backup().to().map(BackupTarget::text).orElse(""),
                     "Where each node stores the daily configuration backup that a fix sets up: a directory on another disk, on mounted storage, or on another machine that root can log in to with a key. An empty string means no destination."),
             new Key(
                     "backup.keep",
                     Scope.FLEET,
-                    new Type.IntegerRange(1, 1000),
+                    new ValueSyntax.IntegerRange(1, 1000),
                     p -> p.backup().keep(),
                     "The number of configuration backups that each node retains at the destination."),
             new Key(
                     "backup.recipients",
                     Scope.FLEET,
-                    new Type.ListOf(Item.RECIPIENT),
+                    new ValueSyntax.ListOf(ItemFormat.RECIPIENT),
                     p -> p.backup().recipients().stream().map(Recipient::text).toList(),
                     "The public keys that configuration backups are encrypted to: either all age keys, or all GPG keys from root's keyring. Backups contain passwords and private keys; an empty list leaves them unencrypted."),
             new Key(
                     "backup.max_hours",
                     Scope.FLEET,
-                    new Type.IntegerRange(1, 8760),
+                    new ValueSyntax.IntegerRange(1, 8760),
                     p -> p.backup().maxHours(),
                     "The maximum age of a node's newest configuration backup, in hours."),
             new Key(
                     "backup.guests_days",
                     Scope.FLEET,
-                    new Type.IntegerRange(1, 3650),
+                    new ValueSyntax.IntegerRange(1, 3650),
                     p -> p.backup().guestsDays(),
                     "The maximum age of a guest's newest backup, in days."),
             new Key(
                     "backup.guests_without",
                     Scope.CLUSTER,
-                    new Type.ListOf(Item.GUEST),
+                    new ValueSyntax.ListOf(ItemFormat.GUEST),
                     p -> p.backup().guestsWithout(),
                     "Guests that do not need a backup."),
             new Key(
                     "backup.offsite",
                     Scope.CLUSTER,
-                    new Type.ListOf(Item.NAME),
+                    new ValueSyntax.ListOf(ItemFormat.NAME),
                     p -> p.backup().offsite(),
                     "Backup storages that are off-site or operated by a third party. Storages with a public address count as off-site automatically."),
             new Key(
                     "backup.kept_keys",
                     Scope.FLEET,
-                    new Type.ListOf(Item.BACKUP_KEY),
+                    new ValueSyntax.ListOf(ItemFormat.BACKUP_KEY),
                     p -> p.backup().keptKeys(),
                     "The fingerprints of the backup encryption keys that you have also stored outside the cluster, for example on paper."),
             new Key(
                     "frameworks",
                     Scope.FLEET,
-                    new Type.ListOf(Item.FRAMEWORK),
+                    new ValueSyntax.ListOf(ItemFormat.FRAMEWORK),
                     Policy::frameworks,
                     "The [frameworks](frameworks.md) whose checks are added and whose controls are reported. The node's Debian release selects the version."),
             new Key(
                     "vars",
                     Scope.FLEET,
-                    new Type.Variables(),
+                    new ValueSyntax.Variables(),
                     p -> new TreeMap<>(p.vars()),
                     "Values for the variables of custom checks. Each one overrides the default in the check file. They appear in reports, so do not use them for secrets."),
             new Key(
                     "waivers",
                     Scope.FLEET,
-                    new Type.Waivers(),
+                    new ValueSyntax.Waivers(),
                     p -> p.waivers().stream().map(PolicyKeys::plain).toList(),
                     "Failures that are accepted until an expiry date. With subjects, only those faults are accepted. The actual result remains visible in reports."));
 

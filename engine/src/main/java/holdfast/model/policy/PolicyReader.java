@@ -17,7 +17,6 @@ import holdfast.base.yaml.Value.Sequence;
 import holdfast.model.access.AccessList;
 import holdfast.model.access.Principal;
 import holdfast.model.access.Tenant;
-import holdfast.model.policy.PolicyKeys.Item;
 import java.time.DateTimeException;
 import java.time.LocalDate;
 import java.util.ArrayList;
@@ -129,7 +128,7 @@ final class PolicyReader {
     private void setting(PolicyKeys.Key key, Entry entry, Map<String, Setting> settings) {
         Value value = entry.value();
         read(key.path(), key.type(), value).ifPresent(right -> {
-            if (key.type() instanceof PolicyKeys.Type.Variables && right instanceof Map<?, ?> variables) {
+            if (key.type() instanceof ValueSyntax.Variables && right instanceof Map<?, ?> variables) {
                 // One setting for each variable, so that a layer overrides only the ones that it names.
                 variables.forEach((name, values) -> settings.put(VARIABLE + name, new Setting(values, value.where())));
             } else {
@@ -139,20 +138,19 @@ final class PolicyReader {
     }
 
     /** Returns the value if it is valid; otherwise reports the error. */
-    private Optional<Object> read(String path, PolicyKeys.Type type, Value value) {
+    private Optional<Object> read(String path, ValueSyntax type, Value value) {
         Optional<Object> read = switch (type) {
-            case PolicyKeys.Type.Choice(List<String> words) ->
-                choice(words, value).map(word -> word);
-            case PolicyKeys.Type.Flag() -> flag(value).map(flag -> flag);
-            case PolicyKeys.Type.IntegerRange(int min, int max) ->
+            case ValueSyntax.Choice(List<String> words) -> choice(words, value).map(word -> word);
+            case ValueSyntax.Flag() -> flag(value).map(flag -> flag);
+            case ValueSyntax.IntegerRange(int min, int max) ->
                 integer(value, min, max).map(number -> number);
-            case PolicyKeys.Type.One(Item item) ->
+            case ValueSyntax.One(ItemFormat item) ->
                 value instanceof Scalar scalar
                                 && scalar.kind() != Kind.VAULT
                                 && item.validationError(scalar.text()).isEmpty()
                         ? Optional.of(scalar.text())
                         : Optional.empty();
-            case PolicyKeys.Type.CaFilePath() -> {
+            case ValueSyntax.CaFilePath() -> {
                 if (!(value instanceof Scalar scalar) || scalar.kind() == Kind.VAULT || scalar.isNull()) {
                     yield Optional.empty();
                 }
@@ -163,11 +161,11 @@ final class PolicyReader {
                     yield Optional.of(CaFile.NONE);
                 }
             }
-            case PolicyKeys.Type.ListOf(Item item) -> list(path, type, item, value);
-            case PolicyKeys.Type.Maps maps -> maps(path, maps, value);
-            case PolicyKeys.Type.Variables() ->
+            case ValueSyntax.ListOf(ItemFormat item) -> list(path, type, item, value);
+            case ValueSyntax.Maps maps -> maps(path, maps, value);
+            case ValueSyntax.Variables() ->
                 value instanceof Mapping map ? Optional.of(PolicyVariables.read(map, problems)) : Optional.empty();
-            case PolicyKeys.Type.Waivers() -> waivers(value);
+            case ValueSyntax.Waivers() -> waivers(value);
         };
         if (read.isEmpty() && (value instanceof Scalar || !(isList(type) && value instanceof Sequence))) {
             problems.add(value.where(), prefix + path + " must be " + type.expected() + ", not " + shown(value));
@@ -175,19 +173,19 @@ final class PolicyReader {
         return read;
     }
 
-    private static boolean isList(PolicyKeys.Type type) {
-        return type instanceof PolicyKeys.Type.ListOf
-                || type instanceof PolicyKeys.Type.Maps
-                || type instanceof PolicyKeys.Type.Waivers;
+    private static boolean isList(ValueSyntax type) {
+        return type instanceof ValueSyntax.ListOf
+                || type instanceof ValueSyntax.Maps
+                || type instanceof ValueSyntax.Waivers;
     }
 
     /** Returns the validated fields of each valid map; empty if {@code value} is not a list. */
-    private Optional<Object> maps(String path, PolicyKeys.Type.Maps type, Value value) {
+    private Optional<Object> maps(String path, ValueSyntax.Maps type, Value value) {
         if (!(value instanceof Sequence sequence)) {
             return Optional.empty();
         }
         List<Map<String, Object>> all = new ArrayList<>();
-        List<String> names = type.fields().stream().map(PolicyKeys.Field::name).toList();
+        List<String> names = type.fields().stream().map(ValueSyntax.Field::name).toList();
         for (Value element : sequence.items()) {
             if (!(element instanceof Mapping map)) {
                 problems.add(
@@ -203,7 +201,7 @@ final class PolicyReader {
                 }
             });
             Map<String, Object> fields = new LinkedHashMap<>();
-            for (PolicyKeys.Field field : type.fields()) {
+            for (ValueSyntax.Field field : type.fields()) {
                 Optional<Value> given = map.get(field.name()).filter(item -> !item.isNull());
                 if (given.isPresent()) {
                     read(path + "." + field.name(), field.type(), given.get())
@@ -257,7 +255,7 @@ final class PolicyReader {
     }
 
     /** Returns the valid items and reports the others; empty if {@code value} is not a list. */
-    private Optional<Object> list(String path, PolicyKeys.Type type, Item item, Value value) {
+    private Optional<Object> list(String path, ValueSyntax type, ItemFormat item, Value value) {
         if (!(value instanceof Sequence sequence)) {
             return Optional.empty();
         }

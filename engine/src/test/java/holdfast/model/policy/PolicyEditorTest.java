@@ -64,7 +64,7 @@ final class PolicyEditorTest {
     }
 
     private static IntFunction<String> itemsOf(String key) {
-        if (PolicyEntry.set(key, "").definition().orElseThrow().type() instanceof PolicyKeys.Type.ListOf(var item)) {
+        if (PolicyEntry.set(key, "").definition().orElseThrow().type() instanceof ValueSyntax.ListOf(var item)) {
             return TEXTS.stream()
                     .filter(text -> item.validationError(text.apply(1)).isEmpty())
                     .findFirst()

@@ -1,7 +1,6 @@
 package holdfast.model.policy;
 
-import holdfast.model.policy.PolicyKeys.Field;
-import holdfast.model.policy.PolicyKeys.Item;
+import holdfast.model.policy.ValueSyntax.Field;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -57,10 +56,10 @@ final class PolicyPages {
         return (Map<String, Object>) section.getOrDefault("properties", Map.of());
     }
 
-    private static Map<String, Object> schema(PolicyKeys.Type type) {
+    private static Map<String, Object> schema(ValueSyntax type) {
         Map<String, Object> schema = new LinkedHashMap<>();
         switch (type) {
-            case PolicyKeys.Type.Choice(List<String> words) -> {
+            case ValueSyntax.Choice(List<String> words) -> {
                 List<Object> allowed = new ArrayList<>(words);
                 if (words.contains("yes")) {
                     allowed.add(false);
@@ -68,18 +67,18 @@ final class PolicyPages {
                 }
                 schema.put("enum", allowed);
             }
-            case PolicyKeys.Type.Flag() -> schema.put("enum", List.of(true, false, "yes", "no"));
-            case PolicyKeys.Type.IntegerRange(int min, int max) -> {
+            case ValueSyntax.Flag() -> schema.put("enum", List.of(true, false, "yes", "no"));
+            case ValueSyntax.IntegerRange(int min, int max) -> {
                 schema.put("type", "integer");
                 schema.put("minimum", min);
                 schema.put("maximum", max);
             }
-            case PolicyKeys.Type.One(Item item) -> {
+            case ValueSyntax.One(ItemFormat item) -> {
                 schema.put("type", "string");
                 schema.put("pattern", item.pattern);
             }
-            case PolicyKeys.Type.CaFilePath() -> schema.put("type", "string");
-            case PolicyKeys.Type.Maps(String one, List<Field> fields) -> {
+            case ValueSyntax.CaFilePath() -> schema.put("type", "string");
+            case ValueSyntax.Maps(String one, List<Field> fields) -> {
                 Map<String, Object> properties = new LinkedHashMap<>();
                 for (Field field : fields) {
                     Map<String, Object> property = new LinkedHashMap<>();
@@ -97,7 +96,7 @@ final class PolicyPages {
                 schema.put("type", "array");
                 schema.put("items", items);
             }
-            case PolicyKeys.Type.ListOf(Item item) -> {
+            case ValueSyntax.ListOf(ItemFormat item) -> {
                 schema.put("type", "array");
                 schema.put("uniqueItems", true);
                 Map<String, Object> items = new LinkedHashMap<>();
@@ -105,12 +104,12 @@ final class PolicyPages {
                 items.put("pattern", item.pattern);
                 schema.put("items", items);
             }
-            case PolicyKeys.Type.Variables() -> {
+            case ValueSyntax.Variables() -> {
                 schema.put("type", "object");
                 schema.put("propertyNames", Map.of("pattern", "^" + PolicyVariables.NAME + "$"));
                 schema.put("additionalProperties", Map.of("not", Map.of("type", "object")));
             }
-            case PolicyKeys.Type.Waivers() -> {
+            case ValueSyntax.Waivers() -> {
                 Map<String, Object> text = new LinkedHashMap<>();
                 text.put("type", "string");
                 text.put("minLength", 1);
@@ -138,7 +137,7 @@ final class PolicyPages {
         return schema;
     }
 
-    private static void table(StringBuilder page, String path, PolicyKeys.Type.Maps maps) {
+    private static void table(StringBuilder page, String path, ValueSyntax.Maps maps) {
         page.append("\nKeys of %s in `%s`:\n\n| Key | Values | Meaning |\n| --- | --- | --- |\n"
                 .formatted(maps.one(), path));
         for (Field field : maps.fields()) {
@@ -150,7 +149,7 @@ final class PolicyPages {
                             field.doc()));
         }
         for (Field field : maps.fields()) {
-            if (field.type() instanceof PolicyKeys.Type.Maps inner) {
+            if (field.type() instanceof ValueSyntax.Maps inner) {
                 table(page, path + "." + field.name(), inner);
             }
         }
@@ -198,7 +197,7 @@ final class PolicyPages {
                             key.doc()));
         }
         for (PolicyKeys.Key key : PolicyKeys.all()) {
-            if (key.type() instanceof PolicyKeys.Type.Maps maps) {
+            if (key.type() instanceof ValueSyntax.Maps maps) {
                 table(page, key.path(), maps);
             }
         }
