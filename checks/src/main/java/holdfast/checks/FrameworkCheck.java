@@ -7,6 +7,7 @@ import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.Verdict;
 import holdfast.audit.framework.Framework;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.proxmox.NodeFacts;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
@@ -51,7 +52,8 @@ final class FrameworkCheck<F> implements Check.OfNode<Function<FrameworkCheck.Mo
     @Override
     public Probe<Function<Mode, Verdict>> probe(Policy policy) {
         List<String> releases = frameworks.stream()
-                .filter(framework -> framework.isSelectedBy(everywhere) || framework.isSelectedBy(policy.frameworks()))
+                .filter(framework ->
+                        framework.isSelectedBy(everywhere) || framework.isSelectedBy(policy.get(PolicyKeys.FRAMEWORKS)))
                 .map(Framework::debian)
                 .toList();
         if (releases.isEmpty()) {

@@ -6,6 +6,8 @@ import holdfast.base.problem.Problems;
 import holdfast.lab.embedded.SimulatedCluster;
 import holdfast.model.policy.Policies;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
+import holdfast.model.policy.RoutineChangeRule;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -140,8 +142,8 @@ class InitTest extends OwnState {
             Problems problems = new Problems();
             Policy policy = Policies.read(List.of(file), problems).base();
             assertThat(problems.list()).isEmpty();
-            assertThat(policy.sshd().authorizedKeys()).isNotEmpty();
-            assertThat(policy.acceptsRoutineChanges()).isTrue();
+            assertThat(policy.get(PolicyKeys.SSHD_AUTHORIZED_KEYS)).isNotEmpty();
+            assertThat(policy.get(PolicyKeys.CONFIG_ROUTINE_CHANGES)).isEqualTo(RoutineChangeRule.ACCEPT);
             assertThat(Files.readString(file)).contains("name: anna", "keys: [\"", "to: /mnt/pve/nas/holdfast");
 
             String edited = Files.readString(file) + "# edited\n";

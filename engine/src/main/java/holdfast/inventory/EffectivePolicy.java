@@ -5,6 +5,7 @@ import holdfast.base.text.Clean;
 import holdfast.base.yaml.Value;
 import holdfast.base.yaml.YamlEditor;
 import holdfast.model.policy.Policies;
+import holdfast.model.policy.PolicyKey;
 import holdfast.model.policy.PolicyKeys;
 import holdfast.model.policy.PolicyOverride;
 import java.util.ArrayList;
@@ -62,12 +63,12 @@ final class EffectivePolicy {
     Set<String> userKeys(Host host) {
         return PolicyKeys.all().stream()
                 .filter(key -> !places(host, key).isEmpty())
-                .map(PolicyKeys.Key::path)
+                .map(PolicyKey::path)
                 .collect(Collectors.toSet());
     }
 
     /** Returns where a key is set, lowest precedence first. */
-    private List<SourceLocation> places(Host host, PolicyKeys.Key key) {
+    private List<SourceLocation> places(Host host, PolicyKey<?> key) {
         // An empty section discards the maps below it.
         boolean isOverridden = find(Optional.ofNullable(host.vars().get(Variables.HOLDFAST)), key)
                 .isPresent();
@@ -79,7 +80,7 @@ final class EffectivePolicy {
                 .toList();
     }
 
-    private String line(Host host, PolicyKeys.Key key, String value) {
+    private String line(Host host, PolicyKey<?> key, String value) {
         List<SourceLocation> places = places(host, key);
         if (places.isEmpty()) {
             return value;
@@ -87,7 +88,7 @@ final class EffectivePolicy {
         List<String> lower = places.subList(0, places.size() - 1).stream()
                 .map(Object::toString)
                 .toList();
-        String effect = switch (key.get().apply(host.policy())) {
+        String effect = switch (key.plain(host.policy())) {
             case Collection<?> list ->
                 policies.isOverride(places.getLast()) ? "; extends the list in " : "; replaces the list in ";
             case Map<?, ?> map -> "; merged over ";
@@ -102,7 +103,7 @@ final class EffectivePolicy {
                         lower.isEmpty() ? "" : effect + String.join(", ", lower));
     }
 
-    private static Optional<SourceLocation> find(Optional<Value> layer, PolicyKeys.Key key) {
+    private static Optional<SourceLocation> find(Optional<Value> layer, PolicyKey<?> key) {
         Optional<Value> found = layer;
         for (String name : key.path().split("\\.", 2)) {
             found = found.flatMap(value -> value instanceof Value.Mapping map ? map.get(name) : Optional.empty());

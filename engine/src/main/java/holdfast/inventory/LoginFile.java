@@ -27,10 +27,8 @@ public final class LoginFile {
     public static Optional<Path> of(Inventory inventory, Host host, List<String> changed) {
         Set<String> alike = changed.stream()
                 .flatMap(name -> inventory.host(name).stream())
-                .filter(other -> other.policy()
-                        .host()
-                        .accounts()
-                        .equals(host.policy().host().accounts()))
+                .filter(other ->
+                        other.policy().adminAccounts().equals(host.policy().adminAccounts()))
                 .map(Host::name)
                 .collect(Collectors.toSet());
         return inventory

@@ -57,8 +57,8 @@ public record OverrideGap(PolicyOverride override, List<String> unmatched, List<
                         && cluster.hosts().stream()
                                 .anyMatch(other -> covers(override, other)
                                         && !other.policy()
-                                                .access()
-                                                .equals(host.policy().access())));
+                                                .accessRules()
+                                                .equals(host.policy().accessRules())));
     }
 
     public static boolean covers(PolicyOverride override, Host host) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import holdfast.base.problem.ProblemsException;
 import holdfast.base.yaml.Value;
+import holdfast.model.policy.PolicyKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -161,7 +162,7 @@ final class InventoryTest {
                 List.of());
         assertThat(extra.hosts()).allSatisfy(host -> {
             assertThat(host.target(login).user()).contains("extra");
-            assertThat(host.policy().time().maxSkewMs()).isEqualTo(7);
+            assertThat(host.policy().get(PolicyKeys.TIME_MAX_SKEW_MS)).isEqualTo(7);
         });
     }
 
@@ -243,7 +244,8 @@ final class InventoryTest {
         assertThat(again.toAnsibleJson()).isEqualTo(inventory.toAnsibleJson());
         assertThat(again.graph()).isEqualTo(inventory.graph());
         assertThat(Inventory.policyDigest(again.hosts())).isEqualTo(Inventory.policyDigest(inventory.hosts()));
-        assertThat(again.host("p1").orElseThrow().policy().sshd().breakGlass()).containsExactly("ops");
+        assertThat(again.host("p1").orElseThrow().policy().get(PolicyKeys.SSHD_BREAK_GLASS))
+                .containsExactly("ops");
     }
 
     @Test

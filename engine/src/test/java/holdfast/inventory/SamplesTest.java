@@ -2,6 +2,7 @@ package holdfast.inventory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.policy.RootLogin;
 import java.nio.file.Path;
 import java.util.List;
@@ -28,9 +29,9 @@ final class SamplesTest {
         Inventory inventory = load("three-node-cluster.yml");
 
         Host pve3 = inventory.host("pve3").orElseThrow();
-        assertThat(pve3.policy().sshd().breakGlass()).containsExactly("ops");
-        assertThat(pve3.policy().certificates().warnDays()).isEqualTo(14);
-        assertThat(inventory.host("pve1").orElseThrow().policy().certificates().warnDays())
+        assertThat(pve3.policy().get(PolicyKeys.SSHD_BREAK_GLASS)).containsExactly("ops");
+        assertThat(pve3.policy().get(PolicyKeys.CERTIFICATES_WARN_DAYS)).isEqualTo(14);
+        assertThat(inventory.host("pve1").orElseThrow().policy().get(PolicyKeys.CERTIFICATES_WARN_DAYS))
                 .isEqualTo(30);
         assertThat(pve3.target(Login.NONE).become()).isTrue();
     }
@@ -47,10 +48,10 @@ final class SamplesTest {
         Host lab = inventory.host("pve03.us.example.com").orElseThrow();
         assertThat(lab.target(Login.NONE).port()).hasValue(2222);
         assertThat(lab.target(Login.NONE).host()).isEqualTo("198.51.100.103");
-        assertThat(lab.policy().profile()).isEqualTo("baseline");
-        assertThat(lab.policy().certificates().failDays()).isEqualTo(3);
-        assertThat(lab.policy().time().servers()).containsExactly("ntp.us.example.com");
-        assertThat(inventory.host("pve01.us.example.com").orElseThrow().policy().profile())
+        assertThat(lab.policy().get(PolicyKeys.PROFILE)).isEqualTo("baseline");
+        assertThat(lab.policy().get(PolicyKeys.CERTIFICATES_FAIL_DAYS)).isEqualTo(3);
+        assertThat(lab.policy().get(PolicyKeys.TIME_SERVERS)).containsExactly("ntp.us.example.com");
+        assertThat(inventory.host("pve01.us.example.com").orElseThrow().policy().get(PolicyKeys.PROFILE))
                 .isEqualTo("enhanced");
     }
 
@@ -62,12 +63,12 @@ final class SamplesTest {
                 List.of(SAMPLES.resolve("policy-example.yml")));
 
         assertThat(inventory.hosts()).singleElement().extracting(Host::policy).satisfies(policy -> {
-            assertThat(policy.profile()).isEqualTo("enhanced");
-            assertThat(policy.sshd().rootLogin()).isEqualTo(RootLogin.NO);
-            assertThat(policy.time().maxOffsetMs()).isEqualTo(80);
-            assertThat(policy.certificates().warnDays()).isEqualTo(45);
-            assertThat(policy.certificates().requireTrusted()).isFalse();
-            assertThat(policy.waivers()).hasSize(1);
+            assertThat(policy.get(PolicyKeys.PROFILE)).isEqualTo("enhanced");
+            assertThat(policy.get(PolicyKeys.SSHD_ROOT_LOGIN)).isEqualTo(RootLogin.NO);
+            assertThat(policy.get(PolicyKeys.TIME_MAX_OFFSET_MS)).isEqualTo(80);
+            assertThat(policy.get(PolicyKeys.CERTIFICATES_WARN_DAYS)).isEqualTo(45);
+            assertThat(policy.get(PolicyKeys.CERTIFICATES_REQUIRE_TRUSTED)).isFalse();
+            assertThat(policy.get(PolicyKeys.WAIVERS)).hasSize(1);
         });
     }
 

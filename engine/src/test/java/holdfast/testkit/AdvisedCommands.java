@@ -8,7 +8,7 @@ import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEditor;
 import holdfast.model.policy.PolicyEntry;
 import holdfast.model.policy.PolicyFiles;
-import holdfast.model.policy.PolicyKeys;
+import holdfast.model.policy.PolicyKey;
 import holdfast.model.policy.PolicyTarget;
 import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.ServiceLoads;
@@ -119,12 +119,12 @@ public final class AdvisedCommands {
                 .as("the second run of " + typed.command())
                 .contains(after);
         assertThat(effective(after, OTHER)).as(typed.command()).isEqualTo(effective(before, OTHER));
-        PolicyKeys.Key key = typed.definition().orElseThrow();
-        Object value = key.get().apply(effective(after, MEMBER));
+        PolicyKey<?> key = typed.definition().orElseThrow();
+        Object value = key.plain(effective(after, MEMBER));
         if (typed.operation() == PolicyEntry.Operation.SET) {
             assertThat(value).hasToString(typed.values().getFirst());
         } else if (typed.operation() == PolicyEntry.Operation.ADD) {
-            List<Object> earlier = List.copyOf((Collection<?>) key.get().apply(effective(before, MEMBER)));
+            List<Object> earlier = List.copyOf((Collection<?>) key.plain(effective(before, MEMBER)));
             assertThat(List.<Object>copyOf((Collection<?>) value))
                     .as(typed.command())
                     .containsAll(earlier)

@@ -20,6 +20,7 @@ import holdfast.model.access.UserConfig;
 import holdfast.model.access.UserConfig.Token;
 import holdfast.model.access.UserConfig.User;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.proxmox.Certificates;
 import holdfast.model.proxmox.Membership;
 import holdfast.remote.cached.ApiUsageHistory;
@@ -157,7 +158,8 @@ final class Access {
     }
 
     private static boolean hasLists(Policy policy) {
-        return policy.access().lists().stream().anyMatch(list -> list.cluster().isPresent());
+        return policy.get(PolicyKeys.ACCESS_LISTS).stream()
+                .anyMatch(list -> list.cluster().isPresent());
     }
 
     /** Like {@link #evaluate(List, Function)}, and adds these parts of the configuration to a pass. */
@@ -318,7 +320,7 @@ final class Access {
     /** The access list for this cluster; unknown if the policy has lists but the matching one cannot be determined. */
     Reading<Optional<AccessList>> list(Policy policy) {
         Facts reference = of(cluster.consistentMembers().get(0));
-        List<AccessList> lists = policy.access().lists();
+        List<AccessList> lists = policy.get(PolicyKeys.ACCESS_LISTS);
         boolean byName = lists.stream().anyMatch(list -> list.cluster().isPresent());
         if (byName
                 && lists.stream()
@@ -328,7 +330,7 @@ final class Access {
                         instanceof Reading.Unknown<Certificates.Certificate>(var why)) {
             return Reading.unknown("cannot determine which access list applies to this cluster: %s", why);
         }
-        return Reading.known(policy.access().list(cluster.names()));
+        return Reading.known(policy.accessList(cluster.names()));
     }
 
     /** The merged access logs of all members; unknown if any is missing. */
@@ -453,7 +455,7 @@ final class Access {
 
     /** Whether the policy lists the subject as an administrator, directly or through a group. */
     boolean isListed(Principal subject, Policy policy) {
-        List<String> administrators = policy.access().administrators();
+        List<String> administrators = policy.get(PolicyKeys.ACCESS_ADMINISTRATORS);
         return subject.equals(Principal.user(UserConfig.ROOT))
                 || administrators.contains(subject.toString())
                 || (subject.kind() == Principal.Kind.USER

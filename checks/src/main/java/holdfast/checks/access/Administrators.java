@@ -21,6 +21,7 @@ import holdfast.model.access.UserConfig.Token;
 import holdfast.model.access.UserConfig.User;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEntry;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import java.util.ArrayList;
@@ -72,11 +73,10 @@ public final class Administrators implements AccessCheck {
                                 "administrators on / that are not in access.administrators",
                                 List.copyOf(violations.values()))
                         .expected(
-                                policy.access().administrators().isEmpty()
+                                policy.get(PolicyKeys.ACCESS_ADMINISTRATORS).isEmpty()
                                         ? "only root@pam (access.administrators is empty)"
-                                        : "root@pam, %s"
-                                                .formatted(names(policy.access().administrators())))
-                        .comparedOn("allowed", policy.access().administrators()));
+                                        : "root@pam, %s".formatted(names(policy.get(PolicyKeys.ACCESS_ADMINISTRATORS))))
+                        .comparedOn("allowed", policy.get(PolicyKeys.ACCESS_ADMINISTRATORS)));
     }
 
     static Map<Principal, Violation> violations(Access access, Policy policy) {
@@ -141,7 +141,7 @@ public final class Administrators implements AccessCheck {
                     .ifPresent(why -> blockers.addUndefined(
                             subject,
                             why,
-                            PolicyEntry.add("access.administrators", subject)
+                            PolicyEntry.add(PolicyKeys.ACCESS_ADMINISTRATORS, subject)
                                     .step(
                                             "define its permissions in the policy's access.lists, as in acl: [{ path: PATH, subject: '%s', role: ROLE }], or approve it in the policy"
                                                     .formatted(Clean.line(subject.toString())))));
@@ -161,7 +161,7 @@ public final class Administrators implements AccessCheck {
                                             .collect(Collectors.joining("; "))),
                     left.kind() == Principal.Kind.USER
                             ? leaveAdministratorGroups(after, left)
-                            : PolicyEntry.add("access.administrators", left)
+                            : PolicyEntry.add(PolicyKeys.ACCESS_ADMINISTRATORS, left)
                                     .step(
                                             "remove the entry that makes the account an administrator, or approve it in the policy"));
         }
@@ -241,7 +241,7 @@ public final class Administrators implements AccessCheck {
     /** Commands that remove unapproved members from a group that others still need. */
     private static Stream<String> removeUnapprovedMembers(Access access, Policy policy, Principal group) {
         return access.permissions().usersOf(group).stream()
-                .filter(member -> !policy.access().administrators().contains(member))
+                .filter(member -> !policy.get(PolicyKeys.ACCESS_ADMINISTRATORS).contains(member))
                 .map(member -> setGroups(access, member, Set.of(group.id())));
     }
 
@@ -360,7 +360,7 @@ public final class Administrators implements AccessCheck {
                         "remove the user from the administrator groups: " + leaveAdministratorGroups(access, subject));
             }
         }
-        advice.add(PolicyEntry.add("access.administrators", subject)
+        advice.add(PolicyEntry.add(PolicyKeys.ACCESS_ADMINISTRATORS, subject)
                 .step("or, if this is intended, approve the account with 'holdfast init' or in the policy"));
         return new Violation(
                 fault(access, subject, administratorRoles),

@@ -2,6 +2,7 @@ package holdfast.checks.access;
 
 import holdfast.model.access.Principal;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import java.util.List;
@@ -40,7 +41,7 @@ public record ApiAccounts(List<Administrator> administrators, List<String> longL
                                 one.getValue().name(),
                                 one.getValue().evidence()))
                         .toList(),
-                TokenExpiry.longLived(access, policy.access().tokenMaxDays()).stream()
+                TokenExpiry.longLived(access, policy.get(PolicyKeys.ACCESS_TOKEN_MAX_DAYS)).stream()
                         .map(token -> token.id())
                         .toList(),
                 NamedAdministrators.of(access, policy));

@@ -24,6 +24,7 @@ import holdfast.model.access.UserConfig.Grant;
 import holdfast.model.access.UserConfig.Token;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEntry;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.remedy.Advice;
@@ -98,13 +99,13 @@ public final class ApprovedList implements AccessCheck {
         PermissionSimulation simulation = new PermissionSimulation(config);
         FixBlockers blockers = new FixBlockers();
         ListedAccounts accounts = new ListedAccounts(access, list);
-        if (policy.access().createListed()) {
+        if (policy.get(PolicyKeys.ACCESS_CREATE_LISTED)) {
             accounts.create(simulation, blockers);
             if (!blockers.isEmpty()) {
                 return blockers.refused();
             }
         } else if (accounts.areMissing()) {
-            blockers.advise(PolicyEntry.set("access.create_listed", true)
+            blockers.advise(PolicyEntry.set(PolicyKeys.ACCESS_CREATE_LISTED, true)
                     .step("to let the fix create the missing groups and pve users, add to the policy"));
         }
         accounts.manualMemberships().forEach(blockers::advise);

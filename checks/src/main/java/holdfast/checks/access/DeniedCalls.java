@@ -9,6 +9,7 @@ import holdfast.base.text.Shell;
 import holdfast.model.access.AccessLog;
 import holdfast.model.access.LogPath;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.remedy.Advice;
@@ -57,7 +58,7 @@ public final class DeniedCalls implements AccessCheck {
         return Access.evaluate(
                 members,
                 List.of(Observed.LOG),
-                access -> evaluate(access, policy.access().maxDeniedCalls()));
+                access -> evaluate(access, policy.get(PolicyKeys.ACCESS_MAX_DENIED_CALLS)));
     }
 
     private static Verdict evaluate(Access access, int limit) {

@@ -25,6 +25,7 @@ import holdfast.model.access.UserConfig.Token;
 import holdfast.model.access.UserConfig.User;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEntry;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.proxmox.Guest;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
@@ -92,7 +93,9 @@ public final class DestructiveReach implements AccessCheck {
                 ? unknown("the scope of the tokens could not be determined: %s", why)
                 : pass(
                         "only approved administrators can delete or stop all guests, or prune backups: %s",
-                        names(Stream.concat(Stream.of(UserConfig.ROOT), policy.access().administrators().stream())
+                        names(Stream.concat(
+                                        Stream.of(UserConfig.ROOT),
+                                        policy.get(PolicyKeys.ACCESS_ADMINISTRATORS).stream())
                                 .distinct()
                                 .toList()));
     }
@@ -488,7 +491,7 @@ public final class DestructiveReach implements AccessCheck {
         return users.isEmpty()
                 ? "or, if this is intended, set the token's scope in the policy's access.lists: tokens: [{ id: %s, scope: [PATH] }]"
                         .formatted(PveumAdvice.quote(excess.subjects().get(0).toString()))
-                : PolicyEntry.addAll("access.administrators", users)
+                : PolicyEntry.addAll(PolicyKeys.ACCESS_ADMINISTRATORS, users)
                         .step("or, if this is intended, approve the account in the policy");
     }
 }

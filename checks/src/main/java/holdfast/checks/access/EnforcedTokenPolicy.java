@@ -11,6 +11,7 @@ import holdfast.base.text.Plural;
 import holdfast.model.access.AccessFiles;
 import holdfast.model.access.TokenPolicy;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.proxmox.NodeFacts;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
@@ -67,7 +68,7 @@ public final class EnforcedTokenPolicy implements Check.OfCluster<EnforcedTokenP
         return switch (read.iterator().next().enforced()) {
             case Reading.Unknown<TokenPolicy>(var why) -> new Verdict.Unknown(why);
             case Reading.Known<TokenPolicy>(var enforced) ->
-                evaluate(enforced, policy.access().tokenMaxDays());
+                evaluate(enforced, policy.get(PolicyKeys.ACCESS_TOKEN_MAX_DAYS));
         };
     }
 

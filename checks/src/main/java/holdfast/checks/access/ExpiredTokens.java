@@ -72,7 +72,7 @@ public final class ExpiredTokens implements AccessCheck {
     }
 
     private static Remedy remedy(Access access, Policy policy, List<Token> tokens) {
-        boolean revoking = policy.access().revokeInUse();
+        boolean revoking = policy.revokesInUse();
         return switch (access.list(policy)) {
             case Reading.Unknown<Optional<AccessList>>(var why) ->
                 revoking

@@ -16,6 +16,7 @@ import holdfast.base.text.Plural;
 import holdfast.checks.access.Access.Violation;
 import holdfast.model.access.TokenPolicy;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.remedy.Advice;
 import java.util.List;
 
@@ -35,7 +36,7 @@ public final class ExpiringTokens implements AccessCheck {
     }
 
     private static Verdict evaluate(Access access, Policy policy) {
-        int warn = policy.access().tokenWarnDays();
+        int warn = policy.get(PolicyKeys.ACCESS_TOKEN_WARN_DAYS);
         TokenPolicy tokenPolicy = access.files().knownTokenPolicy();
         List<Violation> tokens = access.liveTokens().stream()
                 .filter(token -> token.expires() != 0 && days(access.now(), token.expires()) < warn)
@@ -59,7 +60,7 @@ public final class ExpiringTokens implements AccessCheck {
                                         + PveumAdvice.modifyToken(
                                                 token,
                                                 PveumAdvice.expireIn(
-                                                        policy.access().tokenMaxDays(), tokenPolicy)))))
+                                                        policy.get(PolicyKeys.ACCESS_TOKEN_MAX_DAYS), tokenPolicy)))))
                 .toList();
         if (tokens.isEmpty()) {
             return pass("no API token expires within %s", Plural.count(warn, "day"))

@@ -9,6 +9,7 @@ import holdfast.model.access.TemporaryRole;
 import holdfast.model.access.UserConfig;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEntry;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.remedy.Advice;
 import java.util.List;
 
@@ -33,14 +34,14 @@ public final class NamedAdministrators implements AccessCheck {
     public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
         return Access.evaluateEverywhere(members, List.of(Observed.ADMINISTRATORS), access -> {
             List<String> named = of(access, policy);
-            if (named.isEmpty() && policy.access().singleAdministrator()) {
+            if (named.isEmpty() && policy.get(PolicyKeys.ACCESS_SINGLE_ADMINISTRATOR)) {
                 return Verdict.notConfigured("one person runs the cluster")
-                        .exempting("access.single_administrator", List.of(true));
+                        .exempting(PolicyKeys.ACCESS_SINGLE_ADMINISTRATOR, List.of(true));
             }
             return named.isEmpty()
                     ? Verdict.fail(
                                     "no administrator other than root@pam can log in%s, so the logs cannot show who made a change",
-                                    policy.access().withoutSecondFactor().stream()
+                                    policy.get(PolicyKeys.ACCESS_WITHOUT_SECOND_FACTOR).stream()
                                                     .allMatch(UserConfig.ROOT::equals)
                                             ? ""
                                             : " (not counting access.without_second_factor)")
@@ -51,7 +52,7 @@ public final class NamedAdministrators implements AccessCheck {
                                     ADD_GROUP,
                                     ADD_USER,
                                     APPROVE,
-                                    PolicyEntry.set("access.single_administrator", true)
+                                    PolicyEntry.set(PolicyKeys.ACCESS_SINGLE_ADMINISTRATOR, true)
                                             .step("or, if one person runs the cluster, record that in the policy"))
                     : Verdict.pass("named administrators: %s", Access.names(named));
         });
@@ -64,7 +65,8 @@ public final class NamedAdministrators implements AccessCheck {
         return access.config().users().values().stream()
                 .filter(user -> !user.id().equals(UserConfig.ROOT) && access.isPerson(user))
                 .map(UserConfig.User::id)
-                .filter(id -> !policy.access().withoutSecondFactor().contains(id))
+                .filter(id ->
+                        !policy.get(PolicyKeys.ACCESS_WITHOUT_SECOND_FACTOR).contains(id))
                 .filter(id -> permanent.isAdministrator(Principal.user(id)))
                 .toList();
     }

@@ -9,6 +9,7 @@ import holdfast.audit.check.Verdict;
 import holdfast.model.access.Principal;
 import holdfast.model.access.TemporaryRole;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.remedy.Advice;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,17 +32,16 @@ public final class Pools implements AccessCheck {
 
     @Override
     public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
-        return policy.access().requirePools() || policy.access().requireGroups()
-                ? Access.evaluate(
-                        members, List.of(Observed.POOLS, Observed.ACL), access -> evaluate(access, policy.access()))
+        return policy.get(PolicyKeys.ACCESS_REQUIRE_POOLS) || policy.get(PolicyKeys.ACCESS_REQUIRE_GROUPS)
+                ? Access.evaluate(members, List.of(Observed.POOLS, Observed.ACL), access -> evaluate(access, policy))
                 : Verdict.notConfigured(
                         "not required: set access.require_pools or access.require_groups in the policy");
     }
 
-    private static Verdict evaluate(Access access, Policy.Access policy) {
+    private static Verdict evaluate(Access access, Policy policy) {
         Faults faults = new Faults();
         List<String> met = new ArrayList<>();
-        if (policy.requirePools()) {
+        if (policy.get(PolicyKeys.ACCESS_REQUIRE_POOLS)) {
             Set<Integer> pooled = access.config().pools().values().stream()
                     .flatMap(pool -> pool.guests().stream())
                     .collect(Collectors.toSet());
@@ -53,7 +53,7 @@ public final class Pools implements AccessCheck {
                             "add the guest to a pool: pveum pool modify POOL --vms " + guest.id()));
             met.add("every guest is in a pool");
         }
-        if (policy.requireGroups()) {
+        if (policy.get(PolicyKeys.ACCESS_REQUIRE_GROUPS)) {
             access.config().grants().stream()
                     .filter(grant -> grant.subject().kind() == Principal.Kind.USER)
                     .filter(grant -> access.config()

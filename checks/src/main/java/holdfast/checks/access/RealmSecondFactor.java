@@ -15,6 +15,7 @@ import holdfast.model.access.Realm;
 import holdfast.model.access.SecondFactors;
 import holdfast.model.access.UserConfig.User;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.probe.Reading;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +43,7 @@ public final class RealmSecondFactor implements AccessCheck {
     }
 
     private static Verdict evaluate(Access access, Policy policy) {
-        List<String> wanted = policy.access().enforcedRealms();
+        List<String> wanted = policy.get(PolicyKeys.ACCESS_ENFORCED_REALMS);
         List<Realm> realms = wanted.stream()
                 .flatMap(name -> access.files().realm(name).stream())
                 .filter(realm -> !realm.type().equals("openid"))

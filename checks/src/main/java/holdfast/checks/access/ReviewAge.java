@@ -8,6 +8,7 @@ import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.cached.Review;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.remedy.Advice;
@@ -48,7 +49,7 @@ public final class ReviewAge implements Check.OfCluster<ReviewAge.Facts> {
     public Verdict evaluate(List<Member<Facts>> members, Policy policy) {
         return Member.known(members).values().stream()
                 .findFirst()
-                .map(facts -> evaluate(facts, policy.access().reviewDays()))
+                .map(facts -> evaluate(facts, policy.get(PolicyKeys.ACCESS_REVIEW_DAYS)))
                 .orElseGet(() -> Member.unread(members).orElseThrow());
     }
 

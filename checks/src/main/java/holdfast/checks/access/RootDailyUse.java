@@ -13,6 +13,7 @@ import holdfast.model.access.AccessLog;
 import holdfast.model.access.LogPath;
 import holdfast.model.access.UserConfig;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import java.time.LocalDate;
@@ -47,7 +48,7 @@ public final class RootDailyUse implements AccessCheck {
     }
 
     private static Verdict evaluate(Access access, Policy policy) {
-        int allowed = policy.access().rootDays();
+        int allowed = policy.get(PolicyKeys.ACCESS_ROOT_DAYS);
         Map<LocalDate, Set<String>> days = new TreeMap<>();
         Set<String> addresses = new TreeSet<>();
         for (AccessLog.Use use : access.readLogs().by(UserConfig.ROOT)) {

@@ -22,6 +22,7 @@ import holdfast.model.access.UserConfig;
 import holdfast.model.access.UserConfig.User;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEntry;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.policy.SecondFactorRule;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
@@ -54,10 +55,10 @@ public final class SecondFactor implements AccessCheck {
     }
 
     private static Verdict evaluate(Access access, Policy policy) {
-        SecondFactorRule rule = policy.access().secondFactor();
+        SecondFactorRule rule = policy.get(PolicyKeys.ACCESS_SECOND_FACTOR);
         if (rule == SecondFactorRule.NOBODY) {
             return notConfigured("the policy does not require two-factor authentication")
-                    .exempting("access.second_factor", List.of("nobody"));
+                    .exempting(PolicyKeys.ACCESS_SECOND_FACTOR, List.of("nobody"));
         }
         return switch (access.factors()) {
             case Reading.Unknown<SecondFactors>(var why) ->
@@ -78,10 +79,11 @@ public final class SecondFactor implements AccessCheck {
         for (User user : access.config().users().values()) {
             boolean administrator = elevation.isAdministrator(Principal.user(user.id()));
             if (!user.isActive(access.now())
-                    || (policy.access().secondFactor() == SecondFactorRule.ADMINISTRATORS && !administrator)) {
+                    || (policy.get(PolicyKeys.ACCESS_SECOND_FACTOR) == SecondFactorRule.ADMINISTRATORS
+                            && !administrator)) {
                 continue;
             }
-            if (policy.access().withoutSecondFactor().contains(user.id())) {
+            if (policy.get(PolicyKeys.ACCESS_WITHOUT_SECOND_FACTOR).contains(user.id())) {
                 if (!factors.of(user.id()).active(access.hasWebauthn())) {
                     exempted.add(user.id());
                 }
@@ -121,10 +123,12 @@ public final class SecondFactor implements AccessCheck {
         if (!violations.isEmpty()) {
             Verdict.Fail fail = failFor("users without two-factor authentication", violations)
                     .expected(
-                            policy.access().secondFactor() == SecondFactorRule.EVERYBODY
+                            policy.get(PolicyKeys.ACCESS_SECOND_FACTOR) == SecondFactorRule.EVERYBODY
                                     ? "two-factor authentication for every user who can log in"
                                     : "two-factor authentication for every administrator")
-                    .comparedOn("required-for", policy.access().secondFactor().name())
+                    .comparedOn(
+                            "required-for",
+                            policy.get(PolicyKeys.ACCESS_SECOND_FACTOR).name())
                     .comparedOn("locked-out", lockedOut)
                     .comparedOn("openid", openIdUsers);
             return remark.isEmpty() ? fail : fail.alsoEvidence(List.of(remark.substring(2)));
@@ -141,7 +145,7 @@ public final class SecondFactor implements AccessCheck {
                                         "user requires TFA and has it set up",
                                         "users require TFA and have it set up"),
                         remark)
-                .exempting("access.without_second_factor", exempted);
+                .exempting(PolicyKeys.ACCESS_WITHOUT_SECOND_FACTOR, exempted);
     }
 
     /** In the pve realm, only users with a password can log in. Without the list of passwords, that is unknown. */
@@ -176,12 +180,12 @@ public final class SecondFactor implements AccessCheck {
         if (user.id().equals(UserConfig.ROOT)) {
             return List.of(
                     setUp,
-                    PolicyEntry.add("access.without_second_factor", UserConfig.ROOT)
+                    PolicyEntry.add(PolicyKeys.ACCESS_WITHOUT_SECOND_FACTOR, UserConfig.ROOT)
                             .step("if root@pam is reserved for emergencies, exempt it in the policy"));
         }
         return List.of(
                 setUp,
-                PolicyEntry.add("access.without_second_factor", user.id())
+                PolicyEntry.add(PolicyKeys.ACCESS_WITHOUT_SECOND_FACTOR, user.id())
                         .step(
                                 "if a tool uses %s, give the tool an API token first ('holdfast token create'), or add this exemption to the policy"
                                         .formatted(user.id())),

@@ -18,6 +18,7 @@ import holdfast.model.access.Principal;
 import holdfast.model.access.SecondFactors;
 import holdfast.model.access.UserConfig.User;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.remedy.Advice;
@@ -55,7 +56,7 @@ public final class SecondFactorRecovery implements AccessCheck {
     }
 
     private static Verdict evaluate(Access access, Policy policy, SecondFactors factors) {
-        int wanted = policy.access().minRecoveryKeys();
+        int wanted = policy.get(PolicyKeys.ACCESS_MIN_RECOVERY_KEYS);
         List<User> administrators = access.config().users().values().stream()
                 .filter(user -> access.isAdministrative(Principal.user(user.id())) && access.canLogIn(user))
                 .toList();
@@ -68,7 +69,7 @@ public final class SecondFactorRecovery implements AccessCheck {
         // Administrators that the policy exempts from TFA can help too.
         long helpers = administrators.stream()
                 .filter(user -> secured.contains(user)
-                        || policy.access().withoutSecondFactor().contains(user.id()))
+                        || policy.get(PolicyKeys.ACCESS_WITHOUT_SECOND_FACTOR).contains(user.id()))
                 .count();
         List<Violation> violations = secured.stream()
                 .filter(user -> helpers < 2 && factors.of(user.id()).recoveryKeysLeft() < wanted)

@@ -11,6 +11,7 @@ import holdfast.checks.access.Access.Violation;
 import holdfast.model.access.Principal;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEntry;
+import holdfast.model.policy.PolicyKeys;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -94,7 +95,7 @@ public final class SelfElevation implements AccessCheck {
             advice.add(
                     "delegate user management only for a group whose members have no more permissions than the users who manage it: pveum acl modify /access/groups/GROUP --groups HELPDESK --roles PVEUserAdmin");
         }
-        advice.add(PolicyEntry.add("access.administrators", subject)
+        advice.add(PolicyEntry.add(PolicyKeys.ACCESS_ADMINISTRATORS, subject)
                 .step("or, if this is intended, approve the account in the policy"));
         List<String> methods = escalations.stream()
                 .map(method -> method.target().key() + ":"

@@ -23,6 +23,7 @@ import holdfast.model.access.UserConfig.Grant;
 import holdfast.model.access.UserConfig.Pool;
 import holdfast.model.access.UserConfig.Token;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.proxmox.Guest;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.remedy.Advice;
@@ -55,7 +56,7 @@ public final class TenantIsolation implements AccessCheck {
     }
 
     private static Verdict evaluate(Access access, Policy policy) {
-        List<Tenant> tenants = policy.access().tenants();
+        List<Tenant> tenants = policy.get(PolicyKeys.ACCESS_TENANTS);
         if (tenants.isEmpty()) {
             return notConfigured("the policy defines no tenants (access.tenants)");
         }

@@ -18,6 +18,7 @@ import holdfast.model.access.TokenPolicy;
 import holdfast.model.access.UserConfig.Token;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEntry;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Change.Precondition.Identity;
@@ -53,7 +54,7 @@ public final class TokenExpiry implements AccessCheck {
     }
 
     private static Verdict evaluate(Access access, Policy policy) {
-        int limit = policy.access().tokenMaxDays();
+        int limit = policy.get(PolicyKeys.ACCESS_TOKEN_MAX_DAYS);
         List<Token> late = longLived(access, limit);
         List<Violation> tokens = late.stream()
                 .map(token -> violation(
@@ -98,7 +99,7 @@ public final class TokenExpiry implements AccessCheck {
         if (limit < 1) {
             return Remedy.refused(
                     "access.token_max_days is 0, so every token would expire immediately",
-                    PolicyEntry.set("access.token_max_days", PolicyEntry.Placeholder.DAYS)
+                    PolicyEntry.set(PolicyKeys.ACCESS_TOKEN_MAX_DAYS, PolicyEntry.Placeholder.DAYS)
                             .step("set the allowed token lifetime in the policy"),
                     Advice.or("remove the tokens manually"));
         }

@@ -22,6 +22,7 @@ import holdfast.model.access.UserConfig.Grant;
 import holdfast.model.access.UserConfig.Token;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEntry;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.remedy.Advice;
@@ -212,7 +213,7 @@ public final class TokenPrivilegeSeparation implements AccessCheck {
         FixBlockers blockers = new FixBlockers();
         undecided.forEach(token -> blockers.add(whyUndecided(token), PveumAdvice.separate(token)));
         blockers.advise(PolicyEntry.addAll(
-                        "access.administrators",
+                        PolicyKeys.ACCESS_ADMINISTRATORS,
                         undecided.stream().map(Token::id).toList())
                 .step("or, if the token must be an administrator, approve it in the policy"));
         return blockers.refused();

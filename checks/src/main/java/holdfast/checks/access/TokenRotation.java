@@ -19,6 +19,7 @@ import holdfast.model.access.RotationSchedule;
 import holdfast.model.access.UserConfig;
 import holdfast.model.access.UserConfig.Token;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.remedy.Advice;
@@ -54,7 +55,7 @@ public final class TokenRotation implements AccessCheck {
         return switch (access.list(policy)) {
             case Reading.Unknown<Optional<AccessList>>(var why) -> unknown("%s", why);
             case Reading.Known<Optional<AccessList>>(var list) ->
-                evaluate(access, list, policy.access().tokenRotationDays());
+                evaluate(access, list, policy.get(PolicyKeys.ACCESS_TOKEN_ROTATION_DAYS));
         };
     }
 

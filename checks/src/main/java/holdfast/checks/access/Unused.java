@@ -10,6 +10,7 @@ import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.cached.ApiUsageHistory;
 import holdfast.remote.probe.Reading;
 import java.time.LocalDate;
@@ -47,8 +48,10 @@ final class Unused {
         return switch (access.uses()) {
             case Reading.Unknown<ApiUsageHistory>(var why) -> access.unknown(why);
             case Reading.Known<ApiUsageHistory>(var known) ->
-                evaluate(access.today(), known, policy.access().unusedDays(), all, accounts)
-                        .exempting("access.unused_days", policy.access().unusedDays() == 0 ? List.of(0) : List.of());
+                evaluate(access.today(), known, policy.get(PolicyKeys.ACCESS_UNUSED_DAYS), all, accounts)
+                        .exempting(
+                                PolicyKeys.ACCESS_UNUSED_DAYS,
+                                policy.get(PolicyKeys.ACCESS_UNUSED_DAYS) == 0 ? List.of(0) : List.of());
         };
     }
 

@@ -15,6 +15,7 @@ import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Recipient;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Remedy;
@@ -60,7 +61,7 @@ public final class ClusterConfig implements Check.WithFiles<ClusterConfig.Facts>
                 Probe.both(ConfigBackups.PROBE, new Probe.Now(), Map::entry),
                 Probe.both(
                         Probe.both(Script.PROBE, PmxcfsLog.PROBE, Source::new),
-                        Destination.refusal(policy.backup()),
+                        Destination.refusal(policy),
                         Map::entry),
                 (read, ends) -> new Facts(
                         read.getKey(),
@@ -90,7 +91,7 @@ public final class ClusterConfig implements Check.WithFiles<ClusterConfig.Facts>
         if (!present.has(DailyBackup.TIMER)) {
             return Optional.empty();
         }
-        if (policy.backup().to().isEmpty()) {
+        if (policy.get(PolicyKeys.BACKUP_TO).isEmpty()) {
             String destination = facts.source()
                     .script()
                     .flatMap(Script.Installed::settings)
@@ -98,7 +99,7 @@ public final class ClusterConfig implements Check.WithFiles<ClusterConfig.Facts>
                     .orElse("its former destination");
             return Optional.of(DailyBackup.removal(destination, present));
         }
-        Remedy remedy = DailyBackup.remedy(policy.backup(), "");
+        Remedy remedy = DailyBackup.remedy(policy, "");
         return Optional.of(
                 facts.refusal().orElse(null) instanceof Remedy.Refused refused && remedy instanceof Remedy.Steps steps
                         ? refused.then(steps)
@@ -115,7 +116,7 @@ public final class ClusterConfig implements Check.WithFiles<ClusterConfig.Facts>
                         policy)
                 .alsoEvidence(List.of("a custom template backup/copy.sh must list that directory too"));
         return script.settings()
-                .filter(any -> policy.backup().to().isEmpty())
+                .filter(any -> policy.get(PolicyKeys.BACKUP_TO).isEmpty())
                 .map(settings -> fault.remedy(DailyBackup.installation(settings)))
                 .orElse(fault);
     }
@@ -170,7 +171,7 @@ public final class ClusterConfig implements Check.WithFiles<ClusterConfig.Facts>
                     policy));
         }
         String ageText = Plural.count(age.toHours(), "hour");
-        if (age.toHours() >= policy.backup().maxHours()) {
+        if (age.toHours() >= policy.get(PolicyKeys.BACKUP_MAX_HOURS)) {
             faults.add(failed(
                     FaultId.of("too-old"),
                     "the last configuration backup is %s old".formatted(ageText),
@@ -197,7 +198,7 @@ public final class ClusterConfig implements Check.WithFiles<ClusterConfig.Facts>
         if (last.isUnreachable()) {
             faults.add(unknown("the backup storage %s did not respond", where));
         }
-        Optional<String> other = policyMismatch(last, policy.backup());
+        Optional<String> other = policyMismatch(last, policy);
         if (other.isPresent()) {
             faults.add(failed(
                     FaultId.of(
@@ -205,8 +206,10 @@ public final class ClusterConfig implements Check.WithFiles<ClusterConfig.Facts>
                             last.to(),
                             last.recipients(),
                             last.keep(),
-                            policy.backup().to().map(to -> to.text()).orElse(""),
-                            policy.backup().keep()),
+                            policy.get(PolicyKeys.BACKUP_TO)
+                                    .map(to -> to.text())
+                                    .orElse(""),
+                            policy.get(PolicyKeys.BACKUP_KEEP)),
                     other.get(),
                     where,
                     facts,
@@ -236,7 +239,7 @@ public final class ClusterConfig implements Check.WithFiles<ClusterConfig.Facts>
         }
         for (ConfigBackups.Job job : copies.others()) {
             // If the policy names a destination, backups must go there regardless of other jobs.
-            if (!job.excludesEtcPve() && policy.backup().to().isEmpty()) {
+            if (!job.excludesEtcPve() && policy.get(PolicyKeys.BACKUP_TO).isEmpty()) {
                 return unknown(
                         "another job copies files with %s (%s): verify manually that /etc/pve can be restored from it",
                         Clean.line(job.program(), 40), Clean.line(job.file(), 100));
@@ -259,13 +262,14 @@ public final class ClusterConfig implements Check.WithFiles<ClusterConfig.Facts>
     /**
      * Describes how the backup settings differ from the policy. A policy without a destination requires no settings.
      */
-    private static Optional<String> policyMismatch(ConfigBackups.ConfigBackup last, Policy.Backup wanted) {
-        if (wanted.to().isEmpty()) {
+    private static Optional<String> policyMismatch(ConfigBackups.ConfigBackup last, Policy wanted) {
+        if (wanted.get(PolicyKeys.BACKUP_TO).isEmpty()) {
             return Optional.empty();
         }
-        String to = wanted.to().get().text();
-        Set<String> recipients =
-                wanted.recipients().stream().map(Recipient::text).collect(Collectors.toSet());
+        String to = wanted.get(PolicyKeys.BACKUP_TO).get().text();
+        Set<String> recipients = wanted.get(PolicyKeys.BACKUP_RECIPIENTS).stream()
+                .map(Recipient::text)
+                .collect(Collectors.toSet());
         if (!to.equals(last.to())) {
             return Optional.of(
                     "backups are stored in %s, but the policy requires %s".formatted(Clean.line(last.to(), 200), to));
@@ -276,10 +280,10 @@ public final class ClusterConfig implements Check.WithFiles<ClusterConfig.Facts>
                             ? "backups are not encrypted, although the policy sets backup.recipients"
                             : "the backups' encryption keys do not match backup.recipients");
         }
-        return last.keep().equals(Integer.toString(wanted.keep()))
+        return last.keep().equals(Integer.toString(wanted.get(PolicyKeys.BACKUP_KEEP)))
                 ? Optional.empty()
                 : Optional.of("the number of backups to retain is set to %s, but the policy requires %d"
-                        .formatted(Clean.line(last.keep(), 20), wanted.keep()));
+                        .formatted(Clean.line(last.keep(), 20), wanted.get(PolicyKeys.BACKUP_KEEP)));
     }
 
     private static Verdict.Fail failed(FaultId id, String because, String actual, Facts facts, Policy policy) {
@@ -300,7 +304,7 @@ public final class ClusterConfig implements Check.WithFiles<ClusterConfig.Facts>
                         fail("%s%s", because, lastError.isEmpty() ? "" : "; the last run failed: " + lastError),
                         Stream.of(
                                 id,
-                                FaultId.of("max-hours", policy.backup().maxHours()),
+                                FaultId.of("max-hours", policy.get(PolicyKeys.BACKUP_MAX_HOURS)),
                                 FaultId.of("last-run-failed", !lastError.isEmpty()),
                                 FaultId.of(
                                         "other-jobs",
@@ -309,12 +313,12 @@ public final class ClusterConfig implements Check.WithFiles<ClusterConfig.Facts>
                                                         "job", job.file(), job.program(), job.excludesEtcPve()))
                                                 .toList())))
                 .expected("a backup on another disk or machine, at most %s old"
-                        .formatted(Plural.count(policy.backup().maxHours(), "hour")))
+                        .formatted(Plural.count(policy.get(PolicyKeys.BACKUP_MAX_HOURS), "hour")))
                 .actual(actual)
                 .evidence(evidence)
                 .remedy(facts.refusal()
                         .orElseGet(() -> DailyBackup.remedy(
-                                policy.backup(),
+                                policy,
                                 facts.copies()
                                         .last()
                                         .map(ConfigBackups.ConfigBackup::to)

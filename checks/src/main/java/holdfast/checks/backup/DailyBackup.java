@@ -5,6 +5,7 @@ import holdfast.base.text.BackupTarget;
 import holdfast.base.text.Recipient;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEntry;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Effect;
@@ -86,23 +87,30 @@ public final class DailyBackup {
      *
      * @param previousTarget the previous destination; empty if there was none
      */
-    static Remedy remedy(Policy.Backup backup, String previousTarget) {
-        if (backup.to().isEmpty()) {
+    static Remedy remedy(Policy policy, String previousTarget) {
+        if (policy.get(PolicyKeys.BACKUP_TO).isEmpty()) {
             return Remedy.refused(
                     "the policy sets no backup destination",
                     BackupTarget.parse(previousTarget).isPresent()
-                            ? PolicyEntry.set("backup.to", previousTarget)
+                            ? PolicyEntry.set(PolicyKeys.BACKUP_TO, previousTarget)
                                     .step("to keep the current destination, add it to the policy")
                             : DestinationAccess.OTHER.step(
                                     "set a destination on another disk or machine in the policy"),
                     Advice.holdfast("then set up the backup", "fix --checks backup.cluster-config"));
         }
-        if (backup.recipients().stream().map(Recipient::isAgeKey).distinct().count() > 1) {
+        if (policy.get(PolicyKeys.BACKUP_RECIPIENTS).stream()
+                        .map(Recipient::isAgeKey)
+                        .distinct()
+                        .count()
+                > 1) {
             return Remedy.refused(
                     "backup.recipients contains both age and GPG keys, which cannot be combined",
                     "use either age keys or GPG keys");
         }
-        return installation(new Script(backup.to().get(), backup.keep(), backup.recipients()));
+        return installation(new Script(
+                policy.get(PolicyKeys.BACKUP_TO).get(),
+                policy.get(PolicyKeys.BACKUP_KEEP),
+                policy.get(PolicyKeys.BACKUP_RECIPIENTS)));
     }
 
     /** Stops the backups. The check then fails, as on a new node. */

@@ -3,6 +3,7 @@ package holdfast.checks.backup;
 import holdfast.base.text.BackupTarget;
 import holdfast.base.text.Shell;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.ScriptFile;
@@ -19,8 +20,8 @@ final class Destination {
     private Destination() {}
 
     /** If the directory cannot be examined, the first backup decides. */
-    static Probe<Reading<Optional<Remedy>>> refusal(Policy.Backup backup) {
-        return Probe.attempt(backup.to()
+    static Probe<Reading<Optional<Remedy>>> refusal(Policy policy) {
+        return Probe.attempt(policy.get(PolicyKeys.BACKUP_TO)
                 .filter(target -> !target.isRemote())
                 .map(BackupTarget::text)
                 .map(Destination::probe)

@@ -4,6 +4,7 @@ import holdfast.base.text.BackupTarget;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
 import holdfast.model.policy.PolicyEntry;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.remedy.Change;
@@ -19,7 +20,7 @@ import java.util.function.Function;
 public record DestinationAccess(BackupTarget target) {
 
     /** The entry for another destination. */
-    static final PolicyEntry OTHER = PolicyEntry.set("backup.to", "USER@HOST:/DIRECTORY");
+    static final PolicyEntry OTHER = PolicyEntry.set(PolicyKeys.BACKUP_TO, "USER@HOST:/DIRECTORY");
 
     private static final String SCRIPT = ScriptFile.beside(DestinationAccess.class, "destination-access.sh");
 

@@ -16,6 +16,7 @@ import holdfast.base.text.Clean;
 import holdfast.checks.backup.StoredBackups.Storage;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEntry;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import java.util.ArrayList;
@@ -82,7 +83,8 @@ public final class Encryption implements Check.OfCluster<StoredBackups> {
             return unknown("the backup storages could not be read: %s", unread.getFirst());
         }
         List<Storage> offSite = storages.values().stream()
-                .filter(storage -> policy.backup().offsite().contains(storage.name()) || isPublic(storage.server()))
+                .filter(storage ->
+                        policy.get(PolicyKeys.BACKUP_OFFSITE).contains(storage.name()) || isPublic(storage.server()))
                 .toList();
         Optional<Storage> unresolved = storages.values().stream()
                 .filter(storage -> !offSite.contains(storage)
@@ -98,10 +100,10 @@ public final class Encryption implements Check.OfCluster<StoredBackups> {
                                 .matches(stored -> stored.known().isEmpty()))) {
             return nothingToExamine("there are no guests");
         }
-        if (offSite.isEmpty() && !policy.backup().offsite().isEmpty()) {
+        if (offSite.isEmpty() && !policy.get(PolicyKeys.BACKUP_OFFSITE).isEmpty()) {
             return nothingToExamine(
                     "backup.offsite in the policy lists %s, but no such backup storage exists",
-                    String.join(", ", policy.backup().offsite()));
+                    String.join(", ", policy.get(PolicyKeys.BACKUP_OFFSITE)));
         }
         if (offSite.isEmpty()) {
             return nothingToExamine(
@@ -183,8 +185,7 @@ public final class Encryption implements Check.OfCluster<StoredBackups> {
                                     .formatted(keyFile(name), name),
                             printKeyAdvice(name))));
         }
-        if (!storage.masterKey()
-                && !hasDeclaredCopy(storage.key(), policy.backup().keptKeys())) {
+        if (!storage.masterKey() && !hasDeclaredCopy(storage.key(), policy.get(PolicyKeys.BACKUP_KEPT_KEYS))) {
             return Optional.of(new Fault(
                     FaultId.of("no-key-copy", name),
                     Severity.MEDIUM,
@@ -199,7 +200,7 @@ public final class Encryption implements Check.OfCluster<StoredBackups> {
                                             .formatted(name))
                             : List.of(
                                     printKeyAdvice(name),
-                                    PolicyEntry.add("backup.kept_keys", storage.key())
+                                    PolicyEntry.add(PolicyKeys.BACKUP_KEPT_KEYS, storage.key())
                                             .step("then record the copy in the policy"))));
         }
         return hasUnencrypted

@@ -16,6 +16,7 @@ import holdfast.base.text.Plural;
 import holdfast.model.access.GuestPools;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEntry;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.proxmox.ClusterFiles;
 import holdfast.model.proxmox.Guest;
 import holdfast.model.proxmox.Membership;
@@ -76,7 +77,7 @@ public final class Guests implements Check.OfCluster<Guests.Facts> {
                 Probe.both(
                         Probe.both(
                                 StoredBackups.PROBE,
-                                GuestPools.probe(policy.backup().guestsWithout()),
+                                GuestPools.probe(policy.get(PolicyKeys.BACKUP_GUESTS_WITHOUT)),
                                 Map::entry),
                         new Probe.Now(),
                         Map::entry),
@@ -126,8 +127,9 @@ public final class Guests implements Check.OfCluster<Guests.Facts> {
         if (read.isEmpty()) {
             return unknown("the backups could not be listed: %s", unread.getFirst());
         }
-        Function<Guest, Optional<String>> exemption = guest ->
-                read.getFirst().pools().exemption(policy.backup().guestsWithout(), Integer.toString(guest.id()));
+        Function<Guest, Optional<String>> exemption = guest -> read.getFirst()
+                .pools()
+                .exemption(policy.get(PolicyKeys.BACKUP_GUESTS_WITHOUT), Integer.toString(guest.id()));
         List<Guest> guests = read.getFirst().guests().stream()
                 .filter(guest -> exemption.apply(guest).isEmpty())
                 .toList();
@@ -141,14 +143,15 @@ public final class Guests implements Check.OfCluster<Guests.Facts> {
         if (guests.isEmpty()) {
             return read.getFirst().guests().isEmpty()
                     ? nothingToExamine("there are no guests")
-                    : nothingToExamine("no guest requires a backup").exempting("backup.guests_without", exempted);
+                    : nothingToExamine("no guest requires a backup")
+                            .exempting(PolicyKeys.BACKUP_GUESTS_WITHOUT, exempted);
         }
         for (Facts facts : read) {
             new TreeMap<>(facts.stored().unreachable())
                     .forEach(
                             (storage, why) -> unread.add("storage %s on %s: %s".formatted(storage, facts.node(), why)));
         }
-        int days = policy.backup().guestsDays();
+        int days = policy.get(PolicyKeys.BACKUP_GUESTS_DAYS);
         Instant oldest = read.getFirst().now().minus(Duration.ofDays(days));
         List<Coverage> all = Coverage.of(guests, read, oldest, unread.stream().findFirst());
         List<Coverage> lacking = all.stream()
@@ -172,9 +175,9 @@ public final class Guests implements Check.OfCluster<Guests.Facts> {
         int covered = guests.size() - lacking.size();
         if (covered == 0) {
             return nothingToExamine("no guest is older than %s", Plural.count(days, "day"))
-                    .exempting("backup.guests_without", exempted);
+                    .exempting(PolicyKeys.BACKUP_GUESTS_WITHOUT, exempted);
         }
-        return passed(all, lacking, days).exempting("backup.guests_without", exempted);
+        return passed(all, lacking, days).exempting(PolicyKeys.BACKUP_GUESTS_WITHOUT, exempted);
     }
 
     private static Verdict.Pass passed(List<Coverage> all, List<Coverage> lacking, int days) {
@@ -249,7 +252,7 @@ public final class Guests implements Check.OfCluster<Guests.Facts> {
         }
         advice.add(Advice.holdfast("then refresh the list of backups", "scan --deep"));
         advice.add(PolicyEntry.add(
-                        "backup.guests_without",
+                        PolicyKeys.BACKUP_GUESTS_WITHOUT,
                         (without.isEmpty() ? partial : without)
                                 .getFirst()
                                 .guest()

@@ -11,6 +11,7 @@ import holdfast.base.text.Plural;
 import holdfast.model.access.GuestPools;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEntry;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.proxmox.ClusterFiles;
 import holdfast.model.proxmox.Guest;
 import holdfast.model.proxmox.Membership;
@@ -60,7 +61,7 @@ public final class Jobs implements Check.OfCluster<Jobs.Facts> {
                 Probe.both(
                         Probe.both(
                                 BackupJobs.PROBE,
-                                GuestPools.probe(policy.backup().guestsWithout()),
+                                GuestPools.probe(policy.get(PolicyKeys.BACKUP_GUESTS_WITHOUT)),
                                 Map::entry),
                         NodeFacts.SOFTWARE,
                         Map::entry),
@@ -110,7 +111,7 @@ public final class Jobs implements Check.OfCluster<Jobs.Facts> {
                 continue;
             }
             Optional<String> exemption =
-                    first.pools().exemption(policy.backup().guestsWithout(), Integer.toString(guest.id()));
+                    first.pools().exemption(policy.get(PolicyKeys.BACKUP_GUESTS_WITHOUT), Integer.toString(guest.id()));
             if (exemption.isPresent()) {
                 exempted.add(exemption.get());
             } else if (isOrphan) {
@@ -123,7 +124,7 @@ public final class Jobs implements Check.OfCluster<Jobs.Facts> {
                 faults.add(
                         FaultId.of("no-job", guest.serviceId()),
                         guest.serviceId() + " is in no backup job",
-                        PolicyEntry.add("backup.guests_without", guest.id())
+                        PolicyEntry.add(PolicyKeys.BACKUP_GUESTS_WITHOUT, guest.id())
                                 .step("add %s to a job under Datacenter > Backup, or exempt it in the policy"
                                         .formatted(guest.serviceId())));
             }
@@ -138,7 +139,7 @@ public final class Jobs implements Check.OfCluster<Jobs.Facts> {
                                 onServer ? "; the retention on Proxmox Backup Server is not checked" : "")
                         .evidence(
                                 "enabled jobs", jobs.stream().map(Section::name).toList(), "/etc/pve/jobs.cfg")
-                        .exempting("backup.guests_without", exempted));
+                        .exempting(PolicyKeys.BACKUP_GUESTS_WITHOUT, exempted));
     }
 
     private static void examine(Section job, Collection<Facts> members, Faults faults) {

@@ -10,6 +10,7 @@ import holdfast.audit.check.Verdict;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.proxmox.CephStatus;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Probe;
@@ -127,7 +128,7 @@ public final class Authentication implements Check.OfCluster<Authentication.Fact
                     ? Member.unread(members).orElseThrow()
                     : Verdict.nothingToExamine("the cluster has no Ceph monitor");
         }
-        boolean encrypted = policy.storage().cephEncryption();
+        boolean encrypted = policy.get(PolicyKeys.STORAGE_CEPH_ENCRYPTION);
         List<Setting> settings =
                 known.stream().flatMap(facts -> facts.settings().stream()).toList();
         List<Setting> wrong = settings.stream()

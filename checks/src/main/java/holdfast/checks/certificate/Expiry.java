@@ -12,6 +12,7 @@ import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.policy.Waiver;
 import holdfast.model.proxmox.CertificateKeys;
 import holdfast.model.proxmox.CertificateKeys.State;
@@ -146,7 +147,7 @@ public final class Expiry implements Check.OfNode<NodeCertificates> {
         certificateFiles.add(CertificateFile.of("pve-root-ca.pem", certificates.authority(), Optional.empty(), now));
         certificates
                 .chain()
-                .trusting(policy.certificates().caFile().authorities())
+                .trusting(policy.get(PolicyKeys.CERTIFICATES_CA_FILE).authorities())
                 .limitingIssuer()
                 .filter(issuer -> !certificates.authority().matches(issuer::equals))
                 .ifPresent(issuer -> certificateFiles.add(CertificateFile.of(
@@ -156,8 +157,8 @@ public final class Expiry implements Check.OfNode<NodeCertificates> {
                         Optional.empty(),
                         now)));
         List<String> evidence = certificateFiles.stream().map(Expiry::describe).toList();
-        int failDays = policy.certificates().failDays();
-        int warnDays = policy.certificates().warnDays();
+        int failDays = policy.get(PolicyKeys.CERTIFICATES_FAIL_DAYS);
+        int warnDays = policy.get(PolicyKeys.CERTIFICATES_WARN_DAYS);
         List<CertificateFile> byExpiry = certificateFiles.stream()
                 .sorted(Comparator.comparing(CertificateFile::notAfter))
                 .toList();

@@ -12,6 +12,7 @@ import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEntry;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.proxmox.ApiEndpoint;
 import holdfast.model.proxmox.Certificates;
 import holdfast.model.proxmox.Certificates.Certificate;
@@ -76,18 +77,17 @@ public final class Names implements Check.OfNode<Names.Facts> {
 
     @Override
     public Probe<Facts> probe(Policy policy) {
-        return Probe.both(
-                NodeCertificates.PROBE, ApiEndpoint.probe(policy.pveproxy().port()), Facts::new);
+        return Probe.both(NodeCertificates.PROBE, ApiEndpoint.probe(policy.get(PolicyKeys.PVEPROXY_PORT)), Facts::new);
     }
 
     @Override
     public Verdict evaluate(Facts facts, Policy policy) {
-        int port = policy.pveproxy().port();
+        int port = policy.get(PolicyKeys.PVEPROXY_PORT);
         if (facts.endpoint().chain().isEmpty()) {
             return unknown("port %d serves no certificate to the node itself: see pveproxy.listening", port);
         }
         Certificate served = facts.served();
-        List<String> wanted = policy.certificates().names();
+        List<String> wanted = policy.get(PolicyKeys.CERTIFICATES_NAMES);
         List<String> missing = new ArrayList<>(
                 wanted.stream().filter(name -> !served.isFor(name)).toList());
         if (facts.isIssuedByClusterCa() && facts.files().names() instanceof Reading.Known<NodeNames>(var names)) {
@@ -99,7 +99,8 @@ public final class Names implements Check.OfNode<Names.Facts> {
                 && !facts.isIssuedByClusterCa()
                 && !facts.endpoint()
                         .sent()
-                        .leadsTo(one -> policy.certificates().caFile().trusts(one, facts.now()));
+                        .leadsTo(one ->
+                                policy.get(PolicyKeys.CERTIFICATES_CA_FILE).trusts(one, facts.now()));
         Verdict validity = validity(facts, port, served);
         return !missing.isEmpty()
                         || (chainIncomplete && facts.files().authority().isKnown())
@@ -135,7 +136,7 @@ public final class Names implements Check.OfNode<Names.Facts> {
                         .evidence(evidence(facts))
                         .remedy(Remedy.refused(
                                 "holdfast cannot determine which host names clients use for this node",
-                                PolicyEntry.add("certificates.names", PolicyEntry.Placeholder.HOST)
+                                PolicyEntry.add(PolicyKeys.CERTIFICATES_NAMES, PolicyEntry.Placeholder.HOST)
                                         .step("list the host names that clients use in the policy"),
                                 UPLOAD));
             case Reading.Known<NodeNames>(var names) ->
@@ -224,7 +225,7 @@ public final class Names implements Check.OfNode<Names.Facts> {
             return Remedy.refused(
                     "only the issuing CA can provide the missing intermediate certificate",
                     UPLOAD,
-                    PolicyEntry.set("certificates.ca_file", PolicyEntry.Placeholder.FILE)
+                    PolicyEntry.set(PolicyKeys.CERTIFICATES_CA_FILE, PolicyEntry.Placeholder.FILE)
                             .step("if your clients trust its root CA, add that CA to the policy"));
         }
         if (facts.isIssuedByClusterCa() && facts.files().servedFile().equals("pve-ssl.pem")) {

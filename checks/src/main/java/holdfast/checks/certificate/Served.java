@@ -12,6 +12,7 @@ import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.proxmox.ApiEndpoint;
 import holdfast.model.proxmox.CertificateKeys;
 import holdfast.model.proxmox.Certificates;
@@ -57,10 +58,7 @@ public final class Served implements Check.OfNode<Served.Facts> {
     @Override
     public Probe<Facts> probe(Policy policy) {
         return Probe.both(
-                Probe.both(
-                        NodeCertificates.PROBE,
-                        ApiEndpoint.probe(policy.pveproxy().port()),
-                        Map::entry),
+                Probe.both(NodeCertificates.PROBE, ApiEndpoint.probe(policy.get(PolicyKeys.PVEPROXY_PORT)), Map::entry),
                 Probe.attempt(ReverseProxy.PROBE),
                 (api, proxies) -> new Facts(api.getKey(), api.getValue(), proxies));
     }
@@ -88,7 +86,7 @@ public final class Served implements Check.OfNode<Served.Facts> {
                                     old.notAfter().toString().substring(0, 10),
                                     manual),
                     proxy.advice()));
-            proxy.expiredIssuer(policy.certificates().caFile(), facts.now())
+            proxy.expiredIssuer(policy.get(PolicyKeys.CERTIFICATES_CA_FILE), facts.now())
                     .filter(issuer -> !outdated.equals(Optional.of(issuer)))
                     .ifPresent(issuer -> faults.add(
                             FaultId.of("proxy-ca-expired", proxy.program(), proxy.port(), issuer.fingerprint()),
@@ -143,7 +141,7 @@ public final class Served implements Check.OfNode<Served.Facts> {
     }
 
     private static Verdict compare(Facts facts, Policy policy) {
-        int port = policy.pveproxy().port();
+        int port = policy.get(PolicyKeys.PVEPROXY_PORT);
         if (facts.endpoint().chain().isEmpty()) {
             return unknown("port %d serves no certificate to the node itself: see pveproxy.listening", port);
         }
@@ -198,7 +196,7 @@ public final class Served implements Check.OfNode<Served.Facts> {
                                 .toList())
                         .remedy(reload(facts, policy));
             case Reading.Known<Certificate>(var disk)
-            when policy.certificates().requireTrusted() && isSelfIssued(facts.files(), served) ->
+            when policy.get(PolicyKeys.CERTIFICATES_REQUIRE_TRUSTED) && isSelfIssued(facts.files(), served) ->
                 fail("port %d serves a certificate that is self-signed or issued by the cluster CA", port)
                         .comparedOn("untrusted-issuer", disk.issuer())
                         .comparedOn("served", port, served.fingerprint())
@@ -230,8 +228,7 @@ public final class Served implements Check.OfNode<Served.Facts> {
     private static Remedy repair(Facts facts, Policy policy) {
         Remedy repair = facts.disk().repairServed();
         boolean isListening = facts.endpoint().foreign().isEmpty();
-        if (repair instanceof Remedy.Refused
-                || (isListening && !policy.certificates().requireTrusted())) {
+        if (repair instanceof Remedy.Refused || (isListening && !policy.get(PolicyKeys.CERTIFICATES_REQUIRE_TRUSTED))) {
             return repair;
         }
         return Remedy.refused(
@@ -245,7 +242,8 @@ public final class Served implements Check.OfNode<Served.Facts> {
     /** No undo can bring back the certificate that pveproxy has in memory. */
     private static Remedy reload(Facts facts, Policy policy) {
         String file = facts.files().servedFile();
-        if (facts.files().isServedFileExpired(policy.certificates().caFile().authorities(), facts.now())) {
+        if (facts.files()
+                .isServedFileExpired(policy.get(PolicyKeys.CERTIFICATES_CA_FILE).authorities(), facts.now())) {
             return Remedy.refused(
                     "reloading pveproxy would load an expired certificate",
                     "fix %s: see certificate.expiry".formatted(file));

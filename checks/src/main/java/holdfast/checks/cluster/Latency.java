@@ -8,6 +8,7 @@ import holdfast.audit.check.Member;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.proxmox.CorosyncConf;
 import holdfast.model.proxmox.LinkStatistics;
 import holdfast.model.proxmox.Membership;
@@ -53,7 +54,7 @@ public final class Latency implements Check.OfCluster<Latency.Facts> {
 
     @Override
     public Verdict evaluate(List<Member<Facts>> members, Policy policy) {
-        int limit = policy.cluster().maxLatencyMs();
+        int limit = policy.get(PolicyKeys.CLUSTER_MAX_LATENCY_MS);
         Collection<Facts> known = Member.known(members).values();
         // Both ends report a link.
         Map<String, Long> slow = new TreeMap<>();

@@ -13,6 +13,7 @@ import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.proxmox.RunningCorosync;
 import holdfast.model.quorum.ClusterState;
 import holdfast.model.quorum.MemberState;
@@ -71,7 +72,7 @@ public final class Links implements Check.OfCluster<MemberState> {
                     unread.add("the links of %s could not be read (%s)".formatted(responder.node(), why));
             }
         }
-        int wanted = policy.cluster().minLinks();
+        int wanted = policy.get(PolicyKeys.CLUSTER_MIN_LINKS);
         return Faults.all(List.of(isolated(cluster, views), down(cluster, views), tooFew(cluster, views, wanted)))
                 .or(() -> unread.isEmpty() ? Optional.empty() : Optional.of(unknown("%s", String.join("; ", unread))))
                 .or(() -> MemberProbes.noResponse(cluster))

@@ -12,6 +12,7 @@ import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.quorum.ClusterState;
 import holdfast.model.quorum.MemberState;
 import holdfast.model.quorum.VoteAdvice;
@@ -58,7 +59,7 @@ public final class Margin implements Check.OfCluster<MemberState> {
                 && responder.count().deviceVotes() == 0) {
             return notApplicable("%s is the only member, so no other node's quorum depends on it", responder.node());
         }
-        int wanted = policy.cluster().minMargin();
+        int wanted = policy.get(PolicyKeys.CLUSTER_MIN_MARGIN);
         int margin = cluster.margin(responder, Set.of());
         String voteSummary = MemberProbes.votes(responder.count());
         String shared = cluster.deviceMember()

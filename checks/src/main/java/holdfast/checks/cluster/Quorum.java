@@ -14,6 +14,7 @@ import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.proxmox.Membership;
 import holdfast.model.quorum.ClusterState;
 import holdfast.model.quorum.MemberState;
@@ -45,9 +46,9 @@ public final class Quorum implements Check.OfCluster<MemberState> {
 
     @Override
     public Verdict evaluate(List<Member<MemberState>> members, Policy policy) {
-        if (!policy.cluster().requireQuorum()) {
+        if (!policy.get(PolicyKeys.CLUSTER_REQUIRE_QUORUM)) {
             return notConfigured("the policy does not require quorum")
-                    .exempting("cluster.require_quorum", List.of(false));
+                    .exempting(PolicyKeys.CLUSTER_REQUIRE_QUORUM, List.of(false));
         }
         ClusterState cluster = MemberProbes.of(members);
         List<String> evidence = evidence(cluster);

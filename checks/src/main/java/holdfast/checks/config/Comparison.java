@@ -3,6 +3,8 @@ package holdfast.checks.config;
 import holdfast.audit.check.ConfigNotes;
 import holdfast.model.access.UserEntry;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
+import holdfast.model.policy.RoutineChangeRule;
 import holdfast.model.proxmox.ConfigOrigins;
 import holdfast.remote.cached.ConfigChange;
 import holdfast.remote.cached.ConfigItem;
@@ -45,7 +47,7 @@ final class Comparison {
 
     Comparison(ConfigSnapshot.Approved approved, Map<String, String> read, Set<String> presentGuests, Policy policy) {
         this.approved = approved;
-        this.acceptsRoutine = policy.acceptsRoutineChanges();
+        this.acceptsRoutine = policy.get(PolicyKeys.CONFIG_ROUTINE_CHANGES) == RoutineChangeRule.ACCEPT;
         this.expected = new ExpectedConfig(approved, acceptsRoutine);
         this.withRoutine = acceptsRoutine ? expected : new ExpectedConfig(approved, true);
         LostBaseline lost = new LostBaseline(approved, read);

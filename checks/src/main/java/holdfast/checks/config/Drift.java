@@ -10,6 +10,8 @@ import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
+import holdfast.model.policy.RoutineChangeRule;
 import holdfast.model.proxmox.ConfigFiles;
 import holdfast.model.record.NodeRecord;
 import holdfast.remote.cached.ConfigSnapshot;
@@ -109,7 +111,7 @@ public final class Drift implements Check.OfConfig<Drift.Facts> {
     @Override
     public Optional<ConfigSnapshot.Accepted> accepted(List<Member<Facts>> members, Policy policy) {
         List<Facts> read = List.copyOf(Member.known(members).values());
-        if (!policy.acceptsRoutineChanges()
+        if (policy.get(PolicyKeys.CONFIG_ROUTINE_CHANGES) == RoutineChangeRule.REPORT
                 || read.isEmpty()
                 || !read.stream().allMatch(facts -> facts.files().quorate())) {
             return Optional.empty();

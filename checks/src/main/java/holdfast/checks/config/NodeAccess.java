@@ -2,6 +2,7 @@ package holdfast.checks.config;
 
 import holdfast.model.policy.Admin;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.proxmox.ConfigFiles;
 import holdfast.model.record.AccessEvents;
 import holdfast.remote.cached.AccessEvent;
@@ -39,11 +40,11 @@ record NodeAccess(Set<Access> keys, List<AccessEvent> recorded, AccessLedger led
 
     /** Whether this member's policy approves the key. */
     boolean lists(Access key) {
-        for (Admin admin : policy.host().accounts()) {
+        for (Admin admin : policy.adminAccounts()) {
             if (admin.name().equals(key.name()) && admin.fingerprints().contains(key.fingerprint())) {
                 return true;
             }
         }
-        return policy.sshd().authorizedKeys().contains(key.fingerprint());
+        return policy.get(PolicyKeys.SSHD_AUTHORIZED_KEYS).contains(key.fingerprint());
     }
 }

@@ -2,6 +2,7 @@ package holdfast.checks.config;
 
 import holdfast.model.access.UserEntry;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.cached.ConfigItem;
 import holdfast.remote.cached.ConfigSnapshot;
 import java.util.List;
@@ -17,9 +18,9 @@ final class RoutineChanges {
     RoutineChanges(GuestChanges guests, Policy policy) {
         this.guests = guests;
         this.exemptions = Stream.of(
-                        policy.guests().unconfined(),
-                        policy.guests().withoutFirewall(),
-                        policy.backup().guestsWithout())
+                        policy.get(PolicyKeys.GUESTS_UNCONFINED),
+                        policy.get(PolicyKeys.GUESTS_WITHOUT_FIREWALL),
+                        policy.get(PolicyKeys.BACKUP_GUESTS_WITHOUT))
                 .flatMap(List::stream)
                 .toList();
     }

@@ -20,6 +20,7 @@ import holdfast.model.netfilter.Reachability;
 import holdfast.model.netfilter.TcpWrappers;
 import holdfast.model.netfilter.Transport;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.proxmox.MemberAddresses;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
@@ -68,10 +69,10 @@ public final class AdminNetworks implements Check.OfNode<AdminNetworks.Facts> {
 
     @Override
     public Verdict evaluateFixed(Facts facts, Policy policy) {
-        if (!policy.firewall().enabled()
-                || (policy.firewall().adminNetworks().isEmpty()
-                        && policy.sshd().exceptions().sources().isEmpty()
-                        && policy.firewall().privateServices().isEmpty()
+        if (!policy.get(PolicyKeys.FIREWALL_ENABLED)
+                || (policy.get(PolicyKeys.FIREWALL_ADMIN_NETWORKS).isEmpty()
+                        && policy.loginExceptions().sources().isEmpty()
+                        && policy.get(PolicyKeys.FIREWALL_PRIVATE_SERVICES).isEmpty()
                         && !lacksMarkedLines(facts.firewall(), policy)
                         && facts.firewall()
                                 .environment()
@@ -123,7 +124,7 @@ public final class AdminNetworks implements Check.OfNode<AdminNetworks.Facts> {
             return unknown("no listening SSH server was found");
         }
         Admission admission = new Admission(firewall, access.reach(firewall.configured()), filter, ports);
-        List<Cidr> admins = access.policy().firewall().adminNetworks();
+        List<Cidr> admins = access.policy().get(PolicyKeys.FIREWALL_ADMIN_NETWORKS);
         List<Cidr> shared =
                 access.membership().clustered() ? access.environment().clusterNetworks() : List.of();
         MemberAddresses others =

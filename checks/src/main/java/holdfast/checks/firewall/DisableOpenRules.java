@@ -20,6 +20,7 @@ import holdfast.model.netfilter.AddressSet;
 import holdfast.model.netfilter.Observation;
 import holdfast.model.netfilter.PacketFilter;
 import holdfast.model.policy.PolicyEntry;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.probe.Sections;
 import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Change;
@@ -77,13 +78,13 @@ final class DisableOpenRules {
             OutdatedLines outdated,
             Optional<Remedy.Refused> rest) {
         OpenRules lines = new OpenRules(facts, present, filter, openPorts, outdated);
-        if (present.policy().firewall().adminNetworks().isEmpty()
+        if (present.policy().get(PolicyKeys.FIREWALL_ADMIN_NETWORKS).isEmpty()
                 && !openPorts.isEmpty()
                 && (!openPorts.stream().allMatch(port -> port.isPrivate(present.policy()))
                         || lines.mayAdmitAdministrators())) {
             return refused(
                     "the policy sets no firewall.admin_networks, so other administrators would be locked out",
-                    PolicyEntry.add("firewall.admin_networks", PolicyEntry.Placeholder.NETWORK)
+                    PolicyEntry.add(PolicyKeys.FIREWALL_ADMIN_NETWORKS, PolicyEntry.Placeholder.NETWORK)
                             .step("before you scan again, list the administrators' networks in the policy"));
         }
         Obstacles obstacles = new Obstacles(present);

@@ -15,10 +15,10 @@ import holdfast.model.accounts.KeptAccess;
 import holdfast.model.netfilter.FirewallPreview;
 import holdfast.model.netfilter.Nat;
 import holdfast.model.netfilter.ProxmoxChains;
-import holdfast.model.policy.ApprovedAccess;
 import holdfast.model.policy.InputPolicy;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEntry;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.policy.PrivateService;
 import holdfast.model.proxmox.Membership;
 import holdfast.remote.probe.Perl;
@@ -145,7 +145,7 @@ final class EnableFirewall {
     private Remedy.Steps steps() throws Refusal {
         boolean on = facts.isClusterEnabled();
         boolean hostOff = facts.isHostDisabled();
-        InputPolicy wanted = policy.firewall().inputPolicy();
+        InputPolicy wanted = policy.get(PolicyKeys.FIREWALL_INPUT_POLICY);
         boolean tooWeak = Enabled.weaker(facts.configured(), wanted);
         InputPolicy targetPolicy = tooWeak ? wanted : facts.configured();
         new ForeignRules(callers, obstacles).refuse(facts);
@@ -157,7 +157,7 @@ final class EnableFirewall {
                 && (nftables || traffic.settings().isEmpty())
                 && new Activation(facts, callers).loaded();
         boolean dependsOnOwnAddress = !filters
-                && policy.firewall().adminNetworks().isEmpty()
+                && policy.get(PolicyKeys.FIREWALL_ADMIN_NETWORKS).isEmpty()
                 && callers.needsEntryForController(callers.reach(targetPolicy));
         if (dependsOnOwnAddress) {
             callers.requireAdminNetworks();
@@ -249,7 +249,7 @@ final class EnableFirewall {
                                 .formatted(environment.client().orElseThrow().shortest()),
                         "")
                 .keptBy(KeptAccess.step(
-                        List.of(PolicyEntry.add(ApprovedAccess.NETWORKS, PolicyEntry.Placeholder.NETWORK))))
+                        List.of(PolicyEntry.add(PolicyKeys.FIREWALL_ADMIN_NETWORKS, PolicyEntry.Placeholder.NETWORK))))
                 .identifiedBy(Change.Precondition.Identity.NONE);
     }
 
@@ -423,7 +423,7 @@ final class EnableFirewall {
                     "cluster.fw sets policy_out: %s, so the nodes' outbound traffic (DNS, NTP, updates, storage) is also blocked unless a rule allows it",
                     out.toUpperCase(Locale.ROOT));
         }
-        if (policy.firewall().adminNetworks().isEmpty()) {
+        if (policy.get(PolicyKeys.FIREWALL_ADMIN_NETWORKS).isEmpty()) {
             noted = noted.noting(
                     "the policy sets no firewall.admin_networks: apart from existing rules, %s access",
                     additions.isEmpty()
@@ -432,7 +432,7 @@ final class EnableFirewall {
         }
         noted = environment.notingTunnel(noted);
         if (additions.stream().anyMatch(entry -> environment.client().equals(Optional.of(entry.network())))
-                && policy.firewall().adminNetworks().isEmpty()) {
+                && policy.get(PolicyKeys.FIREWALL_ADMIN_NETWORKS).isEmpty()) {
             noted = noted.noting(
                     "this machine's address %s is not in an admin network, and stays in the IP set 'management' until you remove it",
                     environment.client().orElseThrow().shortest());

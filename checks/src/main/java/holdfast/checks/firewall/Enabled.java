@@ -15,6 +15,7 @@ import holdfast.model.netfilter.KernelRules;
 import holdfast.model.netfilter.ProxmoxChains;
 import holdfast.model.policy.InputPolicy;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.proxmox.ClusterFiles;
 import holdfast.model.proxmox.MemberAddresses;
 import holdfast.model.proxmox.Membership;
@@ -219,11 +220,11 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
 
     @Override
     public Probe<Facts> probe(Policy policy) {
-        return policy.firewall().enabled() ? AMONG_MEMBERS : STATE;
+        return policy.get(PolicyKeys.FIREWALL_ENABLED) ? AMONG_MEMBERS : STATE;
     }
 
     static Probe<Facts> facts(Policy policy) {
-        return policy.firewall().enabled() ? PROBE : STATE;
+        return policy.get(PolicyKeys.FIREWALL_ENABLED) ? PROBE : STATE;
     }
 
     private static Facts parse(Read read, KernelRules rules) {
@@ -280,7 +281,7 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
     @Override
     public Verdict evaluate(Facts facts, Policy policy) {
         Verdict verdict = evaluateFixed(facts, policy);
-        return policy.firewall().enabled() ? withIgnored(verdict, facts) : verdict;
+        return policy.get(PolicyKeys.FIREWALL_ENABLED) ? withIgnored(verdict, facts) : verdict;
     }
 
     private static Verdict withIgnored(Verdict verdict, Facts facts) {
@@ -334,10 +335,10 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
     /** Only the operator knows what an ignored line was meant to be. */
     @Override
     public Verdict evaluateFixed(Facts facts, Policy policy) {
-        if (!policy.firewall().enabled()) {
+        if (!policy.get(PolicyKeys.FIREWALL_ENABLED)) {
             return pass("the policy does not require the firewall")
                     .evidence("firewall.enabled false", "the policy")
-                    .exempting("firewall.enabled", List.of(false));
+                    .exempting(PolicyKeys.FIREWALL_ENABLED, List.of(false));
         }
         List<String> evidence = evidence(facts);
         Optional<Verdict> fault = disabled(facts, evidence)
@@ -545,13 +546,13 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
                 effective = InputPolicy.ACCEPT;
             }
         }
-        if (weaker(effective, policy.firewall().inputPolicy())) {
+        if (weaker(effective, policy.get(PolicyKeys.FIREWALL_INPUT_POLICY))) {
             return Optional.of(fail("traffic that matches no rule is allowed: the input policy is %s", effective)
                     .comparedOn("input-policy", effective.name())
                     .comparedOn(
                             "required-input-policy",
-                            policy.firewall().inputPolicy().name())
-                    .expected(policy.firewall().inputPolicy().toString())
+                            policy.get(PolicyKeys.FIREWALL_INPUT_POLICY).name())
+                    .expected(policy.get(PolicyKeys.FIREWALL_INPUT_POLICY).toString())
                     .actual(effective.toString())
                     .evidence(evidence));
         }

@@ -10,6 +10,7 @@ import holdfast.model.netfilter.PacketFilter;
 import holdfast.model.netfilter.Reachability;
 import holdfast.model.netfilter.Transport;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -49,7 +50,7 @@ final class ExposedPorts {
     private final PacketFilter outsideLargeSets;
     private final List<Cidr> approved;
     private final List<Opening> openings;
-    private final Policy.Firewall policy;
+    private final Policy policy;
     private final List<Cidr> management;
     private final List<Integer> sshPorts;
     private final boolean hasAdminNetworks;
@@ -66,18 +67,18 @@ final class ExposedPorts {
      */
     ExposedPorts(
             MemberAccess members, List<Cidr> approved, List<Cidr> management, Policy policy, List<Integer> sshPorts) {
-        this.policy = policy.firewall();
+        this.policy = policy;
         this.management = management;
         this.sshPorts = sshPorts;
         this.openings = Opening.of(policy, sshPorts);
         this.filter = members.filter();
         this.outsideLargeSets = filter.outsideLargeSets();
         this.approved = approved;
-        this.hasAdminNetworks = !policy.firewall().adminNetworks().isEmpty();
-        List<Integer> publicPorts = policy.firewall().publicPorts();
+        this.hasAdminNetworks = !policy.get(PolicyKeys.FIREWALL_ADMIN_NETWORKS).isEmpty();
+        List<Integer> publicPorts = policy.get(PolicyKeys.FIREWALL_PUBLIC_PORTS);
         for (ListeningSocket socket : filter.allSockets()) {
             if (!publicPorts.contains(socket.port())
-                    && examines(policy.firewall(), socket.transport().word(), socket.port())) {
+                    && examines(policy, socket.transport().word(), socket.port())) {
                 Service service = new Service(
                         socket.transport(), socket.port(), Clean.line(socket.program(), 20), true, socket.isLocal());
                 for (boolean ipv6 : List.of(false, true)) {
@@ -95,14 +96,15 @@ final class ExposedPorts {
         }
     }
 
-    static boolean examines(Policy.Firewall policy, String protocol, int port) {
+    static boolean examines(Policy policy, String protocol, int port) {
         return protocol.equals("tcp")
                 || (protocol.equals("udp") && (UNPROTECTED.contains(port) || isPrivate(policy, protocol, port)));
     }
 
     /** Whether the policy lists the sources of this port. */
-    static boolean isPrivate(Policy.Firewall policy, String protocol, int port) {
-        return policy.privateServices().stream().anyMatch(service -> service.isFor(protocol, port));
+    static boolean isPrivate(Policy policy, String protocol, int port) {
+        return policy.get(PolicyKeys.FIREWALL_PRIVATE_SERVICES).stream()
+                .anyMatch(service -> service.isFor(protocol, port));
     }
 
     /** The kernel drops a packet from outside that has one of the node's own addresses as its source. */

@@ -18,6 +18,7 @@ import holdfast.model.netfilter.MemberAccess;
 import holdfast.model.netfilter.PacketFilter;
 import holdfast.model.netfilter.ProxyAccess;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.remedy.Advice;
@@ -72,10 +73,10 @@ public final class Exposure implements Check.OfNode<Exposure.Facts> {
 
     @Override
     public Verdict evaluate(Facts facts, Policy policy) {
-        if (!policy.firewall().enabled()) {
+        if (!policy.get(PolicyKeys.FIREWALL_ENABLED)) {
             return pass("the policy does not require the firewall")
                     .evidence("firewall.enabled false", "the policy")
-                    .exempting("firewall.enabled", List.of(false));
+                    .exempting(PolicyKeys.FIREWALL_ENABLED, List.of(false));
         }
         return switch (facts.filter()) {
             case Reading.Unknown<PacketFilter>(var why) ->
@@ -136,13 +137,14 @@ public final class Exposure implements Check.OfNode<Exposure.Facts> {
                             // Only the policy can approve a large part of the internet, not a file on the node.
                             expected.removeIf(network ->
                                     ExposedPorts.isLargeShare(AddressSet.of(network.isIpv6(), List.of(network))));
-                            expected.addAll(policy.firewall().adminNetworks());
+                            expected.addAll(policy.get(PolicyKeys.FIREWALL_ADMIN_NETWORKS));
                             return Reading.known(expected);
                         })));
     }
 
     private static Verdict evaluate(Facts facts, PacketFilter filter, ExposedPorts ports, Policy policy) {
-        boolean hasAdminNetworks = !policy.firewall().adminNetworks().isEmpty();
+        boolean hasAdminNetworks =
+                !policy.get(PolicyKeys.FIREWALL_ADMIN_NETWORKS).isEmpty();
         List<OpenPort> open = ports.open();
         RequiredAccess access = RequiredAccess.of(facts.firewall(), policy).orThrow();
         OutdatedLines marked = OutdatedLines.NONE;
@@ -173,8 +175,7 @@ public final class Exposure implements Check.OfNode<Exposure.Facts> {
         }
         if (!open.isEmpty()) {
             boolean isListIgnored = filter.ignoresProxyAccessList()
-                    && open.stream()
-                            .anyMatch(port -> port.port() == policy.pveproxy().port());
+                    && open.stream().anyMatch(port -> port.port() == policy.get(PolicyKeys.PVEPROXY_PORT));
             Remedy remedy = DisableOpenRules.remedy(facts.firewall(), access, filter, open, marked);
             return failure(open, facts.firewall(), isListIgnored ? LIST_IGNORED : "")
                     .expected(
@@ -239,13 +240,12 @@ public final class Exposure implements Check.OfNode<Exposure.Facts> {
                         "no listening port is accepted from "
                                 + (hasAdminNetworks ? "an unapproved address" : "a public address")
                                 + (hasAdminNetworks
-                                                || policy.firewall()
-                                                        .privateServices()
+                                                || policy.get(PolicyKeys.FIREWALL_PRIVATE_SERVICES)
                                                         .isEmpty()
                                         ? ""
                                         : ", and no private service from an unapproved one"),
                         "ss -tulnp; iptables-save; nft list ruleset")
-                .exempting("firewall.public_ports", policy.firewall().publicPorts());
+                .exempting(PolicyKeys.FIREWALL_PUBLIC_PORTS, policy.get(PolicyKeys.FIREWALL_PUBLIC_PORTS));
     }
 
     /** Names the rule as the user wrote it, or else as the kernel lists it. */

@@ -6,6 +6,7 @@ import holdfast.checks.firewall.FirewallFile.Rule;
 import holdfast.checks.firewall.Obstacles.Harm;
 import holdfast.model.netfilter.ProxmoxChains;
 import holdfast.model.policy.PolicyEntry;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.remedy.Advice;
 import java.util.ArrayList;
@@ -121,7 +122,7 @@ record ForeignRules(RequiredAccess access, Obstacles obstacles) {
         clients().forEach(client -> clients.put(client, String.join(",", ports)));
         if (access.administrators().isEmpty()) {
             reason.advising(
-                    PolicyEntry.add("firewall.admin_networks", PolicyEntry.Placeholder.NETWORK)
+                    PolicyEntry.add(PolicyKeys.FIREWALL_ADMIN_NETWORKS, PolicyEntry.Placeholder.NETWORK)
                             .step(
                                     "to get the steps that keep the administrators' access from the next scan, list their networks in the policy"));
         } else if (rules.stream().allMatch(rule -> rule.matches("-A ufw6?-user-.*"))) {

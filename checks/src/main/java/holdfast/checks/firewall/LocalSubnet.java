@@ -4,6 +4,7 @@ import holdfast.base.text.Cidr;
 import holdfast.model.netfilter.AddressSet;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEntry;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
@@ -72,7 +73,7 @@ public final class LocalSubnet {
 
     /** Once the policy lists the admin networks, a public subnet must be among them. */
     static boolean isApproved(Cidr subnet, Policy policy) {
-        List<Cidr> admins = policy.firewall().adminNetworks();
+        List<Cidr> admins = policy.get(PolicyKeys.FIREWALL_ADMIN_NETWORKS);
         return admins.isEmpty()
                 || subnet.isPrivate()
                 || AddressSet.of(subnet)
@@ -110,14 +111,14 @@ public final class LocalSubnet {
         }
         boolean exists = access.cluster().aliases().containsKey(ALIAS);
         List<CharSequence> advice = new ArrayList<>();
-        advice.add(PolicyEntry.add("firewall.admin_networks", subnet.shortest())
+        advice.add(PolicyEntry.add(PolicyKeys.FIREWALL_ADMIN_NETWORKS, subnet.shortest())
                 .step("if you trust every host in %s, add it to the policy, and skip the other steps"
                         .formatted(subnet.shortest())));
         Set<Cidr> required = new LinkedHashSet<>(
                 access.membership().clustered() ? access.memberAddresses().keySet() : Set.of());
         // All members give the same advice.
         Cidr remaining = required.stream().min(Comparator.comparing(Cidr::text)).orElse(own);
-        required.addAll(access.policy().firewall().adminNetworks());
+        required.addAll(access.policy().get(PolicyKeys.FIREWALL_ADMIN_NETWORKS));
         required.addAll(access.environment().clusterNetworks());
         access.environment()
                 .client()

@@ -8,6 +8,7 @@ import holdfast.checks.firewall.FirewallFile.Rule;
 import holdfast.checks.firewall.FirewallLines.Kind;
 import holdfast.checks.firewall.ReachModel.Decision;
 import holdfast.model.accounts.AccessEffect;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.remedy.Change;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -56,7 +57,7 @@ record MissingLines(RequiredAccess present, ReachModel reach) {
     }
 
     private List<Cidr> clients() throws Refusal {
-        List<Cidr> clients = new ArrayList<>(present.policy().firewall().adminNetworks());
+        List<Cidr> clients = new ArrayList<>(present.policy().get(PolicyKeys.FIREWALL_ADMIN_NETWORKS));
         clients.addAll(present.memberList());
         return clients;
     }

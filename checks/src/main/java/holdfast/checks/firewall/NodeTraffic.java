@@ -17,6 +17,7 @@ import holdfast.model.netfilter.PacketKind;
 import holdfast.model.netfilter.Transport;
 import holdfast.model.policy.InputPolicy;
 import holdfast.model.policy.PolicyEntry;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.policy.PrivateService;
 import holdfast.model.proxmox.MemberAddresses;
 import holdfast.remote.probe.Sections;
@@ -137,7 +138,7 @@ record NodeTraffic(
                 .reduce(SourceAddresses.NONE, SourceAddresses::or)
                 .minus(SourceAddresses.of(AddressSet.LINK_LOCAL));
         if (lost.isWide()
-                && access.policy().firewall().privateServices().stream()
+                && access.policy().get(PolicyKeys.FIREWALL_PRIVATE_SERVICES).stream()
                         .anyMatch(listed -> service.port() == 0
                                 ? listed.protocol().equals(service.protocol())
                                 : listed.isFor(service.protocol(), service.port()))) {

@@ -9,6 +9,7 @@ import holdfast.checks.firewall.ReachModel.Decision;
 import holdfast.model.accounts.KeptAccess;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEntry;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Remedy;
 import java.util.ArrayList;
@@ -122,12 +123,12 @@ final class Obstacles {
     }
 
     private final String node;
-    private final Policy.Firewall policy;
+    private final Policy policy;
     private final List<Reason> reasons = new ArrayList<>();
 
     Obstacles(RequiredAccess access) {
         this.node = access.apiNode();
-        this.policy = access.policy().firewall();
+        this.policy = access.policy();
     }
 
     Reason add(Harm harm, String why) {
@@ -172,10 +173,11 @@ final class Obstacles {
             advice.add(PolicyEntry.step("review these sources, and add them to the policy", entries(approvals)));
         }
         List<Integer> ports = all(reason -> reason.publicPorts).stream()
-                .filter(port -> !policy.publicPorts().contains(port))
+                .filter(port -> !policy.get(PolicyKeys.FIREWALL_PUBLIC_PORTS).contains(port))
                 .toList();
         if (!ports.isEmpty()) {
-            advice.add(PolicyEntry.addAll("firewall.public_ports", ports).step("list the public ports in the policy"));
+            advice.add(PolicyEntry.addAll(PolicyKeys.FIREWALL_PUBLIC_PORTS, ports)
+                    .step("list the public ports in the policy"));
         }
         Map<String, List<String>> commands = Stream.concat(
                         all(reason -> reason.sharedRules).stream()

@@ -36,7 +36,7 @@ record OpenPort(
     }
 
     boolean isPrivate(Policy policy) {
-        return ExposedPorts.isPrivate(policy.firewall(), transport.word(), port);
+        return ExposedPorts.isPrivate(policy, transport.word(), port);
     }
 
     String sources() {

@@ -11,6 +11,7 @@ import holdfast.checks.firewall.Obstacles.Harm;
 import holdfast.checks.firewall.ReachModel.Decision;
 import holdfast.model.netfilter.AddressSet;
 import holdfast.model.netfilter.PacketFilter;
+import holdfast.model.policy.PolicyKeys;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -259,8 +260,7 @@ final class OpenRules {
             boolean isGuessed = access.isApproved(client) && !access.isTrusted(client);
             List<Opening> closed = access.environment().listeners().stream()
                     .filter(listener -> !isGuessed
-                            || !ExposedPorts.isPrivate(
-                                    access.policy().firewall(), listener.protocol(), listener.port()))
+                            || !ExposedPorts.isPrivate(access.policy(), listener.protocol(), listener.port()))
                     .filter(listener ->
                             listener.port() != 111 || !access.administrators().contains(client))
                     .map(listener -> new Opening(listener.protocol(), listener.port(), client))
@@ -298,10 +298,10 @@ final class OpenRules {
             }
             String kept = "IN ACCEPT%s -p %s -dport %d"
                     .formatted(conditions(rule, "iface", "source"), listener.protocol(), listener.port());
-            if (access.policy().firewall().publicPorts().contains(listener.port())) {
+            if (access.policy().get(PolicyKeys.FIREWALL_PUBLIC_PORTS).contains(listener.port())) {
                 reason.allowing(kept, isShared(rule));
             } else if (!listener.isStandard()
-                    && !ExposedPorts.examines(access.policy().firewall(), listener.protocol(), listener.port())) {
+                    && !ExposedPorts.examines(access.policy(), listener.protocol(), listener.port())) {
                 reason.advising("if a VPN uses %s, first keep that port: %s"
                         .formatted(listener, Obstacles.command(access.apiNode(), kept)));
             }

@@ -3,6 +3,7 @@ package holdfast.checks.firewall;
 import holdfast.base.text.Cidr;
 import holdfast.checks.firewall.FirewallFile.Rule;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.policy.PrivateService;
 import java.util.List;
 import java.util.Optional;
@@ -25,10 +26,12 @@ record Opening(String protocol, int first, int last, Cidr source) {
 
     /** Returns what the policy approves: its private services, and SSH for the sources of its logins. */
     static List<Opening> of(Policy policy, List<Integer> sshPorts) {
-        Stream<Opening> logins = policy.sshd().exceptions().sources().stream()
+        Stream<Opening> logins = policy.loginExceptions().sources().stream()
                 .flatMap(source -> sshPorts.stream().map(port -> new Opening("tcp", port, source)));
         return Stream.concat(
-                        logins, policy.firewall().privateServices().stream().flatMap(Opening::of))
+                        logins,
+                        policy.get(PolicyKeys.FIREWALL_PRIVATE_SERVICES).stream()
+                                .flatMap(Opening::of))
                 .filter(opening -> !opening.source.isLoopback())
                 .distinct()
                 .toList();

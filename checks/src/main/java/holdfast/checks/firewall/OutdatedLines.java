@@ -7,6 +7,7 @@ import holdfast.base.text.Shell;
 import holdfast.checks.firewall.FirewallFile.Rule;
 import holdfast.model.accounts.AccessEffect;
 import holdfast.model.policy.PolicyEntry;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.proxmox.Membership;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
@@ -92,7 +93,7 @@ record OutdatedLines(List<FirewallFile.Entry> entries, List<Rule> rules, List<Ke
 
     private static List<Cidr> needed(RequiredAccess access) throws Refusal {
         return Stream.of(
-                        access.policy().firewall().adminNetworks(),
+                        access.policy().get(PolicyKeys.FIREWALL_ADMIN_NETWORKS),
                         access.memberList(),
                         access.environment().clusterNetworks())
                 .flatMap(List::stream)
@@ -100,7 +101,7 @@ record OutdatedLines(List<FirewallFile.Entry> entries, List<Rule> rules, List<Ke
     }
 
     private static boolean hasAdminNetworks(RequiredAccess access) {
-        return !access.policy().firewall().adminNetworks().isEmpty();
+        return !access.policy().get(PolicyKeys.FIREWALL_ADMIN_NETWORKS).isEmpty();
     }
 
     private static boolean isAddress(Cidr source) {
@@ -152,7 +153,7 @@ record OutdatedLines(List<FirewallFile.Entry> entries, List<Rule> rules, List<Ke
                     source,
                     "this machine connects from %s, which is not in firewall.admin_networks, so %s keeps its access"
                             .formatted(client.shortest(), source.shortest()),
-                    PolicyEntry.add("firewall.admin_networks", client.shortest())
+                    PolicyEntry.add(PolicyKeys.FIREWALL_ADMIN_NETWORKS, client.shortest())
                             .step("run holdfast from an admin network, or add this address to the policy")));
         }
         List<String> unseen = unseenNames(access.membership(), access.environment());

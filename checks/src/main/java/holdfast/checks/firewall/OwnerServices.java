@@ -10,6 +10,7 @@ import holdfast.model.netfilter.PacketFilter;
 import holdfast.model.netfilter.Reachability;
 import holdfast.model.policy.InputPolicy;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import java.time.Duration;
@@ -77,7 +78,7 @@ public final class OwnerServices {
         this.access = access;
         this.filter = filter;
         this.policy = access.policy();
-        InputPolicy wanted = policy.firewall().inputPolicy();
+        InputPolicy wanted = policy.get(PolicyKeys.FIREWALL_INPUT_POLICY);
         this.reach = access.reach(Enabled.weaker(configured, wanted) ? wanted : configured);
     }
 
@@ -91,7 +92,7 @@ public final class OwnerServices {
 
     private static Closed closed(
             Reading<Exposure.Facts> read, Reading<List<String>> clients, Reading<AccessLog> log, Policy policy) {
-        if (!policy.firewall().enabled()) {
+        if (!policy.get(PolicyKeys.FIREWALL_ENABLED)) {
             return Closed.NONE;
         }
         Reading<OwnerServices> node = read.then(facts -> RequiredAccess.of(facts.firewall(), policy)
@@ -164,7 +165,7 @@ public final class OwnerServices {
                 }
             }
         }
-        boolean isDecided = policy.firewall().privateServices().stream()
+        boolean isDecided = policy.get(PolicyKeys.FIREWALL_PRIVATE_SERVICES).stream()
                         .anyMatch(entry -> entry.isFor(listener.protocol(), listener.port()))
                 || (!configured.isEmpty()
                         && configured.stream()

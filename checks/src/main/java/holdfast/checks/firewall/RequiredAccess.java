@@ -8,6 +8,7 @@ import holdfast.checks.firewall.Obstacles.Harm;
 import holdfast.model.policy.InputPolicy;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEntry;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.proxmox.Membership;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.remedy.Advice;
@@ -165,8 +166,7 @@ record RequiredAccess(
         List<Integer> adminPorts = union(ssh.contains(SSH) ? List.of(SSH) : ssh, List.of(API));
         List<Integer> nodes = nftables ? adminPorts : union(adminPorts, MIGRATION);
         List<RequiredClient> callers = new ArrayList<>();
-        policy.firewall()
-                .adminNetworks()
+        policy.get(PolicyKeys.FIREWALL_ADMIN_NETWORKS)
                 .forEach(network -> callers.add(new RequiredClient(network, Mark.ADMIN_NETWORK.label, adminPorts)));
         environment
                 .clusterNetworks()
@@ -184,8 +184,8 @@ record RequiredAccess(
                 .client()
                 // A source that the policy approves for SSH gets a rule for that alone, if administrators have other
                 // networks.
-                .filter(client -> policy.firewall().adminNetworks().isEmpty()
-                        || client.isWithin(policy.firewall().adminNetworks())
+                .filter(client -> policy.get(PolicyKeys.FIREWALL_ADMIN_NETWORKS).isEmpty()
+                        || client.isWithin(policy.get(PolicyKeys.FIREWALL_ADMIN_NETWORKS))
                         || !hasSshOpening(client))
                 .ifPresent(client -> callers.add(new RequiredClient(
                         client,
@@ -197,8 +197,8 @@ record RequiredAccess(
     /** Returns what the policy approves, apart from SSH for the admin networks, which have their own rules. */
     List<Opening> openings() {
         return Opening.of(policy, environment.sshPorts()).stream()
-                .filter(opening -> !(isSsh(opening)
-                        && opening.source().isWithin(policy.firewall().adminNetworks())))
+                .filter(opening ->
+                        !(isSsh(opening) && opening.source().isWithin(policy.get(PolicyKeys.FIREWALL_ADMIN_NETWORKS))))
                 .toList();
     }
 
@@ -210,8 +210,9 @@ record RequiredAccess(
 
     /** Returns the admin networks and the source of the present login. */
     List<Cidr> administrators() {
-        return Cidr.widest(Stream.concat(policy.firewall().adminNetworks().stream(), environment.client().stream())
-                .toList());
+        return Cidr.widest(
+                Stream.concat(policy.get(PolicyKeys.FIREWALL_ADMIN_NETWORKS).stream(), environment.client().stream())
+                        .toList());
     }
 
     /** Returns the addresses of all members; empty on a standalone node. */
@@ -237,22 +238,22 @@ record RequiredAccess(
 
     /** Whether firewall.exposure accepts this source for any port. */
     boolean isApproved(Cidr source) throws Refusal {
-        return policy.firewall().adminNetworks().isEmpty() || isTrusted(source);
+        return policy.get(PolicyKeys.FIREWALL_ADMIN_NETWORKS).isEmpty() || isTrusted(source);
     }
 
     /** Whether firewall.exposure would fail on a rule for this opening, unless the policy lists it. */
     boolean needsApproval(Opening opening) throws Refusal {
-        Policy.Firewall firewall = policy.firewall();
-        return ExposedPorts.examines(firewall, opening.protocol(), opening.first())
-                && !firewall.publicPorts().contains(opening.first())
-                && !(ExposedPorts.isPrivate(firewall, opening.protocol(), opening.first())
+
+        return ExposedPorts.examines(policy, opening.protocol(), opening.first())
+                && !policy.get(PolicyKeys.FIREWALL_PUBLIC_PORTS).contains(opening.first())
+                && !(ExposedPorts.isPrivate(policy, opening.protocol(), opening.first())
                         ? isTrusted(opening.source())
                         : isApproved(opening.source()));
     }
 
     boolean isTrusted(Cidr source) throws Refusal {
         return Stream.of(
-                        policy.firewall().adminNetworks(),
+                        policy.get(PolicyKeys.FIREWALL_ADMIN_NETWORKS),
                         memberList(),
                         environment.clusterNetworks(),
                         environment.storageNetworks(),
@@ -401,15 +402,16 @@ record RequiredAccess(
 
     /** Refuses to use the controller's address in place of admin networks that the owner has declined. */
     void requireAdminNetworks() throws Refusal {
-        Policy.Firewall firewall = policy.firewall();
-        if (firewall.requiresAdminNetworks() && firewall.adminNetworks().isEmpty()) {
+
+        if (policy.get(PolicyKeys.FIREWALL_REQUIRE_ADMIN_NETWORKS)
+                && policy.get(PolicyKeys.FIREWALL_ADMIN_NETWORKS).isEmpty()) {
             throw new Refusal(
                     "the policy lists no admin network, so SSH would be limited to this machine's present address%s, and a new address would be locked out"
                             .formatted(environment
                                     .client()
                                     .map(client -> " " + client.shortest())
                                     .orElse("")),
-                    PolicyEntry.add("firewall.admin_networks", PolicyEntry.Placeholder.NETWORK)
+                    PolicyEntry.add(PolicyKeys.FIREWALL_ADMIN_NETWORKS, PolicyEntry.Placeholder.NETWORK)
                             .step("list a network that you always connect from, such as a VPN, in the policy"),
                     Advice.holdfast("without one, leave SSH open to any address, and accept this failure", "waive"));
         }
@@ -422,7 +424,7 @@ record RequiredAccess(
                 .add(
                         Harm.LOCKOUT,
                         "this machine connects from %s, which is not in firewall.admin_networks".formatted(address))
-                .advising(PolicyEntry.add("firewall.admin_networks", address)
+                .advising(PolicyEntry.add(PolicyKeys.FIREWALL_ADMIN_NETWORKS, address)
                         .step("run holdfast from an admin network, or add this address to the policy"));
     }
 

@@ -6,6 +6,7 @@ import holdfast.model.netfilter.ListeningSocket;
 import holdfast.model.netfilter.PacketFilter;
 import holdfast.model.netfilter.RefusedClient;
 import holdfast.model.netfilter.TcpWrappers;
+import holdfast.model.policy.PolicyKeys;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,9 +23,9 @@ final class ServiceLists {
     static Optional<Verdict> evaluate(RequiredAccess access, PacketFilter filter, TcpWrappers wrappers) {
         List<Integer> adminPorts = Stream.concat(
                         access.environment().sshPorts().stream(),
-                        Stream.of(access.policy().pveproxy().port()))
+                        Stream.of(access.policy().get(PolicyKeys.PVEPROXY_PORT)))
                 .toList();
-        Stream<Opening> administrators = access.policy().firewall().adminNetworks().stream()
+        Stream<Opening> administrators = access.policy().get(PolicyKeys.FIREWALL_ADMIN_NETWORKS).stream()
                 .flatMap(network -> adminPorts.stream().map(port -> new Opening("tcp", port, network)));
         Map<Opening, RefusedClient> refused = new LinkedHashMap<>();
         for (Opening opening :

@@ -7,6 +7,7 @@ import holdfast.checks.firewall.NetworkEnvironment.Listener;
 import holdfast.checks.firewall.Obstacles.Harm;
 import holdfast.checks.firewall.ReachModel.Decision;
 import holdfast.model.policy.PolicyEntry;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.policy.PrivateService;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -85,7 +86,8 @@ record ServicesInUse(RequiredAccess callers, ReachModel reach, Obstacles obstacl
             // A container's port is forwarded, and stays open.
             boolean isClosed =
                     !reach.names(protocol, port) && !listener.program().equals("docker-proxy");
-            if (isClosed && callers.policy().firewall().publicPorts().contains(port)) {
+            if (isClosed
+                    && callers.policy().get(PolicyKeys.FIREWALL_PUBLIC_PORTS).contains(port)) {
                 closed.add(port);
                 obstacles
                         .add(
@@ -93,7 +95,7 @@ record ServicesInUse(RequiredAccess callers, ReachModel reach, Obstacles obstacl
                                 "the firewall would close %s on %s, which firewall.public_ports lists"
                                         .formatted(service(protocol, port), callers.node()))
                         .publishing(protocol, port)
-                        .advising(PolicyEntry.remove("firewall.public_ports", port)
+                        .advising(PolicyEntry.remove(PolicyKeys.FIREWALL_PUBLIC_PORTS, port)
                                 .alternative("remove the port from the policy"));
             }
         }

@@ -238,7 +238,7 @@ record Tunnels(RequiredAccess access, ReachModel after, Routes routes, Obstacles
                     .advising("only if the tunnel uses %s, %s: %s"
                             .formatted(
                                     socket,
-                                    ExposedPorts.examines(access.policy().firewall(), socket.protocol(), socket.port())
+                                    ExposedPorts.examines(access.policy(), socket.protocol(), socket.port())
                                             ? "add the port to firewall.public_ports, and open it"
                                             : "open it",
                                     Obstacles.command(access.apiNode(), rule)))

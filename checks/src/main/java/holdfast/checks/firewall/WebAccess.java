@@ -7,6 +7,7 @@ import holdfast.model.netfilter.AddressSet;
 import holdfast.model.netfilter.ListeningSocket;
 import holdfast.model.netfilter.Loss;
 import holdfast.model.netfilter.PacketFilter;
+import holdfast.model.policy.PolicyKeys;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,9 +24,10 @@ record WebAccess(RequiredAccess access, PacketFilter filter, TrafficFindings fin
      * @param tcp the results for all TCP sockets, by port
      */
     void verify(SortedMap<Integer, List<Loss>> tcp) {
-        List<Cidr> admins = access.policy().firewall().adminNetworks().isEmpty()
-                ? access.environment().client().stream().toList()
-                : access.policy().firewall().adminNetworks();
+        List<Cidr> admins =
+                access.policy().get(PolicyKeys.FIREWALL_ADMIN_NETWORKS).isEmpty()
+                        ? access.environment().client().stream().toList()
+                        : access.policy().get(PolicyKeys.FIREWALL_ADMIN_NETWORKS);
         List<ListeningSocket> api = filter.allSockets().stream()
                 .filter(socket -> socket.program().startsWith("pveproxy"))
                 .toList();

@@ -10,6 +10,7 @@ import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
 import holdfast.model.access.GuestPools;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.proxmox.GuestSettings;
 import holdfast.remote.probe.Probe;
 import java.util.ArrayList;
@@ -39,13 +40,15 @@ public final class Firewall implements Check.OfNode<Firewall.Facts> {
         return wanted(policy) == GuestFilters.Level.NONE
                 ? Probe.both(GuestFilters.NOT_READ, GuestPools.probe(List.of()), Facts::new)
                 : Probe.both(
-                        GuestFilters.PROBE, GuestPools.probe(policy.guests().withoutFirewall()), Facts::new);
+                        GuestFilters.PROBE,
+                        GuestPools.probe(policy.get(PolicyKeys.GUESTS_WITHOUT_FIREWALL)),
+                        Facts::new);
     }
 
     private static GuestFilters.Level wanted(Policy policy) {
-        return policy.guests().ipFilter()
+        return policy.get(PolicyKeys.GUESTS_IP_FILTER)
                 ? GuestFilters.Level.IP_FILTER
-                : policy.guests().firewall() ? GuestFilters.Level.FIREWALL : GuestFilters.Level.NONE;
+                : policy.get(PolicyKeys.GUESTS_FIREWALL) ? GuestFilters.Level.FIREWALL : GuestFilters.Level.NONE;
     }
 
     @Override
@@ -59,7 +62,8 @@ public final class Firewall implements Check.OfNode<Firewall.Facts> {
         Set<String> exempted = new LinkedHashSet<>();
         List<String> filtered = new ArrayList<>();
         for (GuestSettings guest : node.guests()) {
-            Optional<String> exemption = facts.pools().exemption(policy.guests().withoutFirewall(), guest.id());
+            Optional<String> exemption =
+                    facts.pools().exemption(policy.get(PolicyKeys.GUESTS_WITHOUT_FIREWALL), guest.id());
             for (GuestSettings.Nic nic : guest.template() ? List.<GuestSettings.Nic>of() : guest.nics()) {
                 GuestFilters.Level level = node.level(guest, nic);
                 if (level.compareTo(wanted) >= 0) {
@@ -85,6 +89,6 @@ public final class Firewall implements Check.OfNode<Firewall.Facts> {
                         : Verdict.pass("%s with %s", Plural.count(filtered.size(), "network device"), filter))
                 .evidence("devices with " + filter, filtered, "qm config ID; pct config ID; /etc/pve/firewall/ID.fw");
         return faults.failure(filter + " on every network device")
-                .orElse(otherwise.exempting("guests.without_firewall", exempted));
+                .orElse(otherwise.exempting(PolicyKeys.GUESTS_WITHOUT_FIREWALL, exempted));
     }
 }

@@ -10,6 +10,7 @@ import holdfast.base.text.Plural;
 import holdfast.model.access.GuestPools;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEntry;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.proxmox.GuestSettings;
 import holdfast.remote.probe.Probe;
 import java.util.ArrayList;
@@ -36,7 +37,7 @@ public final class Isolation implements Check.OfNode<Isolation.Facts> {
 
     @Override
     public Probe<Facts> probe(Policy policy) {
-        return Probe.both(GuestSettings.PROBE, GuestPools.probe(policy.guests().unconfined()), Facts::new);
+        return Probe.both(GuestSettings.PROBE, GuestPools.probe(policy.get(PolicyKeys.GUESTS_UNCONFINED)), Facts::new);
     }
 
     @Override
@@ -50,7 +51,7 @@ public final class Isolation implements Check.OfNode<Isolation.Facts> {
         Faults faults = new Faults();
         List<String> exempted = new ArrayList<>();
         for (GuestSettings guest : guests) {
-            Optional<String> exemption = facts.pools().exemption(policy.guests().unconfined(), guest.id());
+            Optional<String> exemption = facts.pools().exemption(policy.get(PolicyKeys.GUESTS_UNCONFINED), guest.id());
             if (!guest.hostAccess().isEmpty() && exemption.isPresent()) {
                 exempted.add(exemption.get());
                 continue;
@@ -60,7 +61,7 @@ public final class Isolation implements Check.OfNode<Isolation.Facts> {
                         FaultId.of("host-access", guest.name(), access.option())
                                 .qualified(access.checksum().isEmpty() ? "" : "#" + access.checksum()),
                         guest.name() + " " + describe(access),
-                        PolicyEntry.add("guests.unconfined", guest.id())
+                        PolicyEntry.add(PolicyKeys.GUESTS_UNCONFINED, guest.id())
                                 .step(
                                         access.kind() == GuestSettings.HostAccess.Kind.PRIVILEGED
                                                 ? "back up %s and restore it with pct restore --unprivileged 1, or exempt it in the policy"
@@ -80,7 +81,7 @@ public final class Isolation implements Check.OfNode<Isolation.Facts> {
                                         .map(GuestSettings::name)
                                         .toList(),
                                 SOURCE)
-                        .exempting("guests.unconfined", exempted));
+                        .exempting(PolicyKeys.GUESTS_UNCONFINED, exempted));
     }
 
     private static String describe(GuestSettings.HostAccess access) {

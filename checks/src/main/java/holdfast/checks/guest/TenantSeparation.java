@@ -12,6 +12,7 @@ import holdfast.model.access.AccessFiles;
 import holdfast.model.access.Tenant;
 import holdfast.model.access.UserConfig;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.proxmox.Guest;
 import holdfast.model.proxmox.GuestSettings;
 import holdfast.remote.probe.Probe;
@@ -52,7 +53,7 @@ public final class TenantSeparation implements Check.OfCluster<TenantSeparation.
     public Probe<Facts> probe(Policy policy) {
         return Probe.both(
                 AccessFiles.PROBE,
-                policy.access().tenants().isEmpty() ? GuestFilters.NOT_READ : GuestFilters.PROBE,
+                policy.get(PolicyKeys.ACCESS_TENANTS).isEmpty() ? GuestFilters.NOT_READ : GuestFilters.PROBE,
                 (files, own) -> new Facts(files.guests().orThrow(), files.config(), own));
     }
 
@@ -63,8 +64,8 @@ public final class TenantSeparation implements Check.OfCluster<TenantSeparation.
 
     @Override
     public Verdict evaluate(List<Member<Facts>> members, Policy policy) {
-        List<Tenant> tenants = policy.access().tenants();
-        if (tenants.isEmpty() && !policy.guests().requireTenants()) {
+        List<Tenant> tenants = policy.get(PolicyKeys.ACCESS_TENANTS);
+        if (tenants.isEmpty() && !policy.get(PolicyKeys.GUESTS_REQUIRE_TENANTS)) {
             return Verdict.notConfigured("not required: define access.tenants in the policy");
         }
         SequencedMap<String, Facts> read = Member.known(members);

@@ -11,6 +11,7 @@ import holdfast.model.accounts.Accounts;
 import holdfast.model.accounts.KeyAccess;
 import holdfast.model.policy.Admin;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.record.AccessEvents;
 import holdfast.remote.cached.AccessEvent;
 import holdfast.remote.probe.LoginUsed;
@@ -62,11 +63,11 @@ public final class AdminAccount implements Check.OfNode<Optional<AdminAccount.Fa
 
     @Override
     public Probe<Optional<Facts>> probe(Policy policy) {
-        if (policy.host().accounts().isEmpty()) {
+        if (policy.adminAccounts().isEmpty()) {
             return Probe.constant(Optional.empty());
         }
         Probe<Map<String, KeyAccess>> access = Probe.constant(Map.of());
-        for (Admin admin : policy.host().accounts()) {
+        for (Admin admin : policy.adminAccounts()) {
             access = Probe.both(access, keyAccess.apply(policy, admin.name()), (earlier, one) -> {
                 Map<String, KeyAccess> all = new HashMap<>(earlier);
                 all.put(admin.name(), one);
@@ -76,7 +77,9 @@ public final class AdminAccount implements Check.OfNode<Optional<AdminAccount.Fa
         return Probe.both(
                 Probe.both(Accounts.probe(policy), access, Map::entry),
                 Probe.both(
-                        policy.host().admins().isEmpty() ? Probe.constant(ManagedAccounts.NONE) : ManagedAccounts.PROBE,
+                        policy.get(PolicyKeys.HOST_ADMINS).isEmpty()
+                                ? Probe.constant(ManagedAccounts.NONE)
+                                : ManagedAccounts.PROBE,
                         Probe.both(new Probe.Login(), AccessEvents.ofAdminUser(policy), Map::entry),
                         Map::entry),
                 (read, more) -> Optional.of(new Facts(
@@ -101,8 +104,8 @@ public final class AdminAccount implements Check.OfNode<Optional<AdminAccount.Fa
         if (read.isEmpty()) {
             return notConfigured("the policy sets no host.admin_user or host.admins");
         }
-        List<Verdict> all = policy.host().accounts().stream()
-                .filter(admin -> !policy.host().held().contains(admin.name()))
+        List<Verdict> all = policy.adminAccounts().stream()
+                .filter(admin -> !policy.heldAccounts().contains(admin.name()))
                 .map(admin -> new AdminAssessment(admin, read.get(), policy).verdict(isAfterFix))
                 .toList();
         List<Verdict.Fail> failures = all.stream()

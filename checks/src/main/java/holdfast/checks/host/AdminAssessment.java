@@ -14,6 +14,7 @@ import holdfast.model.accounts.KeyAccess;
 import holdfast.model.accounts.SudoRules.Rule;
 import holdfast.model.policy.Admin;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.record.AccessEvents;
 import holdfast.remote.probe.LoginUsed;
 import holdfast.remote.probe.Reading;
@@ -38,7 +39,7 @@ record AdminAssessment(Admin admin, AdminAccount.Facts facts, Policy policy) {
     }
 
     private boolean isPersonal() {
-        return policy.host().admins().contains(admin);
+        return policy.get(PolicyKeys.HOST_ADMINS).contains(admin);
     }
 
     /** The policy key that lists the account's keys. */
@@ -88,7 +89,8 @@ record AdminAssessment(Admin admin, AdminAccount.Facts facts, Policy policy) {
         return access().keys().stream()
                 .filter(key -> !admin.fingerprints().contains(key.fingerprint()))
                 .filter(key -> isPersonal() || AccessEvents.hasInstalled(facts.recorded(), user(), key.fingerprint()))
-                .filter(key -> isCreated() || !policy.sshd().authorizedKeys().contains(key.fingerprint()))
+                .filter(key -> isCreated()
+                        || !policy.get(PolicyKeys.SSHD_AUTHORIZED_KEYS).contains(key.fingerprint()))
                 .toList();
     }
 
@@ -220,7 +222,7 @@ record AdminAssessment(Admin admin, AdminAccount.Facts facts, Policy policy) {
         }
         // A key with restrictions counts too: it may give a shell from another address.
         List<String> unapproved = access().listed().stream()
-                .filter(key -> !policy.sshd().authorizedKeys().contains(key)
+                .filter(key -> !policy.get(PolicyKeys.SSHD_AUTHORIZED_KEYS).contains(key)
                         && !admin.fingerprints().contains(key))
                 .sorted()
                 .toList();

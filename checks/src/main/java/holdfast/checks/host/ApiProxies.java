@@ -2,8 +2,8 @@ package holdfast.checks.host;
 
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Plural;
-import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEntry;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
@@ -60,11 +60,12 @@ record ApiProxies(Remedy.Steps fix, List<Cidr> listed, List<Cidr> members, List<
                 .map(Cidr::shortest)
                 .toList();
         if (!unlisted.isEmpty()) {
-            return refusal(" at " + Plural.list(unlisted, 10), PolicyEntry.addAll(Policy.Fail2ban.EXEMPT, unlisted));
+            return refusal(
+                    " at " + Plural.list(unlisted, 10), PolicyEntry.addAll(PolicyKeys.HOST_FAIL2BAN_EXEMPT, unlisted));
         }
         boolean hasUnnamedProxy = namesRange || (logsRealAddresses && proxies.isEmpty());
         return hasUnnamedProxy && listed.isEmpty()
-                ? refusal("", PolicyEntry.add(Policy.Fail2ban.EXEMPT, PolicyEntry.Placeholder.ADDRESS))
+                ? refusal("", PolicyEntry.add(PolicyKeys.HOST_FAIL2BAN_EXEMPT, PolicyEntry.Placeholder.ADDRESS))
                 : fix;
     }
 

@@ -26,6 +26,7 @@ import holdfast.model.netfilter.KernelRules;
 import holdfast.model.netfilter.PacketFilter;
 import holdfast.model.netfilter.Reachability;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.proxmox.Membership;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
@@ -99,7 +100,7 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts>, C
 
     /** A tool with an outdated password locks itself out, although every setting allows its login. */
     private static Optional<Verdict> bannedSources(Facts facts, Policy policy) {
-        SourceAddresses listed = SourceAddresses.of(policy.sshd().exceptions().sources());
+        SourceAddresses listed = SourceAddresses.of(policy.loginExceptions().sources());
         if (listed.isEmpty()) {
             return Optional.empty();
         }
@@ -123,10 +124,10 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts>, C
 
     private static Remedy withBannable(Remedy remedy, List<Cidr> exempt, Policy policy) {
         List<Cidr> bannable = Stream.concat(
-                        policy.sshd().exceptions().sources().stream(),
-                        policy.firewall().privateServices().stream()
-                                .filter(service ->
-                                        service.isFor("tcp", policy.pveproxy().port()) || service.isFor("tcp", 22))
+                        policy.loginExceptions().sources().stream(),
+                        policy.get(PolicyKeys.FIREWALL_PRIVATE_SERVICES).stream()
+                                .filter(service -> service.isFor("tcp", policy.get(PolicyKeys.PVEPROXY_PORT))
+                                        || service.isFor("tcp", 22))
                                 .flatMap(service -> service.from().stream()))
                 .filter(source -> !source.isWithin(exempt) && !source.isLoopback())
                 .distinct()
@@ -195,8 +196,7 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts>, C
                 : pass.noting(
                         "it is not verified that bans block clients, because holdfast does not recognize the action "
                                 + Plural.list(unverified, 3) + "; a scan verifies that while an address is banned");
-        return ApiProxies.unprotected(
-                        state.apiClients(), policy.host().fail2ban().exempt())
+        return ApiProxies.unprotected(state.apiClients(), policy.get(PolicyKeys.HOST_FAIL2BAN_EXEMPT))
                 .map(noted::noting)
                 .orElse(noted);
     }
@@ -204,16 +204,13 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts>, C
     /** Returns the ports that each of holdfast's jails must block. */
     private static Map<String, List<Integer>> ports(Fail2banState state, Policy policy) {
         return new TreeMap<>(Map.of(
-                Fail2ban.SSH_JAIL,
-                state.sshPorts(),
-                Fail2ban.API_JAIL,
-                List.of(policy.pveproxy().port())));
+                Fail2ban.SSH_JAIL, state.sshPorts(), Fail2ban.API_JAIL, List.of(policy.get(PolicyKeys.PVEPROXY_PORT))));
     }
 
     /** Evaluates the jails that holdfast has written, with or without an attack. */
     @Override
     public Verdict evaluateFixed(Facts facts, Policy policy) {
-        if (!isSetUp(facts) && policy.host().fail2ban().isRequired()) {
+        if (!isSetUp(facts) && policy.get(PolicyKeys.HOST_FAIL2BAN)) {
             boolean isInstalled =
                     facts.fail2ban().filter(Fail2banState::isInstalled).isPresent();
             String state = isInstalled ? "holdfast's jails are not set up" : "it is not installed";
@@ -298,18 +295,13 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts>, C
 
     private static Remedy setUp(Fail2banState state, List<Cidr> required, Policy policy) {
         Remedy remedy = withBannable(
-                Fail2ban.remedy(
-                        state,
-                        required,
-                        state.listed(),
-                        state.client(),
-                        policy.pveproxy().port()),
+                Fail2ban.remedy(state, required, state.listed(), state.client(), policy.get(PolicyKeys.PVEPROXY_PORT)),
                 required,
                 policy);
         boolean isFirstSetUp = !state.managed() && state.outdated().isEmpty();
-        if (isFirstSetUp && policy.host().fail2ban().isRequired() && remedy instanceof Remedy.Steps steps) {
-            List<Cidr> listed = policy.host().fail2ban().exempt();
-            List<Cidr> administrators = new ArrayList<>(policy.firewall().adminNetworks());
+        if (isFirstSetUp && policy.get(PolicyKeys.HOST_FAIL2BAN) && remedy instanceof Remedy.Steps steps) {
+            List<Cidr> listed = policy.get(PolicyKeys.HOST_FAIL2BAN_EXEMPT);
+            List<Cidr> administrators = new ArrayList<>(policy.get(PolicyKeys.FIREWALL_ADMIN_NETWORKS));
             List<Cidr> members = new ArrayList<>(required);
             members.removeAll(administrators);
             members.removeAll(listed);
@@ -338,11 +330,7 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts>, C
                 .filter(network -> staysAdminNetwork(network, facts, policy))
                 .toList();
         Remedy remedy = Fail2ban.remedy(
-                state,
-                required.get(),
-                kept,
-                exemptions.controller(),
-                policy.pveproxy().port());
+                state, required.get(), kept, exemptions.controller(), policy.get(PolicyKeys.PVEPROXY_PORT));
         List<String> outdated = exemptions.outdated().stream()
                 .filter(network -> !kept.contains(network))
                 .map(Cidr::shortest)
@@ -357,7 +345,7 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts>, C
     private static boolean staysAdminNetwork(Cidr network, Facts facts, Policy policy) {
         SourceAddresses blocked =
                 facts.filter().map(SshFilter::of).orElse(SshFilter.UNKNOWN).configured();
-        return policy.firewall().adminNetworks().isEmpty()
+        return policy.get(PolicyKeys.FIREWALL_ADMIN_NETWORKS).isEmpty()
                 && !blocked.isEmpty()
                 && blocked.and(SourceAddresses.of(List.of(network))).isEmpty();
     }
@@ -391,8 +379,8 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts>, C
                 .map(Fail2banState::clusterNetworks)
                 .orElse(Optional.of(List.of()))
                 .map(networks -> Stream.of(
-                                policy.firewall().adminNetworks().stream(),
-                                policy.host().fail2ban().exempt().stream(),
+                                policy.get(PolicyKeys.FIREWALL_ADMIN_NETWORKS).stream(),
+                                policy.get(PolicyKeys.HOST_FAIL2BAN_EXEMPT).stream(),
                                 membership.memberAddresses().values().stream()
                                         .flatMap(List::stream)
                                         .flatMap(address -> Cidr.parse(address).stream()),
@@ -433,7 +421,7 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts>, C
         InetAddress address = caller.get();
         List<Reachability> accessBySocket = rules.sockets().stream()
                 .filter(socket -> attacker.method() == LoginMethod.API
-                        ? socket.port() == policy.pveproxy().port()
+                        ? socket.port() == policy.get(PolicyKeys.PVEPROXY_PORT)
                         : socket.program().equals("sshd"))
                 .map(socket -> rules.callers(socket, attacker.address().contains(":")))
                 .flatMap(Optional::stream)

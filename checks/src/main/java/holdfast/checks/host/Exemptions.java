@@ -2,6 +2,7 @@ package holdfast.checks.host;
 
 import holdfast.base.text.Cidr;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -32,8 +33,8 @@ record Exemptions(Optional<Cidr> controller, List<Cidr> outdated) {
                 .findFirst()
                 .filter(last -> last.equals(Cidr.of(last.address())) && !last.isWithin(required))
                 .filter(last -> outsider.isPresent()
-                        || policy.firewall().adminNetworks().isEmpty()
-                        || last.isWithin(policy.sshd().exceptions().sources()));
+                        || policy.get(PolicyKeys.FIREWALL_ADMIN_NETWORKS).isEmpty()
+                        || last.isWithin(policy.loginExceptions().sources()));
         Optional<Cidr> controller = outsider.filter(
                         address -> address.isWithin(listed) || (listed.isEmpty() && text.contains(address.text())))
                 .or(() -> former);

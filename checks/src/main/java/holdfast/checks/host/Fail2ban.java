@@ -6,8 +6,8 @@ import holdfast.base.text.Shell;
 import holdfast.checks.host.Fail2banState.JailState;
 import holdfast.model.access.FailedLogins;
 import holdfast.model.fact.linux.PackageFact;
-import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEntry;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Change;
@@ -118,7 +118,7 @@ public final class Fail2ban {
     static Remedy notInstalled() {
         return Remedy.refused(
                 "fail2ban is not installed, and the policy does not require it",
-                PolicyEntry.set(Policy.Fail2ban.REQUIRED, true).step("let the fix install it"));
+                PolicyEntry.set(PolicyKeys.HOST_FAIL2BAN, true).step("let the fix install it"));
     }
 
     /**

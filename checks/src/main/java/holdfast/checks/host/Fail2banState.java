@@ -2,6 +2,7 @@ package holdfast.checks.host;
 
 import holdfast.base.text.Cidr;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.proxmox.UnitProperties;
 import holdfast.remote.probe.ExpectedLines;
 import holdfast.remote.probe.Perl;
@@ -70,7 +71,7 @@ record Fail2banState(
 
     /** The value is empty if fail2ban is neither installed nor required. */
     static Probe<Optional<Fail2banState>> probe(Policy policy) {
-        return policy.host().fail2ban().isRequired() ? REQUIRED : OPTIONAL;
+        return policy.get(PolicyKeys.HOST_FAIL2BAN) ? REQUIRED : OPTIONAL;
     }
 
     boolean isInstalled() {

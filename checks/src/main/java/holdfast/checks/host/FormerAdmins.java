@@ -17,6 +17,7 @@ import holdfast.model.access.UserConfig;
 import holdfast.model.accounts.Account;
 import holdfast.model.accounts.Accounts;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.proxmox.NodeFacts;
 import holdfast.model.record.NodeRecord;
 import holdfast.remote.probe.Probe;
@@ -59,7 +60,7 @@ public final class FormerAdmins implements Check.OfNode<Optional<FormerAdmins.Fa
 
     @Override
     public Probe<Optional<Facts>> probe(Policy policy) {
-        return policy.host().admins().isEmpty()
+        return policy.get(PolicyKeys.HOST_ADMINS).isEmpty()
                 ? Probe.constant(Optional.empty())
                 : Probe.both(
                         Probe.both(Accounts.probe(policy), ManagedAccounts.PROBE, Map::entry),
@@ -84,7 +85,7 @@ public final class FormerAdmins implements Check.OfNode<Optional<FormerAdmins.Fa
                 .filter(facts.managed()::contains)
                 .toList();
         List<String> unlisted = Stream.concat(facts.managed().created().stream(), facts.managed().withRule().stream())
-                .filter(name -> policy.host().accounts().stream()
+                .filter(name -> policy.adminAccounts().stream()
                         .noneMatch(admin -> admin.name().equals(name)))
                 .distinct()
                 .sorted()

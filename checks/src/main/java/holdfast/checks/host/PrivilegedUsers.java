@@ -20,6 +20,7 @@ import holdfast.model.accounts.Accounts;
 import holdfast.model.accounts.SudoRules.Rule;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEntry;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.probe.LoginUsed;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
@@ -62,8 +63,8 @@ public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts
     @Override
     public Probe<Facts> probe(Policy policy) {
         // Without either list, there is neither a fix nor a former administrator.
-        boolean isUnused =
-                policy.host().rootUsers().isEmpty() && policy.host().admins().isEmpty();
+        boolean isUnused = policy.get(PolicyKeys.HOST_ROOT_USERS).isEmpty()
+                && policy.get(PolicyKeys.HOST_ADMINS).isEmpty();
         return Probe.both(
                 Probe.both(Accounts.probe(policy), new Probe.Login(), Map::entry),
                 Probe.attempt(isUnused ? Probe.constant(ManagedAccounts.NONE) : ManagedAccounts.PROBE),
@@ -82,7 +83,7 @@ public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts
 
     private static Verdict evaluate(Facts facts, Policy policy, ManagedAccounts ignored) {
         Accounts accounts = facts.accounts();
-        Set<String> named = new HashSet<>(policy.host().rootUsers());
+        Set<String> named = new HashSet<>(policy.get(PolicyKeys.HOST_ROOT_USERS));
         named.addAll(policy.loginUsers());
         named.add("root");
         named.add(facts.login().user());
@@ -99,8 +100,8 @@ public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts
                     && !named.contains(account.name())
                     && !ignored.contains(account.name())) {
                 // An empty list usually means that the policy has not been written yet.
-                boolean isUnexpected =
-                        account.isRoot() || !policy.host().rootUsers().isEmpty();
+                boolean isUnexpected = account.isRoot()
+                        || !policy.get(PolicyKeys.HOST_ROOT_USERS).isEmpty();
                 violations.add(new Violation(
                         routesId(account, accounts, privileged),
                         account,
@@ -154,7 +155,7 @@ public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts
                                 .map(PrivilegedUsers::name)
                                 .toList(),
                         "getent passwd; sudo -l -U USER")
-                .exempting("host.accepted_sudo_commands", policy.host().acceptedSudoCommands());
+                .exempting(PolicyKeys.HOST_ACCEPTED_SUDO_COMMANDS, policy.get(PolicyKeys.HOST_ACCEPTED_SUDO_COMMANDS));
     }
 
     private static String name(String user) {
@@ -261,7 +262,7 @@ public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts
         if (violations.isEmpty()) {
             return refused(kept, FormerAdmins.advice(admins));
         }
-        if (policy.host().rootUsers().isEmpty()) {
+        if (policy.get(PolicyKeys.HOST_ROOT_USERS).isEmpty()) {
             return manual(
                     "the policy does not list the accounts that are allowed to become root", violations, accounts);
         }
@@ -305,7 +306,7 @@ public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts
     private static Remedy manual(String why, List<Violation> violations, Accounts accounts) {
         List<CharSequence> advice = new ArrayList<>();
         advice.add(PolicyEntry.addAll(
-                        "host.root_users",
+                        PolicyKeys.HOST_ROOT_USERS,
                         violations.stream()
                                 .map(violation -> violation.account().name())
                                 .toList())
@@ -315,7 +316,7 @@ public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts
         if (violations.stream()
                 .flatMap(violation -> accounts.sudo().of(violation.account().name()).stream())
                 .anyMatch(rule -> rule.givesControl() && !rule.program().equals("ALL"))) {
-            advice.add(PolicyEntry.add("host.accepted_sudo_commands", PolicyEntry.Placeholder.COMMAND)
+            advice.add(PolicyEntry.add(PolicyKeys.HOST_ACCEPTED_SUDO_COMMANDS, PolicyEntry.Placeholder.COMMAND)
                     .step("if a command cannot give root access, accept it in the policy"));
         }
         return refused(why, advice.toArray(CharSequence[]::new));

@@ -9,6 +9,7 @@ import holdfast.model.fact.Observation;
 import holdfast.model.fact.Query;
 import holdfast.model.fact.linux.AccountsFact;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import java.time.Duration;
@@ -45,7 +46,7 @@ public final class RootPassword implements Check.OfNode<RootPassword.Facts> {
         Verdict password = facts.users().orThrow().stream()
                 .filter(user -> user.name().equals("user root"))
                 .findFirst()
-                .map(root -> evaluate(root, policy.host().rootPasswordDays()))
+                .map(root -> evaluate(root, policy.get(PolicyKeys.HOST_ROOT_PASSWORD_DAYS)))
                 .orElseGet(() -> Verdict.unknown("/etc/passwd has no user root"));
         return switch (facts.locks()) {
             case Reading.Unknown<List<AccountLock>>(var why) ->

@@ -18,6 +18,7 @@ import holdfast.model.access.FailedLogins.Breach;
 import holdfast.model.access.FailedLogins.Failure;
 import holdfast.model.access.LogPath;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.remedy.Advice;
@@ -87,7 +88,7 @@ public final class AuthFailures implements Check.OfCluster<AuthFailures.Facts> {
                 }
             }
         }
-        int limit = policy.logging().maxFailedLogins();
+        int limit = policy.get(PolicyKeys.LOGGING_MAX_FAILED_LOGINS);
         if (!breaches.isEmpty()) {
             return FaultId.addTo(
                             fail("a password login succeeded after many failed attempts: %s", breaches.getFirst()),

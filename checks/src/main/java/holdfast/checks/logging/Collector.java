@@ -1,6 +1,7 @@
 package holdfast.checks.logging;
 
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import java.util.Optional;
 
 /**
@@ -11,7 +12,7 @@ import java.util.Optional;
 record Collector(String host, int port) {
 
     static Optional<Collector> of(Policy policy) {
-        return policy.logging().collector().map(text -> {
+        return policy.get(PolicyKeys.LOGGING_COLLECTOR).map(text -> {
             int colon = text.lastIndexOf(':');
             return new Collector(
                     text.substring(0, colon).replaceAll("[\\[\\]]", ""), Integer.parseInt(text.substring(colon + 1)));

@@ -17,6 +17,7 @@ import holdfast.model.access.LogPath.Gap;
 import holdfast.model.policy.LogTransport;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEntry;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.probe.ExpectedLines;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Probe;
@@ -86,14 +87,14 @@ public final class Forwarding implements Check.WithFiles<Forwarding.Facts> {
     @Override
     public Probe<Facts> probe(Policy policy) {
         Optional<Collector> collector = Collector.of(policy);
-        Optional<String> command = policy.logging().verifyCommand();
-        if (collector.isEmpty() && command.isEmpty() && !policy.logging().requireForwarding()) {
+        Optional<String> command = policy.get(PolicyKeys.LOGGING_VERIFY_COMMAND);
+        if (collector.isEmpty() && command.isEmpty() && !policy.get(PolicyKeys.LOGGING_REQUIRE_FORWARDING)) {
             return new Probe.Several<>(List.of(), source -> new Facts(Optional.empty(), Optional.empty()));
         }
         Probe<State> forwarder = forwarder(
                 collector.map(Collector::host).orElse(""),
                 collector.map(one -> Integer.toString(one.port())).orElse(""),
-                policy.logging().transport(),
+                policy.get(PolicyKeys.LOGGING_TRANSPORT),
                 command.isPresent());
         Probe<Reading<Integer>> lookup = command.isEmpty()
                 ? new Probe.Several<>(List.of(), source -> Reading.unknown("not set"))
@@ -130,7 +131,7 @@ public final class Forwarding implements Check.WithFiles<Forwarding.Facts> {
         if (!(verdict instanceof Verdict.Pass passed) || Collector.of(policy).isEmpty()) {
             return verdict;
         }
-        return switch (policy.logging().transport()) {
+        return switch (policy.get(PolicyKeys.LOGGING_TRANSPORT)) {
             case TLS -> passed;
             case TCP -> passed.and("; plain TCP is not encrypted");
             case UDP ->
@@ -151,7 +152,7 @@ public final class Forwarding implements Check.WithFiles<Forwarding.Facts> {
         if (!present.has(Rsyslog.DROP_IN)) {
             return Optional.empty();
         }
-        if (policy.logging().collector().isPresent()) {
+        if (policy.get(PolicyKeys.LOGGING_COLLECTOR).isPresent()) {
             return facts.state().map(state -> Rsyslog.remedy(state.rows(), policy));
         }
         Remedy.Steps removal = Rsyslog.removal(present);
@@ -160,13 +161,13 @@ public final class Forwarding implements Check.WithFiles<Forwarding.Facts> {
                         ? removal
                         : Remedy.refused(
                                         "the policy requires log forwarding, but names no collector",
-                                        PolicyEntry.set("logging.collector", "HOST:PORT")
+                                        PolicyEntry.set(PolicyKeys.LOGGING_COLLECTOR, "HOST:PORT")
                                                 .step("name a syslog server in the policy"),
                                         Advice.or(PolicyEntry.step(
                                                 "do not require forwarding",
                                                 List.of(
-                                                        PolicyEntry.set("logging.require_forwarding", false),
-                                                        PolicyEntry.set("logging.verify_command", "")))))
+                                                        PolicyEntry.set(PolicyKeys.LOGGING_REQUIRE_FORWARDING, false),
+                                                        PolicyEntry.set(PolicyKeys.LOGGING_VERIFY_COMMAND, "")))))
                                 .then(removal));
     }
 
@@ -222,12 +223,14 @@ public final class Forwarding implements Check.WithFiles<Forwarding.Facts> {
         if (!rows.has("rsyslog") || !rows.has("marker")) {
             return unknown("the state of the log forwarder is incomplete");
         }
-        String target = policy.logging().collector().orElse("another host");
+        String target = policy.get(PolicyKeys.LOGGING_COLLECTOR).orElse("another host");
         if (!rows.has("running")) {
             return fixable(fail("no log forwarder is running").comparedOn("no-forwarder"), state, policy);
         }
         List<Verdict> faults = new ArrayList<>();
-        if (rows.has("drop-in") && policy.logging().collector().isPresent() && !Rsyslog.matches(state, policy)) {
+        if (rows.has("drop-in")
+                && policy.get(PolicyKeys.LOGGING_COLLECTOR).isPresent()
+                && !Rsyslog.matches(state, policy)) {
             faults.add(fixable(
                     fail("%s has another collector, transport or CA than the policy", Rsyslog.DROP_IN)
                             .comparedOn("other-collector"),
@@ -313,7 +316,8 @@ public final class Forwarding implements Check.WithFiles<Forwarding.Facts> {
     }
 
     private static boolean isUdp(Policy policy) {
-        return policy.logging().collector().isPresent() && policy.logging().transport() == LogTransport.UDP;
+        return policy.get(PolicyKeys.LOGGING_COLLECTOR).isPresent()
+                && policy.get(PolicyKeys.LOGGING_TRANSPORT) == LogTransport.UDP;
     }
 
     private static Verdict lost(Gap gap) {

@@ -16,6 +16,7 @@ import holdfast.model.access.LogPath;
 import holdfast.model.access.LogPath.Gap;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEntry;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.probe.CacheMode;
 import holdfast.remote.probe.ExpectedLines;
 import holdfast.remote.probe.Perl;
@@ -79,7 +80,7 @@ public final class Retention implements Check.WithFiles<Retention.Facts> {
 
     @Override
     public Probe<Facts> probe(Policy policy) {
-        int days = policy.logging().days();
+        int days = policy.get(PolicyKeys.LOGGING_DAYS);
         Probe<Logs> logs = Probe.command(
                 "logging.logs", Perl.command(SCRIPT, Integer.toString(days)), Duration.ofSeconds(10), output -> {
                     Sections sections = Sections.withClocks(output).finished();
@@ -118,13 +119,13 @@ public final class Retention implements Check.WithFiles<Retention.Facts> {
                         .toList());
         path.accessLogGap().ifPresent(gaps::add);
         gaps.addAll(path.memoryGaps());
-        return evaluate(facts, gaps, policy.logging().days());
+        return evaluate(facts, gaps, policy.get(PolicyKeys.LOGGING_DAYS));
     }
 
     /** The fix changes only the limits, and the login of its connection can precede it. */
     @Override
     public Verdict evaluateFixed(Facts facts, Policy policy) {
-        return evaluate(facts, List.of(), policy.logging().days());
+        return evaluate(facts, List.of(), policy.get(PolicyKeys.LOGGING_DAYS));
     }
 
     private static Verdict evaluate(Facts facts, List<Gap> gaps, int days) {
@@ -202,7 +203,7 @@ public final class Retention implements Check.WithFiles<Retention.Facts> {
 
     @Override
     public Optional<Remedy> reconcile(Facts facts, Policy policy, PresentFiles present) {
-        int days = policy.logging().days();
+        int days = policy.get(PolicyKeys.LOGGING_DAYS);
         List<Change> changes = new ArrayList<>();
         List<String> shortened = new ArrayList<>();
         present.text(Journal.DROP_IN).ifPresent(text -> {
@@ -236,7 +237,7 @@ public final class Retention implements Check.WithFiles<Retention.Facts> {
                         : Remedy.refused(
                                         "a shorter retention deletes logs, and its %s come only from the profile"
                                                 .formatted(Plural.count(days, "day")),
-                                        PolicyEntry.set("logging.days", PolicyEntry.Placeholder.DAYS)
+                                        PolicyEntry.set(PolicyKeys.LOGGING_DAYS, PolicyEntry.Placeholder.DAYS)
                                                 .step("set the number of days that you want to keep in the policy"))
                                 .then(steps));
     }

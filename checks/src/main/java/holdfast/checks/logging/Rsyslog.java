@@ -8,6 +8,7 @@ import holdfast.model.fact.linux.PackageFact;
 import holdfast.model.policy.LogTransport;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEntry;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
@@ -103,8 +104,8 @@ public final class Rsyslog {
     }
 
     private static List<Pem> certificates(Policy policy) {
-        return policy.logging().transport() == LogTransport.TLS
-                ? policy.logging().collectorCa().asPem()
+        return policy.get(PolicyKeys.LOGGING_TRANSPORT) == LogTransport.TLS
+                ? policy.get(PolicyKeys.LOGGING_COLLECTOR_CA).asPem()
                 : List.of();
     }
 
@@ -114,7 +115,8 @@ public final class Rsyslog {
         if (collector.isEmpty()) {
             return Remedy.refused(
                     "the policy names no valid log collector",
-                    PolicyEntry.set("logging.collector", "HOST:PORT").step("name a syslog server in the policy"));
+                    PolicyEntry.set(PolicyKeys.LOGGING_COLLECTOR, "HOST:PORT")
+                            .step("name a syslog server in the policy"));
         }
         if (rows.values("module").contains("imjournal")) {
             return Remedy.refused(
@@ -141,7 +143,7 @@ public final class Rsyslog {
                 words.get(1),
                 words.size() > 2 ? words.get(2) : "",
                 rows.has("linked"));
-        LogTransport transport = policy.logging().transport();
+        LogTransport transport = policy.get(PolicyKeys.LOGGING_TRANSPORT);
         List<Change> changes = files(collector.get(), rows, policy);
         if (!rows.has("driver")) {
             changes.addAll(PackageFact.installation(transport == LogTransport.TLS ? "rsyslog-openssl" : "rsyslog"));
@@ -191,7 +193,7 @@ public final class Rsyslog {
     }
 
     private static List<Change> files(Collector collector, Rows rows, Policy policy) {
-        LogTransport transport = policy.logging().transport();
+        LogTransport transport = policy.get(PolicyKeys.LOGGING_TRANSPORT);
         List<Pem> certificates = certificates(policy);
         boolean hasModule = rows.values("module").contains("imfile");
         boolean separateInputs = hasModule || rows.has("inputs");

@@ -12,6 +12,7 @@ import holdfast.model.netfilter.ProxyAccess;
 import holdfast.model.netfilter.Reachability;
 import holdfast.model.netfilter.Transport;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.remedy.ServiceLoads;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -82,7 +83,7 @@ final class GuestAccess {
         this.members = members;
         this.filter = members.filter();
         this.policy = policy;
-        this.publicPorts = policy.firewall().publicPorts();
+        this.publicPorts = policy.get(PolicyKeys.FIREWALL_PUBLIC_PORTS);
         links.forEach(this::examine);
     }
 
@@ -146,11 +147,11 @@ final class GuestAccess {
 
     private List<Cidr> approvedSources(ListeningSocket socket) {
         return Stream.concat(
-                        policy.firewall().privateServices().stream()
+                        policy.get(PolicyKeys.FIREWALL_PRIVATE_SERVICES).stream()
                                 .filter(service ->
                                         service.isFor(socket.transport().word(), socket.port()))
                                 .flatMap(service -> service.from().stream()),
-                        policy.sshd().exceptions().sources().stream()
+                        policy.loginExceptions().sources().stream()
                                 .filter(source ->
                                         socket.port() == 22 || socket.program().equals("sshd")))
                 .toList();

@@ -13,6 +13,7 @@ import holdfast.base.text.Cidr;
 import holdfast.model.netfilter.ProxyAccess;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEntry;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.proxmox.ApiDaemon;
 import holdfast.model.proxmox.ApiEndpoint;
 import holdfast.model.proxmox.Membership;
@@ -97,7 +98,8 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
 
     @Override
     public Probe<Facts> probe(Policy policy) {
-        Probe<Api> api = Probe.both(ApiEndpoint.probe(policy.pveproxy().port()), ServiceState.PROBE, Api::new);
+        Probe<Api> api =
+                Probe.both(ApiEndpoint.probe(policy.get(PolicyKeys.PVEPROXY_PORT)), ServiceState.PROBE, Api::new);
         Probe<Node> node =
                 Probe.both(Probe.attempt(NodeCertificates.PROBE), Probe.attempt(Membership.PROBE), Node::new);
         return Probe.both(
@@ -134,7 +136,7 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
     }
 
     private static Verdict examine(Facts facts, Policy policy) {
-        int port = policy.pveproxy().port();
+        int port = policy.get(PolicyKeys.PVEPROXY_PORT);
         ApiEndpoint endpoint = facts.endpoint();
         List<String> evidence = evidence(facts, port);
         for (String name : SERVICES) {
@@ -214,7 +216,7 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
                         .strip())
                 .reduce((first, last) -> last)
                 .filter(ip -> !ip.isEmpty());
-        List<String> expected = policy.pveproxy().addresses();
+        List<String> expected = policy.get(PolicyKeys.PVEPROXY_ADDRESSES);
         boolean matches;
         String wanted;
         if (!expected.isEmpty()) {
@@ -256,7 +258,7 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
     private static Remedy listenAddressRefused(Facts facts) {
         return Remedy.refused(
                 "an administrator must choose the API's listen address: changing it requires a restart, and clients and members may depend on it",
-                PolicyEntry.add("pveproxy.addresses", PolicyEntry.Placeholder.ADDRESS)
+                PolicyEntry.add(PolicyKeys.PVEPROXY_ADDRESSES, PolicyEntry.Placeholder.ADDRESS)
                         .step("if the address is intended, as behind a reverse proxy, list it in the policy"),
                 "otherwise, set or remove LISTEN_IP in /etc/default/pveproxy, over SSH; the administrators and all members must be able to reach that address",
                 "make sure that the user www-data can read that file",

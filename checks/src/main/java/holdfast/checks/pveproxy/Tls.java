@@ -10,6 +10,7 @@ import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.model.netfilter.ProxyAccess;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.proxmox.ApiEndpoint;
 import holdfast.model.proxmox.Certificates;
 import holdfast.remote.probe.Probe;
@@ -49,13 +50,14 @@ public final class Tls implements Check.OfNode<Tls.Facts> {
 
     @Override
     public Probe<Facts> probe(Policy policy) {
-        return Probe.both(ApiEndpoint.probe(policy.pveproxy().port()), Probe.attempt(Certificates.PROBE), Facts::new);
+        return Probe.both(
+                ApiEndpoint.probe(policy.get(PolicyKeys.PVEPROXY_PORT)), Probe.attempt(Certificates.PROBE), Facts::new);
     }
 
     @Override
     public Verdict evaluate(Facts facts, Policy policy) {
         ApiEndpoint endpoint = facts.endpoint();
-        int port = policy.pveproxy().port();
+        int port = policy.get(PolicyKeys.PVEPROXY_PORT);
         List<String> accepted = new ArrayList<>();
         List<String> unread = new ArrayList<>();
         classify(endpoint.outdated(), "", accepted, unread);

@@ -25,6 +25,7 @@ import holdfast.model.accounts.Accounts;
 import holdfast.model.accounts.SourceAddresses;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEntry;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.proxmox.Membership;
 import holdfast.model.record.AccessEvents;
 import holdfast.remote.cached.AccessEvent;
@@ -109,7 +110,7 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
     @Override
     public Verdict evaluate(Facts facts, Policy policy) {
         Verdict written =
-                evaluate(facts, policy, failing -> policy.host().held().contains(failing.user()));
+                evaluate(facts, policy, failing -> policy.heldAccounts().contains(failing.user()));
         // A running sshd that has not read its configuration may use other key files.
         return written instanceof Verdict.Pass
                 ? facts.sshd().withoutAgents(facts.sshd().ifLoaded(facts.sshd().ofOnlyServer(written)))
@@ -136,18 +137,18 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
      * administrator's keys are replaced by host.admin-account, and a former one is offboarded.
      */
     private static Set<String> leftToOthers(Facts facts, Policy policy) {
-        Set<String> users = new HashSet<>(policy.host().held());
-        if (policy.host().admins().isEmpty()) {
+        Set<String> users = new HashSet<>(policy.heldAccounts());
+        if (policy.get(PolicyKeys.HOST_ADMINS).isEmpty()) {
             return users;
         }
-        Set<String> approved = new HashSet<>(policy.sshd().authorizedKeys());
+        Set<String> approved = new HashSet<>(policy.get(PolicyKeys.SSHD_AUTHORIZED_KEYS));
         facts.sshd().login().key().ifPresent(approved::add);
         users(facts.accounts()).stream()
                 .filter(user -> !user.equals("root") && !user.equals(LoginKeys.AUTHORITIES))
                 .filter(user -> !policy.loginUsers().contains(user)
                         && keysOf(facts.sshd(), user).noneMatch(approved::contains))
                 .forEach(users::add);
-        policy.host().admins().stream()
+        policy.get(PolicyKeys.HOST_ADMINS).stream()
                 .filter(admin -> keysOf(facts.sshd(), admin.name()).noneMatch(admin.fingerprints()::contains))
                 .forEach(admin -> users.add(admin.name()));
         return users;
@@ -156,8 +157,8 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
     /** Without a list, this check removes no key. host.admin-account removes this one, so it must not be offered for approval. */
     private static boolean wasInstalled(FailingKey failing, Facts facts, Policy policy) {
         return !failing.isRemovable()
-                && policy.host().adminUser().equals(Optional.of(failing.user()))
-                && policy.host().adminKeys().stream()
+                && policy.get(PolicyKeys.HOST_ADMIN_USER).equals(Optional.of(failing.user()))
+                && policy.get(PolicyKeys.HOST_ADMIN_KEYS).stream()
                         .noneMatch(key -> key.fingerprint().equals(failing.key().fingerprint()))
                 && AccessEvents.hasInstalled(
                         facts.recorded(), failing.user(), failing.key().fingerprint());
@@ -178,7 +179,7 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                 .flatMap(file -> file.keys().stream())
                 .map(LoginKey::fingerprint)
                 .findFirst();
-        List<String> listed = policy.sshd().authorizedKeys();
+        List<String> listed = policy.get(PolicyKeys.SSHD_AUTHORIZED_KEYS);
         Map<String, List<FailingKey>> failingKeys = new LinkedHashMap<>();
         Set<String> unread = new LinkedHashSet<>();
         Set<String> known = new LinkedHashSet<>();
@@ -201,7 +202,7 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                                     membership,
                                     own,
                                     listed,
-                                    policy.host().allAdminKeys(),
+                                    policy.allAdminKeys(),
                                     facts.sshd().login()));
                     file.keys().forEach(key -> known.add(key.describe()));
                     exempt.addAll(exemptKeys(file, failingKeys.getOrDefault(file.path(), List.of())));
@@ -452,7 +453,7 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                     .advising(ambiguous);
         }
         if (!needDecision.isEmpty()) {
-            return undecided(failingKeys, policy.sshd().authorizedKeys(), needDecision);
+            return undecided(failingKeys, policy.get(PolicyKeys.SSHD_AUTHORIZED_KEYS), needDecision);
         }
         Map<KeyFile, List<FailingKey>> byFile = failingKeys.stream()
                 .collect(Collectors.groupingBy(FailingKey::file, LinkedHashMap::new, Collectors.toList()));
@@ -483,7 +484,8 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                         "list the authority in sshd.authorized_keys, or remove it from %s".formatted(file.path()));
             }
             // With personal accounts, root needs no key of its own. The fix verifies a login to such an account.
-            boolean needsKey = !user.equals("root") || policy.host().admins().isEmpty();
+            boolean needsKey =
+                    !user.equals("root") || policy.get(PolicyKeys.HOST_ADMINS).isEmpty();
             if (needsKey
                     && sshd.keys().of(user).stream()
                             .filter(other -> other.state() == State.READ)
@@ -493,7 +495,7 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                                     && !(file.isShared() && isOfNode(key, membership)))) {
                 return refused(
                         "no administrator key would remain for %s".formatted(user),
-                        policy.host().admins().isEmpty()
+                        policy.get(PolicyKeys.HOST_ADMINS).isEmpty()
                                 ? "add a trusted key first: ssh-copy-id %s@NODE".formatted(user)
                                 : Advice.holdfast(
                                         "list the person in host.admins, or end the access",
@@ -545,7 +547,7 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                 .members()
                 .matches(members -> members.nodes().values().stream().anyMatch(member -> !member.online()));
         return !isOfNode(key, membership)
-                && policy.host().admins().stream()
+                && policy.get(PolicyKeys.HOST_ADMINS).stream()
                         .anyMatch(admin ->
                                 isMemberDown || keysOf(sshd, admin.name()).anyMatch(key.fingerprint()::equals));
     }
@@ -573,7 +575,7 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                 : refused(
                         "holdfast cannot determine which of these keys are legitimate",
                         PolicyEntry.addAll(
-                                        "sshd.authorized_keys",
+                                        PolicyKeys.SSHD_AUTHORIZED_KEYS,
                                         Stream.concat(listed.stream(), needDecision.stream())
                                                 .toList())
                                 .step("list the legitimate keys in the policy"),

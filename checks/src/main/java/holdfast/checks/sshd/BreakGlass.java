@@ -17,6 +17,7 @@ import holdfast.model.accounts.Accounts;
 import holdfast.model.policy.Admin;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEntry;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.probe.LoginTest;
 import holdfast.remote.probe.LoginTest.Outcome;
 import holdfast.remote.probe.LoginTest.Result;
@@ -189,7 +190,7 @@ public final class BreakGlass implements Check.OfNode<BreakGlass.Facts> {
                     .actual("keys under /etc/pve only")
                     .advice(
                             "add a key to a local file listed in AuthorizedKeysFile, by default /root/.ssh/authorized_keys2",
-                            PolicyEntry.add("sshd.break_glass", PolicyEntry.Placeholder.USER)
+                            PolicyEntry.add(PolicyKeys.SSHD_BREAK_GLASS, PolicyEntry.Placeholder.USER)
                                     .alternative("add another break-glass user to the policy"));
         }
         String unverified = names(all.stream().filter(one -> !one.isVerified()));
@@ -208,11 +209,10 @@ public final class BreakGlass implements Check.OfNode<BreakGlass.Facts> {
      */
     private static List<String> users(Facts facts, Policy policy) {
         Configuration configuration = facts.configuration();
-        Optional<String> own = policy.host()
-                .accountOf(configuration.sshd().login())
+        Optional<String> own = policy.adminAccountOf(configuration.sshd().login())
                 .map(Admin::name)
                 .filter(user -> !configuration.accounts().named(user).equals(Reading.known(Optional.empty())));
-        return Stream.concat(policy.sshd().breakGlass().stream(), own.stream())
+        return Stream.concat(policy.get(PolicyKeys.SSHD_BREAK_GLASS).stream(), own.stream())
                 .distinct()
                 .toList();
     }
@@ -242,7 +242,7 @@ public final class BreakGlass implements Check.OfNode<BreakGlass.Facts> {
                         .anyMatch(login -> login.caller().kind() == Sshd.Kind.CLIENT
                                 && login.dependsOnAddress()
                                 && Cidr.address(login.caller().address())
-                                        .filter(address -> policy.firewall().adminNetworks().stream()
+                                        .filter(address -> policy.get(PolicyKeys.FIREWALL_ADMIN_NETWORKS).stream()
                                                 .anyMatch(network -> network.contains(address)))
                                         .isEmpty());
         if (isOtherAddress) {

@@ -14,6 +14,7 @@ import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
 import holdfast.model.accounts.AccessEffect;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
@@ -49,7 +50,7 @@ public final class MaxAuthTries implements Check.WithFiles<Sshd> {
 
     @Override
     public Verdict evaluateWritten(Sshd facts, Policy policy) {
-        int limit = policy.sshd().maxAuthTries();
+        int limit = policy.get(PolicyKeys.SSHD_MAX_AUTH_TRIES);
         List<Sshd.Caller> failing = facts.callers().stream()
                 .filter(caller -> tries(caller) > limit)
                 .sorted(Comparator.comparingInt(MaxAuthTries::tries).reversed())
@@ -111,7 +112,7 @@ public final class MaxAuthTries implements Check.WithFiles<Sshd> {
         if (!present.has(DROP_IN)) {
             return Optional.empty();
         }
-        int limit = policy.sshd().maxAuthTries();
+        int limit = policy.get(PolicyKeys.SSHD_MAX_AUTH_TRIES);
         WithoutDropIn without = new WithoutDropIn(facts, DROP_IN);
         int ofOtherFiles = most(without.sshd());
         boolean isObsolete =

@@ -12,8 +12,8 @@ import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.MatchCriteria;
 import holdfast.base.text.Plural;
-import holdfast.model.policy.LoginExceptions;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
@@ -71,14 +71,15 @@ public final class PasswordAuthentication implements Check.WithFiles<PasswordSou
     @Override
     public Verdict evaluateFixed(PasswordSources facts, Policy policy) {
         Verdict written = evaluateWritten(facts, policy);
-        return policy.sshd().passwordAuthentication() && facts.sources().isEmpty()
+        return policy.get(PolicyKeys.SSHD_PASSWORD_AUTHENTICATION)
+                        && facts.sources().isEmpty()
                 ? written
                 : facts.sshd().ifLoaded(written);
     }
 
     @Override
     public Verdict evaluateWritten(PasswordSources facts, Policy policy) {
-        List<Sshd.Caller> open = policy.sshd().passwordAuthentication() ? List.of() : facts.tooOpen();
+        List<Sshd.Caller> open = policy.get(PolicyKeys.SSHD_PASSWORD_AUTHENTICATION) ? List.of() : facts.tooOpen();
         List<Sshd.Caller> blocked = facts.blocked();
         List<Verdict> faults = new ArrayList<>();
         if (!open.isEmpty()) {
@@ -90,10 +91,10 @@ public final class PasswordAuthentication implements Check.WithFiles<PasswordSou
         if (faults.stream().reduce(FaultId::withFurther).orElse(null) instanceof Verdict.Fail fail) {
             return fail.remedy(new PasswordFix(facts, policy).remedy(open, blocked));
         }
-        return policy.sshd().passwordAuthentication()
+        return policy.get(PolicyKeys.SSHD_PASSWORD_AUTHENTICATION)
                 ? pass("the policy allows SSH password authentication")
                         .evidence("sshd.password_authentication true", "the policy")
-                        .exempting("sshd.password_authentication", List.of(true))
+                        .exempting(PolicyKeys.SSHD_PASSWORD_AUTHENTICATION, List.of(true))
                 : facts.sshd().ofOnlyServer(passed(facts));
     }
 
@@ -108,7 +109,8 @@ public final class PasswordAuthentication implements Check.WithFiles<PasswordSou
             return Optional.empty();
         }
         PasswordFix fix = new PasswordFix(facts, policy);
-        return Optional.of(policy.sshd().passwordAuthentication() ? fix.removal() : fix.remedy(List.of(), List.of()));
+        return Optional.of(
+                policy.get(PolicyKeys.SSHD_PASSWORD_AUTHENTICATION) ? fix.removal() : fix.remedy(List.of(), List.of()));
     }
 
     private static Verdict passed(PasswordSources facts) {
@@ -127,7 +129,7 @@ public final class PasswordAuthentication implements Check.WithFiles<PasswordSou
                         "sshd -T -C user=NAME,addr=ADDRESS");
         return sshd.warning(pass, facts.sources())
                 .exempting(
-                        LoginExceptions.PASSWORD_KEY,
+                        PolicyKeys.SSHD_PASSWORD_LOGINS,
                         facts.exceptions().passwords().stream()
                                 .map(entry -> entry
                                         + (facts.groups().containsKey(entry.user())

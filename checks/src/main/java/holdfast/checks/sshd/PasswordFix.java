@@ -8,6 +8,7 @@ import holdfast.base.text.UserName;
 import holdfast.model.accounts.AccessRule;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEntry;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Lockout;
@@ -67,7 +68,7 @@ record PasswordFix(PasswordSources sources, Policy policy) {
         }
         // The run continues with the operator's account, which logs in with a key.
         return facts.login().user().equals("root")
-                        && policy.host().accountOf(facts.login()).isPresent()
+                        && policy.adminAccountOf(facts.login()).isPresent()
                 ? ends(steps.needing(Remedy.Need.ADMIN_LOGIN), open)
                 : Remedy.refused(
                                 "holdfast logged in with a password, so this fix would lock it out",
@@ -83,7 +84,7 @@ record PasswordFix(PasswordSources sources, Policy policy) {
         Sshd facts = sources.sshd();
         Remedy.Steps steps = DropInFix.removal(facts, DROP_IN, "let sshd's other files decide on password logins")
                 .describing(new Change.Incomplete(Optional.empty()));
-        if (policy.sshd().rootLogin() != holdfast.model.policy.RootLogin.YES) {
+        if (policy.get(PolicyKeys.SSHD_ROOT_LOGIN) != holdfast.model.policy.RootLogin.YES) {
             steps = steps.part(
                     Stream.concat(steps.changes().stream(), Stream.of(ROOT_WITHOUT_PASSWORD))
                             .toList(),
@@ -94,7 +95,7 @@ record PasswordFix(PasswordSources sources, Policy policy) {
     }
 
     private Optional<Remedy> allowedForAll() {
-        if (!policy.sshd().passwordAuthentication()) {
+        if (!policy.get(PolicyKeys.SSHD_PASSWORD_AUTHENTICATION)) {
             return Optional.empty();
         }
         boolean hasDropIn = sources.sshd().written().lines().stream()
@@ -102,7 +103,7 @@ record PasswordFix(PasswordSources sources, Policy policy) {
         return Optional.of(
                 Remedy.refused(
                         "the fix admits only the listed logins, but the policy also allows all others",
-                        PolicyEntry.set("sshd.password_authentication", false)
+                        PolicyEntry.set(PolicyKeys.SSHD_PASSWORD_AUTHENTICATION, false)
                                 .step(
                                         hasDropIn
                                                 ? "allow all password logins again with 'holdfast fix --reconcile', or end the others in the policy"

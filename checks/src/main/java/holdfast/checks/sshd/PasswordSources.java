@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 record PasswordSources(Sshd sshd, LoginExceptions exceptions, Map<String, List<String>> groups) {
 
     static Probe<PasswordSources> probe(Policy policy) {
-        LoginExceptions exceptions = policy.sshd().exceptions();
+        LoginExceptions exceptions = policy.loginExceptions();
         List<String> users = exceptions.passwordUsers();
         Probe<Map<String, List<String>>> groups = users.isEmpty()
                 ? Probe.constant(Map.of())

@@ -16,6 +16,7 @@ import holdfast.base.text.MatchCriteria;
 import holdfast.base.text.Plural;
 import holdfast.model.policy.LoginExceptions;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.proxmox.MemberAddresses;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
@@ -125,8 +126,9 @@ public final class RootLogin implements Check.WithFiles<RootLogin.Facts> {
                         .comparedOn("tunnel-from-member")
                         .severity(Severity.MEDIUM)
                         .expected("root login through the tunnel: "
-                                + policy.sshd().rootLogin().label())
-                        .actual(policy.sshd().rootLoginFromPeers().label())
+                                + policy.get(PolicyKeys.SSHD_ROOT_LOGIN).label())
+                        .actual(policy.get(PolicyKeys.SSHD_ROOT_LOGIN_FROM_PEERS)
+                                .label())
                         .remedy(Remedy.refused(
                                 "sshd cannot distinguish the tunnel's users from cluster members",
                                 RootLoginFix.TUNNEL_ADVICE))
@@ -137,9 +139,9 @@ public final class RootLogin implements Check.WithFiles<RootLogin.Facts> {
     private static List<Cidr> required(Sshd sshd, Policy policy) {
         Stream<Cidr> members = sshd.callers().stream()
                 .filter(caller -> caller.kind() == Sshd.Kind.PEER
-                        && policy.sshd().rootLoginFromPeers() != holdfast.model.policy.RootLogin.NO)
+                        && policy.get(PolicyKeys.SSHD_ROOT_LOGIN_FROM_PEERS) != holdfast.model.policy.RootLogin.NO)
                 .flatMap(caller -> caller.source().stream());
-        return Stream.concat(policy.sshd().exceptions().rootSources().stream(), members)
+        return Stream.concat(policy.loginExceptions().rootSources().stream(), members)
                 .distinct()
                 .toList();
     }
@@ -170,7 +172,9 @@ public final class RootLogin implements Check.WithFiles<RootLogin.Facts> {
                 facts, policy, new RootSources(facts.sshd(), facts.members(), policy), blocksSource(facts, policy));
         if (!present.has(DROP_IN)) {
             // Root must not get its password login back together with the other users.
-            return isNeeded && policy.sshd().passwordAuthentication() ? Optional.of(fix.remedy()) : Optional.empty();
+            return isNeeded && policy.get(PolicyKeys.SSHD_PASSWORD_AUTHENTICATION)
+                    ? Optional.of(fix.remedy())
+                    : Optional.empty();
         }
         return Optional.of(fix.removal(without).filter(steps -> !isNeeded).orElseGet(fix::remedy));
     }
@@ -208,7 +212,7 @@ public final class RootLogin implements Check.WithFiles<RootLogin.Facts> {
                     "the addresses of the other cluster members are unknown: %s",
                     sshd.missingPeers().get());
         }
-        return sshd.ofOnlyServer(withRefused(passed(sshd, policy.sshd().exceptions(), sources), facts));
+        return sshd.ofOnlyServer(withRefused(passed(sshd, policy.loginExceptions(), sources), facts));
     }
 
     private static Verdict blockedMember(Sshd facts, Policy policy, RootSources sources, Sshd.Caller caller) {
@@ -228,15 +232,15 @@ public final class RootLogin implements Check.WithFiles<RootLogin.Facts> {
                         facts.ids(List.of(caller), "permitrootlogin", "permitrootlogin", "pubkeyauthentication"))
                 .comparedOn(
                         caller.isRootAllowed() ? "member-locked-out" : "member-not-allowed",
-                        policy.sshd().rootLoginFromPeers().name())
+                        policy.get(PolicyKeys.SSHD_ROOT_LOGIN_FROM_PEERS).name())
                 .expected("root login from cluster members: "
-                        + policy.sshd().rootLoginFromPeers().label())
+                        + policy.get(PolicyKeys.SSHD_ROOT_LOGIN_FROM_PEERS).label())
                 .actual("PermitRootLogin " + caller.setting("permitrootlogin"))
                 .evidence(Sshd.evidence(List.of(caller), "permitrootlogin", "pubkeyauthentication"));
     }
 
     private static Verdict blockedSources(Sshd facts, Policy policy, RootSources sources, List<Sshd.Caller> blocked) {
-        List<Cidr> listed = Sshd.sourcesOf(blocked, policy.sshd().exceptions().rootSources());
+        List<Cidr> listed = Sshd.sourcesOf(blocked, policy.loginExceptions().rootSources());
         return fail(
                         "root cannot log in from %s as the policy requires: %s",
                         Cidr.list(listed), blockReason(facts, sources, blocked.getFirst()))
@@ -332,14 +336,15 @@ public final class RootLogin implements Check.WithFiles<RootLogin.Facts> {
                                 "passwordauthentication",
                                 "kbdinteractiveauthentication"))
                 .comparedOn("root-login", worst.rootLogin().name())
-                .comparedOn("allowed", policy.sshd().rootLogin().name())
+                .comparedOn("allowed", policy.get(PolicyKeys.SSHD_ROOT_LOGIN).name())
                 .comparedOn(
                         "allowed-from-members",
-                        policy.sshd().rootLoginFromPeers().name())
+                        policy.get(PolicyKeys.SSHD_ROOT_LOGIN_FROM_PEERS).name())
                 .expected("%s; from cluster members: %s"
                         .formatted(
-                                policy.sshd().rootLogin().label(),
-                                policy.sshd().rootLoginFromPeers().label()))
+                                policy.get(PolicyKeys.SSHD_ROOT_LOGIN).label(),
+                                policy.get(PolicyKeys.SSHD_ROOT_LOGIN_FROM_PEERS)
+                                        .label()))
                 .actual("PermitRootLogin %s%s"
                         .formatted(worst.setting("permitrootlogin"), password ? ", and passwords are accepted" : ""))
                 .evidence(Sshd.evidence(

@@ -13,6 +13,7 @@ import holdfast.model.accounts.AccessRule;
 import holdfast.model.policy.LoginExceptions;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEntry;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Lockout;
@@ -26,7 +27,7 @@ import java.util.stream.Stream;
 final class RootLoginFix {
 
     private static final Advice KEYS_BETWEEN_MEMBERS = PolicyEntry.set(
-                    "sshd.root_login_from_peers", "prohibit-password")
+                    PolicyKeys.SSHD_ROOT_LOGIN_FROM_PEERS, "prohibit-password")
             .step("allow root's key login between the members in the policy");
 
     static final String TUNNEL_ADVICE =
@@ -46,7 +47,7 @@ final class RootLoginFix {
         this.blocksSource = blocksSource;
         this.facts = facts.sshd();
         this.policy = policy;
-        this.exceptions = policy.sshd().exceptions();
+        this.exceptions = policy.loginExceptions();
         this.sources = sources;
     }
 
@@ -74,7 +75,7 @@ final class RootLoginFix {
                 .or(this::membersNeedPasswords)
                 // Overriding every later block with anything but "no" could allow logins that other blocks deny.
                 .or(() -> laterMatch
-                        .filter(line -> policy.sshd().rootLogin() != NO)
+                        .filter(line -> policy.get(PolicyKeys.SSHD_ROOT_LOGIN) != NO)
                         .map(RootLoginFix::notOverridden));
         if (refusal.isPresent()) {
             return refusal.get();
@@ -89,7 +90,7 @@ final class RootLoginFix {
                 laterMatch);
         if (facts.login().user().equals("root")
                 && sources.allowedForController() == NO
-                && policy.host().accountOf(facts.login()).isPresent()) {
+                && policy.adminAccountOf(facts.login()).isPresent()) {
             return steps.needing(Remedy.Need.ADMIN_LOGIN);
         }
         return ownLogin().<Remedy>map(refused -> refused.then(steps)).orElse(steps);
@@ -102,7 +103,7 @@ final class RootLoginFix {
                         || without.caller(caller).setting(KEYWORD).equals("forced-commands-only"));
         if (endsLogin
                 || !without.isCertain(KEYWORD)
-                || without.sets(KEYWORD, policy.sshd().rootLogin().label())) {
+                || without.sets(KEYWORD, policy.get(PolicyKeys.SSHD_ROOT_LOGIN).label())) {
             return Optional.empty();
         }
         Remedy.Steps steps = DropInFix.removal(
@@ -121,14 +122,14 @@ final class RootLoginFix {
 
     /** A block for these sources must not restrict what the policy allows for any address. */
     private List<Cidr> keySources() {
-        return policy.sshd().rootLogin() == YES && !blocksSource ? List.of() : exceptions.rootFrom();
+        return policy.get(PolicyKeys.SSHD_ROOT_LOGIN) == YES && !blocksSource ? List.of() : exceptions.rootFrom();
     }
 
     private RootLogin.DropIn dropIn(boolean override) {
         return new RootLogin.DropIn(
-                policy.sshd().rootLogin(),
+                policy.get(PolicyKeys.SSHD_ROOT_LOGIN),
                 sources.members(),
-                policy.sshd().rootLoginFromPeers(),
+                policy.get(PolicyKeys.SSHD_ROOT_LOGIN_FROM_PEERS),
                 override,
                 rootFrom(keySources()),
                 rootFrom(exceptions.passwordFrom("root")));
@@ -146,7 +147,7 @@ final class RootLoginFix {
     }
 
     private Optional<Remedy> membersNeedPasswords() {
-        return policy.sshd().rootLoginFromPeers() == YES
+        return policy.get(PolicyKeys.SSHD_ROOT_LOGIN_FROM_PEERS) == YES
                         && sources.blockedMembers().stream().anyMatch(caller -> !caller.allowsPassword())
                 ? Optional.of(Remedy.refused(
                         "the policy requires root's password between members, but sshd accepts no password from them",
@@ -165,10 +166,8 @@ final class RootLoginFix {
         holdfast.model.policy.RootLogin value = byPassword
                 ? YES
                 : caller.isFrom(sources.members())
-                        ? policy.sshd().rootLoginFromPeers()
-                        : caller.isFrom(keySources())
-                                ? PROHIBIT_PASSWORD
-                                : policy.sshd().rootLogin();
+                        ? policy.get(PolicyKeys.SSHD_ROOT_LOGIN_FROM_PEERS)
+                        : caller.isFrom(keySources()) ? PROHIBIT_PASSWORD : policy.get(PolicyKeys.SSHD_ROOT_LOGIN);
         return staysInBlock ? caller : caller.with(KEYWORD, value.label());
     }
 
@@ -210,7 +209,7 @@ final class RootLoginFix {
                     "root can still log in through holdfast's tunnel, which connects from a member's address, so the check will still fail: %s",
                     TUNNEL_ADVICE);
         }
-        if (policy.sshd().rootLogin() == NO) {
+        if (policy.get(PolicyKeys.SSHD_ROOT_LOGIN) == NO) {
             String joining =
                     "after a node joins or the migration network changes, run this fix on all members, or migration, replication and shells fail";
             steps = facts.hasPeers() ? steps.noting("%s", joining) : steps.caveat(joining);
@@ -231,7 +230,7 @@ final class RootLoginFix {
                                     .formatted(facts.missingPeers().get()),
                             "restore /etc/pve (systemctl status pve-cluster), or add the member's name to /etc/hosts, then try again"));
         }
-        return facts.hasPeers() && policy.sshd().rootLoginFromPeers() == NO
+        return facts.hasPeers() && policy.get(PolicyKeys.SSHD_ROOT_LOGIN_FROM_PEERS) == NO
                 ? Optional.of(Remedy.refused(
                         "the policy disables root login between cluster members, which Proxmox VE needs for migration, replication and shells",
                         KEYS_BETWEEN_MEMBERS))
@@ -256,11 +255,11 @@ final class RootLoginFix {
                             "keep root's key login for this machine in the policy, and add a break-glass user",
                             List.of(
                                     PolicyEntry.add(
-                                            LoginExceptions.ROOT_KEY,
+                                            PolicyKeys.SSHD_ROOT_LOGIN_FROM,
                                             facts.client()
                                                     .map(Sshd.Caller::address)
                                                     .orElse(PolicyEntry.Placeholder.ADDRESS.name())),
-                                    PolicyEntry.add("sshd.break_glass", PolicyEntry.Placeholder.USER))))));
+                                    PolicyEntry.add(PolicyKeys.SSHD_BREAK_GLASS, PolicyEntry.Placeholder.USER))))));
         }
         return left == PROHIBIT_PASSWORD && !facts.login().byKey()
                 ? Optional.of(Remedy.refused(

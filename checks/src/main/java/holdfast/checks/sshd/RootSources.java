@@ -3,6 +3,7 @@ package holdfast.checks.sshd;
 import holdfast.base.text.Cidr;
 import holdfast.model.policy.LoginExceptions;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.policy.RootLogin;
 import holdfast.model.proxmox.MemberAddresses;
 import java.util.ArrayList;
@@ -16,7 +17,7 @@ import java.util.stream.Stream;
 final class RootSources {
 
     private final Sshd sshd;
-    private final Policy.Sshd policy;
+    private final Policy policy;
     private final LoginExceptions exceptions;
     private final Optional<String> unread;
 
@@ -41,8 +42,8 @@ final class RootSources {
 
     RootSources(Sshd sshd, MemberAddresses addresses, Policy policy) {
         this.sshd = sshd;
-        this.policy = policy.sshd();
-        this.exceptions = policy.sshd().exceptions();
+        this.policy = policy;
+        this.exceptions = policy.loginExceptions();
         this.queried = sshd.callers().stream()
                 .filter(caller -> caller.user().equals("root"))
                 .toList();
@@ -103,7 +104,7 @@ final class RootSources {
     }
 
     boolean favorsMembers() {
-        return policy.rootLoginFromPeers().compareTo(policy.rootLogin()) > 0;
+        return policy.get(PolicyKeys.SSHD_ROOT_LOGIN_FROM_PEERS).compareTo(policy.get(PolicyKeys.SSHD_ROOT_LOGIN)) > 0;
     }
 
     /** Names the members whose addresses the result depends on, if they were not read. */
@@ -129,7 +130,7 @@ final class RootSources {
 
     private RootLogin allowed(boolean isMember, Optional<Cidr> source) {
         return Collections.max(List.of(
-                isMember ? policy.rootLoginFromPeers() : policy.rootLogin(),
+                isMember ? policy.get(PolicyKeys.SSHD_ROOT_LOGIN_FROM_PEERS) : policy.get(PolicyKeys.SSHD_ROOT_LOGIN),
                 source.map(exceptions::rootLogin).orElse(RootLogin.NO)));
     }
 
@@ -163,9 +164,9 @@ final class RootSources {
     }
 
     private boolean blocksMember(Sshd.Caller caller) {
-        return caller.rootLogin().compareTo(policy.rootLoginFromPeers()) < 0
+        return caller.rootLogin().compareTo(policy.get(PolicyKeys.SSHD_ROOT_LOGIN_FROM_PEERS)) < 0
                 || (caller.setting("permitrootlogin").equals("forced-commands-only")
-                        && policy.rootLoginFromPeers() != RootLogin.NO);
+                        && policy.get(PolicyKeys.SSHD_ROOT_LOGIN_FROM_PEERS) != RootLogin.NO);
     }
 
     /** Returns the connections from the policy's sources that sshd blocks. The password settings are another check's. */
@@ -202,7 +203,9 @@ final class RootSources {
     RootLogin allowedForController() {
         // The probe lists an address once. It lists no client if holdfast runs on a member.
         boolean connectsDirectly = !sshd.login().isTunneled() && !sshd.login().usesJumpHost();
-        RootLogin forUnlisted = sshd.hasPeers() && connectsDirectly ? policy.rootLoginFromPeers() : policy.rootLogin();
+        RootLogin forUnlisted = sshd.hasPeers() && connectsDirectly
+                ? policy.get(PolicyKeys.SSHD_ROOT_LOGIN_FROM_PEERS)
+                : policy.get(PolicyKeys.SSHD_ROOT_LOGIN);
         return sshd.client().map(this::allowed).orElse(forUnlisted);
     }
 

@@ -8,6 +8,7 @@ import holdfast.model.accounts.AllowLists;
 import holdfast.model.netfilter.RefusedClient;
 import holdfast.model.netfilter.TcpWrappers;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.policy.RootLogin;
 import holdfast.remote.probe.LoginUsed;
 import holdfast.remote.probe.Partial;
@@ -295,8 +296,10 @@ record Sshd(
     /** The first three arguments of effective.pl. */
     static List<String> callerArguments(Policy policy) {
         return List.of(
-                policy.firewall().adminNetworks().stream().map(Cidr::sample).collect(Collectors.joining(" ")),
-                Stream.concat(policy.loginUsers().stream(), policy.sshd().exceptions().passwordUsers().stream())
+                policy.get(PolicyKeys.FIREWALL_ADMIN_NETWORKS).stream()
+                        .map(Cidr::sample)
+                        .collect(Collectors.joining(" ")),
+                Stream.concat(policy.loginUsers().stream(), policy.loginExceptions().passwordUsers().stream())
                         .distinct()
                         .collect(Collectors.joining(" ")),
                 String.join(" ", OUTSIDE));

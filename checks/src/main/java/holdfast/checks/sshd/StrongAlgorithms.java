@@ -2,6 +2,7 @@ package holdfast.checks.sshd;
 
 import holdfast.model.accounts.Globs;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.probe.ScriptFile;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -72,7 +73,7 @@ final class StrongAlgorithms {
 
     /** Returns the lists for the policy's profile. */
     StrongAlgorithms under(Policy policy) {
-        if (policy.profile().equals("enhanced")) {
+        if (policy.get(PolicyKeys.PROFILE).equals("enhanced")) {
             return this;
         }
         Map<String, String> wider = new LinkedHashMap<>(lists);

@@ -9,6 +9,7 @@ import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.probe.CacheMode;
 import holdfast.remote.probe.Partial;
 import holdfast.remote.probe.Perl;
@@ -161,7 +162,7 @@ public final class Wear implements Check.OfNode<Wear.Facts> {
 
     @Override
     public Verdict evaluate(Facts facts, Policy policy) {
-        int days = policy.storage().scrubDays();
+        int days = policy.get(PolicyKeys.STORAGE_SCRUB_DAYS);
         Instant limit = facts.now().minus(Duration.ofDays(days));
         Faults faults = new Faults();
         facts.used()

@@ -5,6 +5,7 @@ import holdfast.base.text.Names;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.probe.ClockOffset;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Reading;
@@ -122,20 +123,20 @@ public final class ChronyFix {
     }
 
     static Remedy of(Synchronized.Facts facts, Policy policy) {
-        for (String server : policy.time().servers()) {
+        for (String server : policy.get(PolicyKeys.TIME_SERVERS)) {
             if (!Names.isHost(server)) {
                 return Remedy.refused(
                         "time.servers contains '%s', which is not a valid host name or address".formatted(server),
                         "correct time.servers in the policy");
             }
         }
-        ChronyFix fix = new ChronyFix(facts, policy.time().servers());
+        ChronyFix fix = new ChronyFix(facts, policy.get(PolicyKeys.TIME_SERVERS));
         return fix.servers.isEmpty() && !fix.isSynchronized() ? keepingServers(facts) : fix.remedy();
     }
 
     /** Replaces the servers in the present {@link #FILE} of a running chrony. An empty policy keeps them. */
     static Optional<Remedy> replacing(String text, Synchronized.Facts facts, Policy policy) {
-        List<String> servers = policy.time().servers();
+        List<String> servers = policy.get(PolicyKeys.TIME_SERVERS);
         if (servers.isEmpty()) {
             servers = SERVER.matcher(text)
                     .results()

@@ -6,6 +6,7 @@ import holdfast.base.text.Shell;
 import holdfast.checks.time.TimeState.ConfiguredSource;
 import holdfast.checks.time.TimeState.PolledSource;
 import holdfast.model.policy.PolicyEntry;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Remedy;
 import holdfast.remote.remedy.Service;
@@ -25,8 +26,9 @@ import java.util.function.Function;
 record Obstacles(Remedy.Steps fix, boolean isRunning, boolean ignoresServers, List<CharSequence> slewManually)
         implements Function<List<String>, Remedy> {
 
-    private static final PolicyEntry SERVER = PolicyEntry.add("time.servers", PolicyEntry.Placeholder.SERVER);
-    private static final PolicyEntry ADDRESS = PolicyEntry.add("time.servers", PolicyEntry.Placeholder.ADDRESS);
+    private static final PolicyEntry SERVER = PolicyEntry.add(PolicyKeys.TIME_SERVERS, PolicyEntry.Placeholder.SERVER);
+    private static final PolicyEntry ADDRESS =
+            PolicyEntry.add(PolicyKeys.TIME_SERVERS, PolicyEntry.Placeholder.ADDRESS);
 
     static final Advice LIST_SERVERS = SERVER.step("list NTP servers in the policy");
 

@@ -11,6 +11,7 @@ import holdfast.audit.check.Member;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.probe.ClockOffset;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
@@ -81,7 +82,7 @@ public final class Skew implements Check.OfCluster<ClockOffset> {
                 measured.stream().mapToDouble(one -> one.clock().millis()).summaryStatistics();
         double skew = offsets.getMax() - offsets.getMin();
         double uncertainty = most - skew;
-        int limit = policy.time().maxSkewMs();
+        int limit = policy.get(PolicyKeys.TIME_MAX_SKEW_MS);
         if (fast.earliest() - slow.latest() > limit) {
             double apart = fast.clock().millis() - slow.clock().millis();
             return fail(

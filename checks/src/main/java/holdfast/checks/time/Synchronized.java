@@ -12,6 +12,7 @@ import holdfast.audit.check.PresentFiles;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.probe.ClockOffset;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
@@ -56,8 +57,8 @@ public final class Synchronized implements Check.WithFiles<Synchronized.Facts> {
                 .map(entry -> entry.getKey() + ": " + describe(entry.getValue()))
                 .sorted()
                 .toList();
-        String wanted = "one time daemon, synchronized to within %d ms"
-                .formatted(policy.time().maxOffsetMs());
+        String wanted =
+                "one time daemon, synchronized to within %d ms".formatted(policy.get(PolicyKeys.TIME_MAX_OFFSET_MS));
         List<Verdict> faults = new ArrayList<>();
         if (!facts.unmanaged().isEmpty()) {
             String unmanaged = String.join(", ", facts.unmanaged());
@@ -156,14 +157,14 @@ public final class Synchronized implements Check.WithFiles<Synchronized.Facts> {
                     .remedy(ChronyFix.of(all, policy));
         }
         if (status.offsetMillis().isPresent()
-                && status.offsetMillis().getAsDouble() > policy.time().maxOffsetMs()) {
+                && status.offsetMillis().getAsDouble() > policy.get(PolicyKeys.TIME_MAX_OFFSET_MS)) {
             return fail(
                             "the clock is %s ms off from %s, which exceeds the limit of %d ms",
                             "%.1f".formatted(status.offsetMillis().getAsDouble()),
                             status.source(),
-                            policy.time().maxOffsetMs())
+                            policy.get(PolicyKeys.TIME_MAX_OFFSET_MS))
                     .comparedOn("offset-too-large", daemon)
-                    .comparedOn("max-offset-ms", policy.time().maxOffsetMs())
+                    .comparedOn("max-offset-ms", policy.get(PolicyKeys.TIME_MAX_OFFSET_MS))
                     .expected(wanted)
                     .actual("%.1f ms".formatted(status.offsetMillis().getAsDouble()))
                     .evidence(evidence)

@@ -12,6 +12,7 @@ import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.proxmox.NodeFacts;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.remedy.Remedy;
@@ -64,8 +65,8 @@ public final class Possible implements Check.OfNode<Possible.Facts> {
     @Override
     public Verdict evaluate(Facts facts, Policy policy) {
         Optional<Release> release = Release.of(facts.version());
-        Optional<LocalDate> extended =
-                policy.updates().supportedUntil().filter(day -> !facts.today().isAfter(day));
+        Optional<LocalDate> extended = policy.get(PolicyKeys.UPDATES_SUPPORTED_UNTIL)
+                .filter(day -> !facts.today().isAfter(day));
         boolean isSupported = release.filter(
                         one -> !facts.today().isAfter(one.lastMonth().atEndOfMonth()))
                 .isPresent();
@@ -87,7 +88,7 @@ public final class Possible implements Check.OfNode<Possible.Facts> {
         faults.addAll(pins(apt));
         if (!faults.isEmpty()) {
             Optional<RepositoryFix> fix = release.flatMap(
-                    one -> policy.updates().channel().map(channel -> new RepositoryFix(apt, one, channel)));
+                    one -> policy.get(PolicyKeys.UPDATES_CHANNEL).map(channel -> new RepositoryFix(apt, one, channel)));
             Optional<Remedy> remedy = fix.flatMap(one -> one.remedy(!mixed.isEmpty()));
             List<FaultId> fixable =
                     remedy.filter(Remedy.Steps.class::isInstance).isPresent()
@@ -120,7 +121,7 @@ public final class Possible implements Check.OfNode<Possible.Facts> {
             }
         }
         return passed.exempting(
-                "updates.supported_until",
+                PolicyKeys.UPDATES_SUPPORTED_UNTIL,
                 isSupported ? List.of() : extended.stream().toList());
     }
 
@@ -350,7 +351,7 @@ public final class Possible implements Check.OfNode<Possible.Facts> {
 
     private static List<Fault> repositories(Apt apt, Policy policy, Predicate<Repository> counts) {
         List<Fault> faults = new ArrayList<>();
-        Optional<String> channel = policy.updates().channel();
+        Optional<String> channel = policy.get(PolicyKeys.UPDATES_CHANNEL);
         String choose = channel.map("enable only the %s repositories of Proxmox VE and Ceph"::formatted)
                 .orElse("enable the enterprise repositories with a subscription, otherwise only the no-subscription"
                         + " ones; holdfast does that if the policy sets updates.channel");

@@ -14,6 +14,7 @@ import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
 import holdfast.checks.updates.Apt.Update;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.remedy.Advice;
 import java.time.Duration;
@@ -55,7 +56,7 @@ public final class Security implements Check.OfNode<Security.Facts> {
     @Override
     public Verdict evaluate(Facts facts, Policy policy) {
         Apt apt = facts.apt();
-        int days = policy.updates().maxDays();
+        int days = policy.get(PolicyKeys.UPDATES_MAX_DAYS);
         List<Update> overdue = apt.pending().stream()
                 .filter(update -> days == 0 || facts.age(update).compareTo(Duration.ofDays(days)) > 0)
                 .sorted(Comparator.comparing(facts::age).reversed())

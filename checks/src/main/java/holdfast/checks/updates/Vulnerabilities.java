@@ -7,6 +7,7 @@ import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.vulnerability.Answer;
 import holdfast.model.vulnerability.Exposure;
 import holdfast.model.vulnerability.InstalledPackages;
@@ -114,7 +115,7 @@ public final class Vulnerabilities implements Check.OfNode<Optional<Vulnerabilit
         NodeExposure matched = new NodeExposure(data, node.packages());
         Map<String, List<Exposure>> open = matched.fixable().stream()
                 .collect(Collectors.groupingBy(Exposure::subject, TreeMap::new, Collectors.toList()));
-        int days = policy.updates().maxDays();
+        int days = policy.get(PolicyKeys.UPDATES_MAX_DAYS);
         List<List<Exposure>> overdue = open.values().stream()
                 .filter(same -> days == 0
                         || same.stream()

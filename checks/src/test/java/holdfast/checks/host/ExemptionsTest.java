@@ -7,6 +7,7 @@ import holdfast.base.text.Cidr;
 import holdfast.base.yaml.Yaml;
 import holdfast.model.policy.Policies;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -30,7 +31,7 @@ final class ExemptionsTest {
                 .base();
         Exemptions exemptions = Exemptions.of(
                 "holdfast_exempt = 127.0.0.1/8 ::1 " + listed,
-                policy.firewall().adminNetworks(),
+                policy.get(PolicyKeys.FIREWALL_ADMIN_NETWORKS),
                 Cidr.parse(client),
                 policy);
         assertThat(exemptions.outdated())

@@ -15,6 +15,7 @@ import holdfast.model.access.AccessImpact;
 import holdfast.model.access.ConfigEdit;
 import holdfast.model.policy.Policies;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.output.report.AccessReport;
 import holdfast.output.report.ImpactReport;
 import java.nio.file.Path;
@@ -95,7 +96,8 @@ public final class AccessDiffCommand implements Callable<Integer> {
             return whatIf(assumed, screen, outputFormat, file);
         }
         List<Host> hosts = options.hosts();
-        if (hosts.stream().allMatch(host -> host.policy().access().lists().isEmpty())) {
+        if (hosts.stream()
+                .allMatch(host -> host.policy().get(PolicyKeys.ACCESS_LISTS).isEmpty())) {
             throw new UsageError("the policy has no access list; " + EXPORT_HINT);
         }
         AccessRun run = options.query(hosts);
@@ -130,16 +132,16 @@ public final class AccessDiffCommand implements Callable<Integer> {
     private int whatIf(Path list, Terminal screen, String outputFormat, Optional<OutputFile> file)
             throws InterruptedException {
         Problems problems = new Problems();
-        Policy.Access wanted = Policies.read(List.of(list), problems).base().access();
+        Policy wanted = Policies.read(List.of(list), problems).base();
         problems.throwIfAny();
-        if (wanted.lists().isEmpty()) {
+        if (wanted.get(PolicyKeys.ACCESS_LISTS).isEmpty()) {
             throw new UsageError(
                     "--if: %s has no access list; create one with 'holdfast access export -o FILE'".formatted(list));
         }
         WhatIf changed = WhatIf.of(
                 options.query(options.hosts()),
                 known -> ConfigEdit.matching(
-                        wanted.list(known.names())
+                        wanted.accessList(known.names())
                                 .orElseThrow(() ->
                                         new IllegalArgumentException(list + " has no access list for this cluster")),
                         known.files().config()));

@@ -15,6 +15,7 @@ import holdfast.cli.options.ResultOptions;
 import holdfast.inventory.Host;
 import holdfast.model.access.AccessList;
 import holdfast.model.policy.Policies;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.output.report.AccessReport;
 import holdfast.remote.probe.Reading;
 import java.util.ArrayList;
@@ -120,7 +121,7 @@ public final class AccessExportCommand implements Callable<Integer> {
         Optional<Value> value =
                 json ? Json.read("the access list", text, problems) : Yaml.read("the access list", text, problems);
         List<AccessList> read = value.map(
-                        policy -> Policies.of(policy, problems).base().access().lists())
+                        policy -> Policies.of(policy, problems).base().get(PolicyKeys.ACCESS_LISTS))
                 .orElseGet(List::of);
         if (text.length() > Yaml.MAX_LENGTH) {
             return Optional.of(

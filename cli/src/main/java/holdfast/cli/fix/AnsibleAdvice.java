@@ -13,6 +13,7 @@ import holdfast.model.accounts.AccessRule;
 import holdfast.model.accounts.KeptAccess;
 import holdfast.model.accounts.RecentClient;
 import holdfast.model.policy.PolicyEntry;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.operation.fix.InventoryLogins.Variables;
 import holdfast.operation.fix.LoginSwitch;
 import holdfast.operation.fix.PlannedFile;
@@ -192,7 +193,7 @@ final class AnsibleAdvice {
 
     /** Returns an account whose login with a key the fix verifies. */
     private static String account(AnsibleLogin login, Assignment node) {
-        return Stream.concat(node.target().user().stream(), node.policy().sshd().breakGlass().stream())
+        return Stream.concat(node.target().user().stream(), node.policy().get(PolicyKeys.SSHD_BREAK_GLASS).stream())
                 .filter(user -> !user.equals("root") && !login.host().access().isSecret("ansible_user"))
                 .findFirst()
                 .orElse("<administrator>");

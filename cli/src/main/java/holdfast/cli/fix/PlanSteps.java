@@ -1,6 +1,7 @@
 package holdfast.cli.fix;
 
 import holdfast.model.accounts.PlannedLoss;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.operation.fix.PasswordLogins;
 import holdfast.operation.fix.PlannedCheck;
 import holdfast.operation.fix.PlannedCommand;
@@ -216,7 +217,7 @@ final class PlanSteps {
         steps.add("new login as the current SSH user");
         if (target.guarded()) {
             List<String> breakGlassUsers = target.verifiedOn().stream()
-                    .flatMap(node -> node.policy().sshd().breakGlass().stream())
+                    .flatMap(node -> node.policy().get(PolicyKeys.SSHD_BREAK_GLASS).stream())
                     .distinct()
                     .toList();
             if (!breakGlassUsers.isEmpty()) {

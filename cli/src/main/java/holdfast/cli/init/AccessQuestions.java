@@ -7,6 +7,7 @@ import holdfast.cli.console.Prompts;
 import holdfast.cli.console.UsageError;
 import holdfast.model.policy.Admin;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.operation.access.AccessHistory;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -23,8 +24,6 @@ import java.util.stream.Collectors;
  * @param isNew whether the clusters are new to the project
  */
 record AccessQuestions(Survey found, PolicyDraft draft, Prompts prompts, Optional<Boolean> option, boolean isNew) {
-
-    private static final String ADMINS = "host.admins";
 
     /**
      * What was approved on one cluster.
@@ -54,7 +53,7 @@ record AccessQuestions(Survey found, PolicyDraft draft, Prompts prompts, Optiona
     static void addAdmins(PolicyDraft draft, Survey part, List<Admin> admins, boolean isCommon) {
         draft.add(
                 part,
-                ADMINS,
+                PolicyKeys.HOST_ADMINS,
                 admins.stream()
                         .map(admin -> Map.of(
                                 "name",
@@ -72,10 +71,11 @@ record AccessQuestions(Survey found, PolicyDraft draft, Prompts prompts, Optiona
             // A second entry would keep the key approved after its removal from host.admins.
             boolean isPersonal = draft.has(approved.cluster(), policy -> isAdminKey(policy, key));
             entries.putIfAbsent(
-                    isPersonal ? ADMINS : key.fingerprint(), isPersonal ? "the administrators' keys" : key.comment());
+                    isPersonal ? PolicyKeys.HOST_ADMINS.path() : key.fingerprint(),
+                    isPersonal ? "the administrators' keys" : key.comment());
         }
         if (entries.isEmpty() && startsList(approved)) {
-            entries.put(ADMINS, "the administrators' keys");
+            entries.put(PolicyKeys.HOST_ADMINS.path(), "the administrators' keys");
         }
         if (!entries.isEmpty()) {
             // The next steps install this key, and a fix would remove it again.
@@ -83,8 +83,8 @@ record AccessQuestions(Survey found, PolicyDraft draft, Prompts prompts, Optiona
                 node.ownKeys().forEach(key -> entries.putIfAbsent(key.fingerprint(), "your key"));
             }
         }
-        draft.approve(approved.cluster(), "sshd.authorized_keys", List.copyOf(entries.keySet()), entries);
-        draft.approve(approved.cluster(), "host.root_users", approved.users(), Map.of());
+        draft.approve(approved.cluster(), PolicyKeys.SSHD_AUTHORIZED_KEYS, List.copyOf(entries.keySet()), entries);
+        draft.approve(approved.cluster(), PolicyKeys.HOST_ROOT_USERS, approved.users(), Map.of());
     }
 
     /** Whether a cluster without a key to approve gets a list, which lets a fix remove every other key. */
@@ -112,16 +112,16 @@ record AccessQuestions(Survey found, PolicyDraft draft, Prompts prompts, Optiona
     }
 
     private boolean hasList(Survey cluster) {
-        return draft.has(cluster, policy -> !policy.sshd().authorizedKeys().isEmpty());
+        return draft.has(
+                cluster, policy -> !policy.get(PolicyKeys.SSHD_AUTHORIZED_KEYS).isEmpty());
     }
 
     static boolean approves(Policy policy, RootAccess.Key key) {
-        return policy.sshd().authorizedKeys().contains(key.fingerprint()) || isAdminKey(policy, key);
+        return policy.get(PolicyKeys.SSHD_AUTHORIZED_KEYS).contains(key.fingerprint()) || isAdminKey(policy, key);
     }
 
     private static boolean isAdminKey(Policy policy, RootAccess.Key key) {
-        return policy.host().allAdminKeys().stream()
-                .anyMatch(own -> own.fingerprint().equals(key.fingerprint()));
+        return policy.allAdminKeys().stream().anyMatch(own -> own.fingerprint().equals(key.fingerprint()));
     }
 
     private Approved decide(Survey cluster) {
@@ -137,7 +137,7 @@ record AccessQuestions(Survey found, PolicyDraft draft, Prompts prompts, Optiona
                 .filter(user -> isNew
                         || !draft.has(
                                 cluster,
-                                policy -> policy.host().rootUsers().contains(user)
+                                policy -> policy.get(PolicyKeys.HOST_ROOT_USERS).contains(user)
                                         || policy.loginUsers().contains(user)))
                 .filter(user -> isOffered(user, setup -> setup.history().offboarded(user)))
                 .toList();
@@ -161,10 +161,11 @@ record AccessQuestions(Survey found, PolicyDraft draft, Prompts prompts, Optiona
                 && draft.knows(cluster)
                 && cluster.hosts().stream()
                         .anyMatch(host -> !draft.of(host)
-                                        .sshd()
-                                        .authorizedKeys()
+                                        .get(PolicyKeys.SSHD_AUTHORIZED_KEYS)
                                         .isEmpty()
-                                || !host.policy().sshd().authorizedKeys().isEmpty())) {
+                                || !host.policy()
+                                        .get(PolicyKeys.SSHD_AUTHORIZED_KEYS)
+                                        .isEmpty())) {
             // A command that is only repeated must not approve an intruder's key.
             throw new UsageError(
                     "--approve-access: the access above was declined, or is newer than the approvals of %s, so the policy is unchanged; omit the option, or decide each entry with init in a terminal"
@@ -188,7 +189,7 @@ record AccessQuestions(Survey found, PolicyDraft draft, Prompts prompts, Optiona
                 .filter(users::contains)
                 .filter(name -> !draft.has(
                         cluster,
-                        policy -> policy.host().accounts().stream()
+                        policy -> policy.adminAccounts().stream()
                                 .anyMatch(admin -> !isNew || admin.name().equals(name))))
                 .toList();
         if (!lost.isEmpty()) {

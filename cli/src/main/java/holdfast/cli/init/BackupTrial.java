@@ -10,6 +10,7 @@ import holdfast.cli.console.Terminal;
 import holdfast.cli.options.SshOptionGroup;
 import holdfast.inventory.Host;
 import holdfast.model.policy.Policies;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Phase;
 import holdfast.remote.node.Target;
@@ -40,12 +41,8 @@ public record BackupTrial(SshOptionGroup ssh, Notices notices, Terminal terminal
         Map<String, BackupTarget> targets = new HashMap<>();
         for (Host host : survey.hosts()) {
             host.policy()
-                    .backup()
-                    .to()
-                    .or(() -> written.forHost(host.name(), host.groups())
-                            .base()
-                            .backup()
-                            .to())
+                    .get(PolicyKeys.BACKUP_TO)
+                    .or(() -> written.forHost(host.name(), host.groups()).base().get(PolicyKeys.BACKUP_TO))
                     .ifPresent(target -> targets.put(host.name(), target));
         }
         passes(survey, targets);

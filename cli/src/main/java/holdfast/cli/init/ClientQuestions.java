@@ -11,8 +11,8 @@ import holdfast.checks.sshd.RootAccess;
 import holdfast.cli.console.Prompts;
 import holdfast.inventory.Host;
 import holdfast.model.accounts.KeptAccess;
-import holdfast.model.policy.LoginExceptions;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.policy.RootLogin;
 import holdfast.remote.probe.Reading;
 import java.time.Duration;
@@ -75,7 +75,7 @@ record ClientQuestions(Survey cluster, PolicyDraft draft, Prompts prompts) {
             if (login.byPassword()) {
                 keepPassword(login.user(), from);
             } else {
-                draft.approve(cluster, LoginExceptions.ROOT_KEY, from, Map.of());
+                draft.approve(cluster, PolicyKeys.SSHD_ROOT_LOGIN_FROM, from, Map.of());
             }
         }
         if (open.size() > MAX_LOGINS) {
@@ -136,7 +136,7 @@ record ClientQuestions(Survey cluster, PolicyDraft draft, Prompts prompts) {
     }
 
     private void keepPassword(String user, List<String> from) {
-        draft.approve(cluster, LoginExceptions.PASSWORD_KEY, List.of(Map.of("user", user, "from", from)), Map.of());
+        draft.approve(cluster, PolicyKeys.SSHD_PASSWORD_LOGINS, List.of(Map.of("user", user, "from", from)), Map.of());
     }
 
     void apiAdministrators() {
@@ -148,7 +148,8 @@ record ClientQuestions(Survey cluster, PolicyDraft draft, Prompts prompts) {
         }
         List<ApiAccounts.Administrator> open = api().flatMap(accounts -> accounts.administrators().stream())
                 .filter(account -> !draft.has(
-                        cluster, policy -> policy.access().administrators().contains(account.id())))
+                        cluster,
+                        policy -> policy.get(PolicyKeys.ACCESS_ADMINISTRATORS).contains(account.id())))
                 .distinct()
                 .toList();
         if (!open.isEmpty()) {
@@ -158,7 +159,7 @@ record ClientQuestions(Survey cluster, PolicyDraft draft, Prompts prompts) {
         }
         draft.approve(
                 cluster,
-                "access.administrators",
+                PolicyKeys.ACCESS_ADMINISTRATORS,
                 open.stream()
                         .filter(account -> prompts.confirm(
                                 "Approve %s as an administrator?".formatted(Clean.line(account.name(), 300)), false))
@@ -173,23 +174,23 @@ record ClientQuestions(Survey cluster, PolicyDraft draft, Prompts prompts) {
                 && cluster.users().isEmpty()
                 && api().anyMatch(accounts ->
                         accounts.named().isEmpty() && accounts.administrators().isEmpty())
-                && !draft.has(cluster, policy -> policy.access().singleAdministrator());
+                && !draft.has(cluster, policy -> policy.get(PolicyKeys.ACCESS_SINGLE_ADMINISTRATOR));
     }
 
     /** In a new cluster, the only named administrator may still turn out to be a tool. */
     void singleAdministrator(boolean isNew, boolean isRecommendationAccepted) {
         if (isRecommendationAccepted && showsOnlyTheOperator()) {
-            draft.approve(cluster, "access.single_administrator", true, Map.of());
+            draft.approve(cluster, PolicyKeys.ACCESS_SINGLE_ADMINISTRATOR, true, Map.of());
             return;
         }
         if (api().noneMatch(accounts -> accounts.named().size() <= (isNew ? 1 : 0))
-                || draft.has(cluster, policy -> policy.access().singleAdministrator())) {
+                || draft.has(cluster, policy -> policy.get(PolicyKeys.ACCESS_SINGLE_ADMINISTRATOR))) {
             return;
         }
         println("");
         println("In a team, each administrator needs a personal account in Proxmox VE.");
         if (prompts.confirm("Does only one person run %s?".formatted(Clean.line(cluster.name(), 80)), false)) {
-            draft.approve(cluster, "access.single_administrator", true, Map.of());
+            draft.approve(cluster, PolicyKeys.ACCESS_SINGLE_ADMINISTRATOR, true, Map.of());
         }
     }
 
@@ -202,7 +203,7 @@ record ClientQuestions(Survey cluster, PolicyDraft draft, Prompts prompts) {
         if (tokens.isEmpty()
                 || draft.has(
                         cluster,
-                        policy -> policy.waivers().stream()
+                        policy -> policy.get(PolicyKeys.WAIVERS).stream()
                                 .anyMatch(waiver -> Glob.matches(waiver.check(), TOKEN_EXPIRY)
                                         && waiver.namesCluster(cluster.name(), hosts)
                                         && !waiver.expires().isBefore(today)))) {
@@ -214,7 +215,7 @@ record ClientQuestions(Survey cluster, PolicyDraft draft, Prompts prompts) {
         println(
                 "They stop working after %s unless you rotate them. With 'no', init waives that check for these tokens for one year."
                         .formatted(Plural.count(
-                                draft.of(cluster.hosts().getFirst()).access().tokenMaxDays(), "day")));
+                                draft.of(cluster.hosts().getFirst()).get(PolicyKeys.ACCESS_TOKEN_MAX_DAYS), "day")));
         return !prompts.confirm("Let these tokens expire?");
     }
 
@@ -239,13 +240,13 @@ record ClientQuestions(Survey cluster, PolicyDraft draft, Prompts prompts) {
     private static boolean keeps(Policy policy, String user, Cidr source, boolean byPassword) {
         if (!user.equals("root")) {
             return !byPassword
-                    || policy.sshd().passwordAuthentication()
-                    || policy.sshd().exceptions().allowsPassword(user, source);
+                    || policy.get(PolicyKeys.SSHD_PASSWORD_AUTHENTICATION)
+                    || policy.loginExceptions().allowsPassword(user, source);
         }
         RootLogin needed = byPassword ? RootLogin.YES : RootLogin.PROHIBIT_PASSWORD;
-        return policy.sshd().exceptions().rootLogin(source).compareTo(needed) >= 0
-                || (policy.sshd().rootLogin().compareTo(needed) >= 0
-                        && (!byPassword || policy.sshd().passwordAuthentication()));
+        return policy.loginExceptions().rootLogin(source).compareTo(needed) >= 0
+                || (policy.get(PolicyKeys.SSHD_ROOT_LOGIN).compareTo(needed) >= 0
+                        && (!byPassword || policy.get(PolicyKeys.SSHD_PASSWORD_AUTHENTICATION)));
     }
 
     private void reportUnknown(Survey.Node node, String what, Reading<?> reading) {

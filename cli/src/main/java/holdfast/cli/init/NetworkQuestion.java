@@ -3,8 +3,7 @@ package holdfast.cli.init;
 import holdfast.base.text.Cidr;
 import holdfast.cli.console.Prompts;
 import holdfast.cli.console.UsageError;
-import holdfast.model.policy.ApprovedAccess;
-import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.operation.operator.LocalRun;
 import java.util.List;
 import java.util.Optional;
@@ -27,19 +26,19 @@ record NetworkQuestion(
     /** Decides for the clusters that have no admin network, or for all if the option names some. */
     void decide(Survey found, Predicate<Survey> isCommon) {
         Optional<Survey> open = draft.lacking(
-                found, policy -> given.isEmpty() && isDecided(policy.firewall().adminNetworks()));
+                found, policy -> given.isEmpty() && isDecided(policy.get(PolicyKeys.FIREWALL_ADMIN_NETWORKS)));
         if (open.isEmpty()) {
             return;
         }
         Survey part = open.get();
-        boolean wasDeclined = draft.has(part, policy -> policy.firewall().requiresAdminNetworks());
+        boolean wasDeclined = draft.has(part, policy -> policy.get(PolicyKeys.FIREWALL_REQUIRE_ADMIN_NETWORKS));
         List<String> networks = networks(part, wasDeclined);
-        draft.add(part, ApprovedAccess.NETWORKS, networks, isCommon.test(part));
+        draft.add(part, PolicyKeys.FIREWALL_ADMIN_NETWORKS, networks, isCommon.test(part));
         if (networks.isEmpty() && prompts.enabled()) {
             say("Until the policy lists an admin network, holdfast fix does not enable a firewall that would "
                     + (operator.isPresent() ? "block your address." : "limit SSH to this machine's address."));
             if (!wasDeclined) {
-                draft.add(part, Policy.Firewall.REQUIRE_NETWORKS, true, isCommon.test(part));
+                draft.add(part, PolicyKeys.FIREWALL_REQUIRE_ADMIN_NETWORKS, true, isCommon.test(part));
             }
         }
     }

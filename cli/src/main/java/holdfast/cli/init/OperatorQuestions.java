@@ -10,9 +10,9 @@ import holdfast.cli.console.UsageError;
 import holdfast.inventory.Host;
 import holdfast.model.accounts.AccessPath;
 import holdfast.model.policy.Admin;
-import holdfast.model.policy.LoginExceptions;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEntry;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.operation.operator.LocalRun;
 import holdfast.operation.operator.OperatorSession;
 import holdfast.remote.probe.LoginUsed;
@@ -105,8 +105,9 @@ record OperatorQuestions(OperatorSurvey operator, PolicyDraft draft, Prompts pro
     private void warnOfNodeKeys(Survey found) {
         boolean logsInAsRoot =
                 found.nodes().stream().allMatch(node -> node.login().user().equals("root"));
-        for (Admin admin :
-                logsInAsRoot ? draft.effective(found.hosts().getFirst()).host().admins() : List.<Admin>of()) {
+        for (Admin admin : logsInAsRoot
+                ? draft.effective(found.hosts().getFirst()).get(PolicyKeys.HOST_ADMINS)
+                : List.<Admin>of()) {
             List<String> ofNode = admin.fingerprints().stream()
                     .filter(operator.nodeKeys()::contains)
                     .toList();
@@ -116,7 +117,7 @@ record OperatorQuestions(OperatorSurvey operator, PolicyDraft draft, Prompts pro
                                 .formatted(admin.name()));
                 say("  "
                         + PolicyEntry.remove(
-                                        "host.admins",
+                                        PolicyKeys.HOST_ADMINS,
                                         ofNode.equals(admin.fingerprints()) ? admin.name() : ofNode.getFirst())
                                 .command());
             }
@@ -124,9 +125,9 @@ record OperatorQuestions(OperatorSurvey operator, PolicyDraft draft, Prompts pro
     }
 
     private boolean hasAccount(Policy policy) {
-        return policy.host().allAdminKeys().stream()
+        return policy.allAdminKeys().stream()
                         .anyMatch(key -> !operator.nodeKeys().contains(key.fingerprint()))
-                || policy.sshd().breakGlass().stream().anyMatch(user -> !user.equals("root"));
+                || policy.get(PolicyKeys.SSHD_BREAK_GLASS).stream().anyMatch(user -> !user.equals("root"));
     }
 
     /** Whether a recent login is neither the cluster's nor the operator's. */
@@ -145,8 +146,7 @@ record OperatorQuestions(OperatorSurvey operator, PolicyDraft draft, Prompts pro
         }
         say("With your SSH key, holdfast fix can set up an administrator account, and end password logins.");
         List<PublicKeyLine> known = new ArrayList<>(operator.keys());
-        for (PublicKeyLine key :
-                draft.effective(found.hosts().getFirst()).host().allAdminKeys()) {
+        for (PublicKeyLine key : draft.effective(found.hosts().getFirst()).allAdminKeys()) {
             boolean isNew =
                     known.stream().noneMatch(other -> other.fingerprint().equals(key.fingerprint()));
             if (isNew && !operator.nodeKeys().contains(key.fingerprint())) {
@@ -203,7 +203,7 @@ record OperatorQuestions(OperatorSurvey operator, PolicyDraft draft, Prompts pro
                         source.get().shortest(), "holdfast on " + operator.run().machine());
             }
         }
-        draft.approve(cluster, LoginExceptions.ROOT_KEY, List.copyOf(comments.keySet()), comments);
+        draft.approve(cluster, PolicyKeys.SSHD_ROOT_LOGIN_FROM, List.copyOf(comments.keySet()), comments);
         cluster.nodes().stream()
                 .map(Survey.Node::login)
                 .filter(login -> !login.user().equals("root") && login.key().isPresent())
@@ -234,12 +234,12 @@ record OperatorQuestions(OperatorSurvey operator, PolicyDraft draft, Prompts pro
      * @param cluster a part of the result of {@link #asOperator}
      */
     void keepOperatorsLogin(Survey cluster) {
-        if (draft.has(cluster, policy -> policy.host().allAdminKeys().stream().anyMatch(cluster::isOwnKey))) {
+        if (draft.has(cluster, policy -> policy.allAdminKeys().stream().anyMatch(cluster::isOwnKey))) {
             return;
         }
         if (hasSudoKeyLogin(cluster)) {
             String user = operator.session().login().orElseThrow().user();
-            draft.approve(cluster, "sshd.break_glass", List.of(user), Map.of(user, "your own account"));
+            draft.approve(cluster, PolicyKeys.SSHD_BREAK_GLASS, List.of(user), Map.of(user, "your own account"));
             say("You keep your key login as %s. It is listed in sshd.break_glass.".formatted(user));
             return;
         }
@@ -252,10 +252,11 @@ record OperatorQuestions(OperatorSurvey operator, PolicyDraft draft, Prompts pro
             return;
         }
         Optional<String> user = passwordUser();
-        List<String> networks = draft.effective(cluster.hosts().getFirst()).firewall().adminNetworks().stream()
-                .filter(network -> !operator.run().isInside(network))
-                .map(Cidr::shortest)
-                .toList();
+        List<String> networks =
+                draft.effective(cluster.hosts().getFirst()).get(PolicyKeys.FIREWALL_ADMIN_NETWORKS).stream()
+                        .filter(network -> !operator.run().isInside(network))
+                        .map(Cidr::shortest)
+                        .toList();
         if (user.isEmpty() || networks.isEmpty()) {
             say(
                     "The SSH logins of %s stay as they are. holdfast fix does not change sshd until the policy has your key, or your password login with an admin network. To add one, run init again in a terminal."
@@ -263,7 +264,10 @@ record OperatorQuestions(OperatorSurvey operator, PolicyDraft draft, Prompts pro
             return;
         }
         draft.approve(
-                cluster, LoginExceptions.PASSWORD_KEY, List.of(Map.of("user", user.get(), "from", networks)), Map.of());
+                cluster,
+                PolicyKeys.SSHD_PASSWORD_LOGINS,
+                List.of(Map.of("user", user.get(), "from", networks)),
+                Map.of());
         say(
                 "warning: the SSH login as %s with a password stays open from %s, because the policy has no key of yours. holdfast fix ends all other password logins."
                         .formatted(user.get(), String.join(", ", networks)));

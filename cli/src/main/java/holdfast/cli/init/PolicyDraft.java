@@ -13,6 +13,7 @@ import holdfast.cli.console.UsageError;
 import holdfast.inventory.Host;
 import holdfast.model.policy.Policies;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKey;
 import holdfast.model.policy.PolicyKeys;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -89,12 +90,12 @@ final class PolicyDraft {
      *
      * @param value a string or a list
      */
-    void add(Survey part, String key, Object value) {
+    void add(Survey part, PolicyKey<?> key, Object value) {
         add(part, key, value, /* isCommon= */ false);
     }
 
     /** Like {@link #add(Survey, String, Object)}. A common value also applies to the clusters that were not read. */
-    void add(Survey part, String key, Object value, boolean isCommon) {
+    void add(Survey part, PolicyKey<?> key, Object value, boolean isCommon) {
         if (isCommon || isFleet(part)) {
             edit(part, /* isCommon= */ true, key, value, Map.of());
         } else {
@@ -107,7 +108,7 @@ final class PolicyDraft {
      *
      * @param comments by item
      */
-    void approve(Survey cluster, String key, Object value, Map<String, String> comments) {
+    void approve(Survey cluster, PolicyKey<?> key, Object value, Map<String, String> comments) {
         boolean isOnlyCluster =
                 !fleet.isAdopted() && isFleet(cluster) && policies.overridden().isEmpty();
         edit(cluster, isOnlyCluster, key, value, comments);
@@ -115,12 +116,11 @@ final class PolicyDraft {
 
     /** Limits the decisions about the present clusters to them, before another one is added. */
     void separate(String present) {
-        List<String> keys = PolicyKeys.all().stream()
-                .filter(key -> key.scope() == PolicyKeys.Scope.CLUSTER)
-                .map(PolicyKeys.Key::path)
+        List<PolicyKey<?>> keys = PolicyKeys.all().stream()
+                .filter(key -> key.scope() == PolicyKey.Scope.CLUSTER)
                 .toList();
-        for (String key : keys) {
-            if (!isEmpty(value(policies.base(), key))) {
+        for (PolicyKey<?> key : keys) {
+            if (!isEmpty(key.plain(policies.base()))) {
                 text = withOverrides()
                         .flatMap(
                                 old -> YamlEditor.move(old, path(List.of(), key), List.of(Policies.OVERRIDES, present)))
@@ -129,7 +129,8 @@ final class PolicyDraft {
         }
         policies = parse(fleet, text, new Problems());
         List<String> left = keys.stream()
-                .filter(key -> !isEmpty(value(policies.base(), key)))
+                .filter(key -> !isEmpty(key.plain(policies.base())))
+                .map(PolicyKey::path)
                 .toList();
         if (!left.isEmpty()) {
             throw new UsageError(
@@ -164,21 +165,20 @@ final class PolicyDraft {
     boolean knows(Survey cluster) {
         return isFleet(cluster)
                 || cluster.hosts().stream()
-                        .anyMatch(host -> !of(host).sshd()
-                                .authorizedKeys()
-                                .equals(policies.base().sshd().authorizedKeys()));
+                        .anyMatch(host -> !of(host).get(PolicyKeys.SSHD_AUTHORIZED_KEYS)
+                                .equals(policies.base().get(PolicyKeys.SSHD_AUTHORIZED_KEYS)));
     }
 
     /** Refuses an option that contradicts the policy, because init only adds to it. */
-    void requireUnsetOrSame(Survey part, String option, String key, @Nullable String wanted) {
+    void requireUnsetOrSame(Survey part, String option, PolicyKey<?> key, @Nullable String wanted) {
         if (wanted == null || wanted.equalsIgnoreCase(Prompts.NONE)) {
             return;
         }
         for (Host host : part.hosts()) {
-            Object present = value(host.policy(), key);
+            Object present = key.plain(host.policy());
             if (!isEmpty(present)
                     && !present.equals(wanted)
-                    && !value(of(host), key).equals(wanted)) {
+                    && !key.plain(of(host)).equals(wanted)) {
                 throw new UsageError(
                         "%s: %s already has another value for %s, so the policy is unchanged; omit the option, or edit that key in %s"
                                 .formatted(
@@ -206,9 +206,9 @@ final class PolicyDraft {
                                 .anyMatch(other -> Cidr.parse(other.toString()).equals(network)));
     }
 
-    private void edit(Survey part, boolean isCommon, String key, Object value, Map<String, String> comments) {
+    private void edit(Survey part, boolean isCommon, PolicyKey<?> key, Object value, Map<String, String> comments) {
         List<Host> hosts = part.hosts();
-        List<Object> before = hosts.stream().map(host -> value(of(host), key)).toList();
+        List<Object> before = hosts.stream().map(host -> key.plain(of(host))).toList();
         String yaml = YamlWriter.line(value);
         if (value instanceof List<?> items) {
             List<?> added = items.stream()
@@ -228,7 +228,7 @@ final class PolicyDraft {
                 && (inInventory.isPresent()
                         || (!hosts.isEmpty()
                                 && hosts.stream()
-                                        .map(host -> value(of(host), key))
+                                        .map(host -> key.plain(of(host)))
                                         .toList()
                                         .equals(before)))) {
             manual.add("%s sets %s and takes precedence; add there:\n%s"
@@ -285,21 +285,12 @@ final class PolicyDraft {
                 : YamlWriter.line(item);
     }
 
-    private static List<String> path(List<String> scope, String key) {
-        return Stream.concat(scope.stream(), Stream.of(key.split("\\."))).toList();
+    private static List<String> path(List<String> scope, PolicyKey<?> key) {
+        return Stream.concat(scope.stream(), Stream.of(key.path().split("\\."))).toList();
     }
 
     private static boolean isEmpty(Object value) {
         return value.equals("") || value.equals(false) || value.equals(List.of());
-    }
-
-    private static Object value(Policy policy, String key) {
-        return PolicyKeys.all().stream()
-                .filter(known -> known.path().equals(key))
-                .findFirst()
-                .orElseThrow()
-                .get()
-                .apply(policy);
     }
 
     /** Returns a host's policy without the settings of the inventory. */

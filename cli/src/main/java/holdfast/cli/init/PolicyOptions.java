@@ -11,8 +11,8 @@ import holdfast.cli.console.Prompts;
 import holdfast.cli.console.UsageError;
 import holdfast.inventory.Host;
 import holdfast.model.policy.Admin;
-import holdfast.model.policy.LoginExceptions;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.policy.RootLogin;
 import holdfast.model.policy.Waiver;
 import java.io.PrintStream;
@@ -153,9 +153,9 @@ public final class PolicyOptions {
                 present.orElse(PolicyDraft.HEADER + "profile: %s\n".formatted(profile == null ? "baseline" : profile)),
                 prompts);
         if (!isNew) {
-            draft.requireUnsetOrSame(surveyed, "--profile", "profile", profile);
-            draft.requireUnsetOrSame(surveyed, "--backup-to", "backup.to", backupTo);
-            draft.requireUnsetOrSame(surveyed, "--update-channel", "updates.channel", channel);
+            draft.requireUnsetOrSame(surveyed, "--profile", PolicyKeys.PROFILE, profile);
+            draft.requireUnsetOrSame(surveyed, "--backup-to", PolicyKeys.BACKUP_TO, backupTo);
+            draft.requireUnsetOrSame(surveyed, "--update-channel", PolicyKeys.UPDATES_CHANNEL, channel);
         }
         Optional<OperatorQuestions> onNode =
                 dialog.operator().map(operator -> new OperatorQuestions(operator, draft, prompts));
@@ -168,7 +168,7 @@ public final class PolicyOptions {
         // The operator's own access must also reach a cluster that is down during the first run.
         Predicate<Survey> isCommon = part ->
                 present.isEmpty() && part.nodes().size() == found.nodes().size();
-        draft.add(found, "sshd.break_glass", breakGlass, isCommon.test(found));
+        draft.add(found, PolicyKeys.SSHD_BREAK_GLASS, breakGlass, isCommon.test(found));
         AccessQuestions access = new AccessQuestions(found, draft, prompts, Optional.ofNullable(approveAccess), isNew);
         List<AccessQuestions.Approved> approved = access.decide();
         new NetworkQuestion(draft, prompts, networks, Boolean.TRUE.equals(approveAccess), dialog.operator())
@@ -205,7 +205,7 @@ public final class PolicyOptions {
             Optional<BackupTarget> target = backupTo != null
                     ? Prompts.unlessNone(backupTo, BackupTarget::new)
                     : new BackupQuestion(part, dialog).decide(isRecommended);
-            target.ifPresent(chosen -> draft.add(part, "backup.to", chosen.text()));
+            target.ifPresent(chosen -> draft.add(part, PolicyKeys.BACKUP_TO, chosen.text()));
         }
         for (Survey part : lackingChannel(found, draft, prompts)) {
             Optional<String> name = part.channel();
@@ -213,7 +213,7 @@ public final class PolicyOptions {
                 announce(part, found, prompts);
                 name = channel(part, prompts);
             }
-            name.ifPresent(chosen -> draft.add(part, "updates.channel", chosen));
+            name.ifPresent(chosen -> draft.add(part, PolicyKeys.UPDATES_CHANNEL, chosen));
         }
         List<Waived> waivers = new ArrayList<>();
         for (Survey cluster : found.clusters()) {
@@ -241,7 +241,7 @@ public final class PolicyOptions {
         if (present.isEmpty()
                 && prompts.confirm(
                         "Let routine changes, such as a new guest or package, pass without an approval?", true)) {
-            draft.add(found, "config.routine_changes", "accept", /* isCommon= */ true);
+            draft.add(found, PolicyKeys.CONFIG_ROUTINE_CHANGES, "accept", /* isCommon= */ true);
         }
         draft.manual().forEach(text -> out.println("warning: " + text));
         return new Chosen(
@@ -300,12 +300,18 @@ public final class PolicyOptions {
     }
 
     private static List<Survey> lackingBackup(Survey found, PolicyDraft draft, Prompts prompts) {
-        return grouped(draft.lacking(found, policy -> policy.backup().to().isPresent()), Survey::backupTarget, prompts);
+        return grouped(
+                draft.lacking(found, policy -> policy.get(PolicyKeys.BACKUP_TO).isPresent()),
+                Survey::backupTarget,
+                prompts);
     }
 
     private static List<Survey> lackingChannel(Survey found, PolicyDraft draft, Prompts prompts) {
         return grouped(
-                draft.lacking(found, policy -> policy.updates().channel().isPresent()), Survey::channel, prompts);
+                draft.lacking(
+                        found, policy -> policy.get(PolicyKeys.UPDATES_CHANNEL).isPresent()),
+                Survey::channel,
+                prompts);
     }
 
     /** The clusters that have the same proposal share a decision. */
@@ -324,19 +330,19 @@ public final class PolicyOptions {
         return draft.lacking(
                 found,
                 policy -> adminUser != null
-                        ? policy.host().accounts().stream()
+                        ? policy.adminAccounts().stream()
                                 .anyMatch(admin -> admin.name().equals(adminUser))
                         : hasOwnAccount(found, policy));
     }
 
     /** A fix verifies a login with the operator's key, so another person's account does not help. */
     private static boolean hasOwnAccount(Survey found, Policy policy) {
-        List<String> breakGlass = policy.sshd().breakGlass().stream()
+        List<String> breakGlass = policy.get(PolicyKeys.SSHD_BREAK_GLASS).stream()
                 .filter(user -> !user.equals("root"))
                 .toList();
         List<RootAccess.Key> ofLogin =
                 found.keys().stream().filter(found::isLoginKey).toList();
-        return policy.host().allAdminKeys().stream().anyMatch(found::isOwnKey)
+        return policy.allAdminKeys().stream().anyMatch(found::isOwnKey)
                 || (ofLogin.isEmpty()
                         ? !breakGlass.isEmpty()
                         : ofLogin.stream().anyMatch(key -> breakGlass.contains(key.user())));
@@ -345,7 +351,7 @@ public final class PolicyOptions {
     private static List<String> accounts(Survey found, PolicyDraft draft) {
         return found.hosts().stream()
                 .flatMap(host -> Stream.of(host.policy(), draft.of(host)))
-                .flatMap(policy -> policy.host().accounts().stream())
+                .flatMap(policy -> policy.adminAccounts().stream())
                 .map(Admin::name)
                 .distinct()
                 .toList();
@@ -368,11 +374,11 @@ public final class PolicyOptions {
     /** Keeps the login that an Ansible inventory uses, and returns whether it prompted for that. */
     private boolean rootLogin(
             Survey found, PolicyDraft draft, boolean isAdopted, Predicate<Survey> isCommon, Prompts prompts) {
-        draft.add(found, LoginExceptions.ROOT_KEY, rootFrom, isCommon.test(found));
+        draft.add(found, PolicyKeys.SSHD_ROOT_LOGIN_FROM, rootFrom, isCommon.test(found));
         Optional<Survey> open = draft.lacking(
                         found,
-                        policy -> !policy.sshd().exceptions().rootFrom().isEmpty()
-                                || policy.sshd().rootLogin() != RootLogin.NO)
+                        policy -> !policy.get(PolicyKeys.SSHD_ROOT_LOGIN_FROM).isEmpty()
+                                || policy.get(PolicyKeys.SSHD_ROOT_LOGIN) != RootLogin.NO)
                 .flatMap(all -> all.groupedBy(Survey::usesRootKey).stream()
                         .filter(Survey::usesRootKey)
                         .findFirst())
@@ -388,7 +394,8 @@ public final class PolicyOptions {
                             "Keep root's login with a key from",
                             Optional.of(String.join(", ", part.clients())).filter(text -> !text.isEmpty()),
                             answer -> sources("", words(answer)))
-                    .ifPresent(sources -> draft.add(part, LoginExceptions.ROOT_KEY, sources, isCommon.test(part)));
+                    .ifPresent(
+                            sources -> draft.add(part, PolicyKeys.SSHD_ROOT_LOGIN_FROM, sources, isCommon.test(part)));
         });
         return open.isPresent();
     }

@@ -10,7 +10,7 @@ import holdfast.checks.firewall.OwnerServices.Source;
 import holdfast.cli.console.Prompts;
 import holdfast.cli.console.UsageError;
 import holdfast.inventory.Host;
-import holdfast.model.policy.PrivateService;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.probe.Reading;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -77,14 +77,14 @@ record ServiceQuestions(Survey cluster, PolicyDraft draft, Prompts prompts) {
         List<Offer> limited = kept.stream().filter(offer -> !offer.isPublic()).toList();
         draft.approve(
                 cluster,
-                PrivateService.KEY,
+                PolicyKeys.FIREWALL_PRIVATE_SERVICES,
                 grouped(limited, offer -> List.of(offer.protocol(), offer.port())).stream()
                         .map(ServiceQuestions::entry)
                         .toList(),
                 Map.of());
         List<Integer> publicPorts =
                 kept.stream().filter(Offer::isPublic).map(Offer::port).toList();
-        draft.approve(cluster, "firewall.public_ports", publicPorts, Map.of());
+        draft.approve(cluster, PolicyKeys.FIREWALL_PUBLIC_PORTS, publicPorts, Map.of());
         if (!publicPorts.isEmpty()) {
             println(
                     "holdfast never opens a port to every address itself. holdfast fix prints the rule that you must add before it enables the firewall.");

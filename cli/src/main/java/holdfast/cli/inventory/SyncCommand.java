@@ -363,7 +363,7 @@ final class SyncCommand implements Callable<Integer> {
             new MemberEditor(inventory::load).move(move.host(), member.host(), move.variables());
             view.line("the inventory now has %s at %s".formatted(move.host().name(), member.host()));
             if (InventoryPlugins.isOutput(move.host().where())
-                    && !move.host().policy().host().accounts().isEmpty()) {
+                    && !move.host().policy().adminAccounts().isEmpty()) {
                 view.line(
                         "a new member has no administrator account until its first fix; if %s is new, set 'ansible_user: root' and 'ansible_become: false' in %s"
                                 .formatted(move.host().name(), new MemberEditor(inventory::load).place(move.host())));

@@ -139,7 +139,7 @@ record SyncPlan(
                 .map(HostKeyScanner.Endpoint::port)
                 .filter(port -> port != 22)
                 .ifPresent(port -> variables.put("ansible_port", port.toString()));
-        if (!sibling.policy().host().accounts().isEmpty()) {
+        if (!sibling.policy().adminAccounts().isEmpty()) {
             variables.put("ansible_user", "root");
         } else {
             try {

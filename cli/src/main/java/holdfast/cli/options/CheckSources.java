@@ -20,6 +20,7 @@ import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
 import holdfast.inventory.Host;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.vulnerability.Advisory;
 import holdfast.model.vulnerability.VulnerabilityData;
 import holdfast.output.download.FeedDirectory;
@@ -260,7 +261,7 @@ public final class CheckSources {
         }
         Set<String> unused = new TreeSet<>();
         for (Host host : hosts) {
-            unused.addAll(host.policy().vars().keySet());
+            unused.addAll(host.policy().get(PolicyKeys.VARS).keySet());
         }
         unused.removeAll(declared);
         // The variables of a framework are in use whenever it is selected.

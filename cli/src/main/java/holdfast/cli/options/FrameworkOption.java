@@ -6,6 +6,7 @@ import holdfast.base.problem.Problems;
 import holdfast.checks.Library;
 import holdfast.cli.console.UsageError;
 import holdfast.inventory.Host;
+import holdfast.model.policy.PolicyKeys;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
@@ -61,7 +62,7 @@ public final class FrameworkOption {
         Set<String> everywhere = new TreeSet<>(given);
         Set<String> all = new TreeSet<>(everywhere);
         for (Host host : hosts) {
-            all.addAll(host.policy().frameworks());
+            all.addAll(host.policy().get(PolicyKeys.FRAMEWORKS));
         }
         List<String> known = Library.names(sources.frameworks());
         for (String name : all) {

@@ -14,6 +14,7 @@ import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
 import holdfast.inventory.InventoryContext;
 import holdfast.inventory.Login;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.operation.journal.Entry;
 import holdfast.operation.journal.JournalException;
 import holdfast.operation.journal.RecordedRun;
@@ -291,8 +292,9 @@ public final class InventoryOptions {
                 untrustedPolicy || policy.filter(setting -> !setting.trusted()).isPresent();
         if (!isTrusted()
                 && inventory.hosts().stream()
-                        .anyMatch(
-                                host -> host.policy().logging().verifyCommand().isPresent())) {
+                        .anyMatch(host -> host.policy()
+                                .get(PolicyKeys.LOGGING_VERIFY_COMMAND)
+                                .isPresent())) {
             throw new UsageError(
                     "logging.verify_command runs a program, which an untrusted holdfast.yml cannot do: specify the files with -i and --policy, or trust the directory in config.yml");
         }

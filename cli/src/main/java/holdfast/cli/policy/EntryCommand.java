@@ -19,6 +19,7 @@ import holdfast.model.policy.Policies;
 import holdfast.model.policy.PolicyEditor;
 import holdfast.model.policy.PolicyEntry;
 import holdfast.model.policy.PolicyFiles;
+import holdfast.model.policy.PolicyKey;
 import holdfast.model.policy.PolicyKeys;
 import holdfast.model.policy.PolicyTarget;
 import holdfast.model.policy.ShortRemovals;
@@ -147,10 +148,9 @@ abstract class EntryCommand implements Callable<Integer> {
         }
     }
 
-    static PolicyKeys.Key definitionOf(String key) {
-        List<String> keys = PolicyKeys.all().stream().map(PolicyKeys.Key::path).toList();
-        return PolicyEntry.set(key, "")
-                .definition()
+    static PolicyKey<?> definitionOf(String key) {
+        List<String> keys = PolicyKeys.all().stream().map(PolicyKey::path).toList();
+        return PolicyEntry.definitionOf(key)
                 .orElseThrow(() -> new UsageError("no policy key is named '%s' (see holdfast policy list)%s"
                         .formatted(Clean.line(key, 80), Problems.hint(key, keys))));
     }
@@ -168,7 +168,7 @@ abstract class EntryCommand implements Callable<Integer> {
             // The file has a misspelled key.
             return entry;
         }
-        ValueSyntax type = definitionOf(key).type();
+        ValueSyntax type = definitionOf(key).syntax();
         if (type instanceof ValueSyntax.Waivers) {
             throw new UsageError(
                     "policy does not edit waivers; delete one in the policy file, and add or renew one with holdfast waive");

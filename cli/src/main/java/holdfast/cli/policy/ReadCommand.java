@@ -10,7 +10,7 @@ import holdfast.cli.options.InventoryOptions;
 import holdfast.cli.options.StoreOptions;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
-import holdfast.model.policy.PolicyKeys;
+import holdfast.model.policy.PolicyKey;
 import holdfast.model.policy.PolicyTarget;
 import holdfast.model.policy.PolicyText;
 import java.util.ArrayList;
@@ -82,7 +82,7 @@ abstract class ReadCommand implements Callable<Integer> {
 
         @Override
         void print(Inventory loaded, List<Host> hosts) {
-            PolicyKeys.Key definition = EntryCommand.definitionOf(key);
+            PolicyKey<?> definition = EntryCommand.definitionOf(key);
             Map<List<String>, List<String>> hostsByValue = new LinkedHashMap<>();
             for (Host host : hosts) {
                 hostsByValue

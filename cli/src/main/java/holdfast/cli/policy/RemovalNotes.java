@@ -8,6 +8,7 @@ import holdfast.model.policy.Admin;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEditor;
 import holdfast.model.policy.PolicyEntry;
+import holdfast.model.policy.PolicyKey;
 import holdfast.model.policy.PolicyKeys;
 import holdfast.model.policy.RemainingAccess;
 import java.util.ArrayList;
@@ -22,17 +23,17 @@ final class RemovalNotes {
     private static final int SHOWN = 5;
 
     /** What an empty list means, where that is less strict than a list with one item. */
-    private static final Map<String, String> IF_EMPTY = Map.of(
-            "sshd.authorized_keys", "a fix removes no unlisted key, not even the one that was listed last",
-            "firewall.admin_networks", "the firewall keeps admitting the former networks",
-            "host.root_users", "a fix ends no account's root access",
-            "access.administrators", "the administrators are no longer compared with a list",
-            "access.lists", "users and permissions are no longer compared with a list",
-            "access.tenants", "permissions are no longer compared with tenants",
-            "access.enforced_realms", "no realm has to enforce two-factor authentication",
-            "pveproxy.addresses", "pveproxy may listen on any address",
-            "backup.recipients", "the configuration backups are not encrypted",
-            "time.servers", "the nodes keep their present time servers");
+    private static final Map<PolicyKey<?>, String> IF_EMPTY = Map.of(
+            PolicyKeys.SSHD_AUTHORIZED_KEYS, "a fix removes no unlisted key, not even the one that was listed last",
+            PolicyKeys.FIREWALL_ADMIN_NETWORKS, "the firewall keeps admitting the former networks",
+            PolicyKeys.HOST_ROOT_USERS, "a fix ends no account's root access",
+            PolicyKeys.ACCESS_ADMINISTRATORS, "the administrators are no longer compared with a list",
+            PolicyKeys.ACCESS_LISTS, "users and permissions are no longer compared with a list",
+            PolicyKeys.ACCESS_TENANTS, "permissions are no longer compared with tenants",
+            PolicyKeys.ACCESS_ENFORCED_REALMS, "no realm has to enforce two-factor authentication",
+            PolicyKeys.PVEPROXY_ADDRESSES, "pveproxy may listen on any address",
+            PolicyKeys.BACKUP_RECIPIENTS, "the configuration backups are not encrypted",
+            PolicyKeys.TIME_SERVERS, "the nodes keep their present time servers");
 
     private final Map<String, List<String>> hostsByNote = new LinkedHashMap<>();
     private boolean keepsAccess;
@@ -50,13 +51,13 @@ final class RemovalNotes {
                                 grant.isComplete() ? "the access" : "a part of the access", grant.key(), grant.item()));
             }
         }
-        for (PolicyKeys.Key key : PolicyKeys.all()) {
-            if (IF_EMPTY.containsKey(key.path()) && !isEmpty(key, before) && isEmpty(key, after)) {
-                notes.add("%s is now empty and no longer enforced: %s".formatted(key.path(), IF_EMPTY.get(key.path())));
+        for (PolicyKey<?> key : PolicyKeys.all()) {
+            if (IF_EMPTY.containsKey(key) && !isEmpty(key, before) && isEmpty(key, after)) {
+                notes.add("%s is now empty and no longer enforced: %s".formatted(key.path(), IF_EMPTY.get(key)));
             }
         }
-        for (Admin admin : before.host().accounts()) {
-            if (after.host().accounts().stream().noneMatch(other -> other.name().equals(admin.name()))) {
+        for (Admin admin : before.adminAccounts()) {
+            if (after.adminAccounts().stream().noneMatch(other -> other.name().equals(admin.name()))) {
                 notes.add("the account %1$s and its keys stay until you run: %2$s access offboard %1$s@pam%3$s"
                         .formatted(
                                 admin.name(),
@@ -72,8 +73,8 @@ final class RemovalNotes {
                 hostsByNote.computeIfAbsent(note, first -> new ArrayList<>()).add(host));
     }
 
-    private static boolean isEmpty(PolicyKeys.Key key, Policy policy) {
-        return key.get().apply(policy) instanceof Collection<?> items && items.isEmpty();
+    private static boolean isEmpty(PolicyKey<?> key, Policy policy) {
+        return key.plain(policy) instanceof Collection<?> items && items.isEmpty();
     }
 
     /** A note that applies to fewer than all hosts of the inventory names them. */

@@ -34,6 +34,7 @@ import holdfast.cli.options.StoreOptions;
 import holdfast.cli.scan.OpenFailures.Found;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.policy.Waiver;
 import holdfast.model.policy.WaiverEditor;
 import holdfast.model.policy.WaiverRequest;
@@ -350,11 +351,12 @@ public final class WaiveCommand implements Callable<Integer> {
                     .toList();
             if (!affected.isEmpty()
                     && affected.stream()
-                            .allMatch(host -> host.policy().waivers().containsAll(changes.written()))) {
+                            .allMatch(host ->
+                                    host.policy().get(PolicyKeys.WAIVERS).containsAll(changes.written()))) {
                 continue;
             }
             for (Host host : affected) {
-                if (!host.policy().waivers().equals(inFile)) {
+                if (!host.policy().get(PolicyKeys.WAIVERS).equals(inFile)) {
                     throw manually(
                             all,
                             "the inventory sets 'waivers' for %s, which overrides the policy file; add the lines above to its 'holdfast:' variable"

@@ -8,6 +8,7 @@ import holdfast.cli.options.FrameworkOption;
 import holdfast.inventory.Assignment;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
+import holdfast.model.policy.PolicyKeys;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
@@ -27,7 +28,7 @@ public final class Waivers {
             Instant now) {
         // A waiver for a framework's check is valid in a run without that framework.
         List<String> families = assignments.stream()
-                .flatMap(node -> node.policy().waivers().stream())
+                .flatMap(node -> node.policy().get(PolicyKeys.WAIVERS).stream())
                 .flatMap(waiver -> Library.familyOf(waiver.check()).stream())
                 .distinct()
                 .toList();

@@ -5,6 +5,7 @@ import holdfast.cli.options.SshOptionGroup;
 import holdfast.cli.settings.SettingKey;
 import holdfast.inventory.Host;
 import holdfast.inventory.ansible.AnsibleConfig;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.node.SshFiles;
 import holdfast.remote.node.Target;
 import holdfast.remote.node.ssh.SshConnector;
@@ -72,8 +73,8 @@ record ScanInputs(Set<Input> all, Set<String> hostsWithoutUser) {
         inputs.addLogins(scan.ssh(), hosts, arguments.has(SettingKey.PRIVATE_KEY.option()), notices);
         for (Host host : hosts) {
             Stream.of(
-                            host.policy().certificates().caFile(),
-                            host.policy().logging().collectorCa())
+                            host.policy().get(PolicyKeys.CERTIFICATES_CA_FILE),
+                            host.policy().get(PolicyKeys.LOGGING_COLLECTOR_CA))
                     .flatMap(authority -> authority.file().stream())
                     .forEach(file -> inputs.add(file, Role.AUTHORITY));
         }

@@ -120,7 +120,7 @@ final class SchedulePrintCommand implements Callable<Integer> {
                     && !user.equals("root")
                     && !scan.ssh().askBecomePassword
                     && host.access().sudoPassword().isEmpty()
-                    && host.policy().host().accounts().stream()
+                    && host.policy().adminAccounts().stream()
                             .noneMatch(admin -> admin.name().equals(user))) {
                 note(
                         "the scan uses sudo, and cannot type a password; if sudo needs one, %sset ansible_become_password in Ansible Vault"

@@ -8,6 +8,7 @@ import holdfast.model.access.RotationSchedule;
 import holdfast.model.access.UserConfig;
 import holdfast.model.access.UserConfig.Token;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.operation.token.Rotation;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -35,7 +36,7 @@ record DueRotations(List<Step> steps, List<String> undated, UserConfig after) {
         return of(
                 access.files().config(),
                 new RotationSchedule(
-                        policy.access().list(access.names()), policy.access().tokenRotationDays()),
+                        policy.accessList(access.names()), policy.get(PolicyKeys.ACCESS_TOKEN_ROTATION_DAYS)),
                 now);
     }
 

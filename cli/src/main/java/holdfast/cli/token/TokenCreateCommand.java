@@ -16,6 +16,7 @@ import holdfast.model.access.Permissions;
 import holdfast.model.access.Principal;
 import holdfast.model.access.TokenNote;
 import holdfast.model.access.UserConfig;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.operation.token.TokenAccount;
 import holdfast.operation.token.TokenCreator;
 import holdfast.operation.token.TokenException;
@@ -238,7 +239,7 @@ final class TokenCreateCommand implements Callable<Integer> {
                     .create(
                             account,
                             config -> request,
-                            of.policy().pveproxy().port(),
+                            of.policy().get(PolicyKeys.PVEPROXY_PORT),
                             (subject, secret) -> sink.deliver(context.screen(), subject, secret));
             new TokenView(context.screen()).created(created, request, sink.destination(token), operator.unreachable());
             return ExitCode.OK;
@@ -251,7 +252,7 @@ final class TokenCreateCommand implements Callable<Integer> {
                 token,
                 TokenOptions.allowedExpiry(
                         expires,
-                        cluster.policy().access().tokenMaxDays(),
+                        cluster.policy().get(PolicyKeys.ACCESS_TOKEN_MAX_DAYS),
                         now,
                         context.known(cluster).files().knownTokenPolicy(),
                         context.notices()),

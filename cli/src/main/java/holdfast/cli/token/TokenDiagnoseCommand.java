@@ -10,6 +10,7 @@ import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.FormatOption;
 import holdfast.model.access.Principal;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.operation.token.ApiCall;
 import holdfast.operation.token.Diagnosis;
 import holdfast.operation.token.TokenException;
@@ -121,7 +122,7 @@ final class TokenDiagnoseCommand implements Callable<Integer> {
         }
         return TokenContext.run(options, context -> {
             // The port comes from the policy, which is normally the same for all members.
-            int port = context.fleet().hosts().get(0).policy().pveproxy().port();
+            int port = context.fleet().hosts().get(0).policy().get(PolicyKeys.PVEPROXY_PORT);
             List<Probe<?>> probes = Diagnosis.probes(query, port);
             AccessPoll.OfCluster cluster = context.singleCluster(context.query(probes));
             Map<String, Reading<ApiCall.Status>> called =
@@ -135,8 +136,7 @@ final class TokenDiagnoseCommand implements Callable<Integer> {
             if (client.fromHere) {
                 List<ClientOptions.Endpoint> members = cluster.assignments().stream()
                         .map(member -> new ClientOptions.Endpoint(
-                                member.target().host(),
-                                member.policy().pveproxy().port()))
+                                member.target().host(), member.policy().get(PolicyKeys.PVEPROXY_PORT)))
                         .toList();
                 steps.addAll(client.diagnose(members, environment.clock(), nativeForm(cluster), secret));
             }

@@ -6,6 +6,7 @@ import holdfast.cli.console.Environment;
 import holdfast.cli.console.UsageError;
 import holdfast.model.access.Principal;
 import holdfast.model.access.TokenNote;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.operation.token.ApiCall;
 import holdfast.operation.token.TokenCreator;
 import holdfast.operation.token.TokenOperator;
@@ -79,7 +80,7 @@ final class TokenDrillCommand implements Callable<Integer> {
             AccessPoll.OfCluster cluster = context.singleCluster(context.query(List.of()));
             return TokenOperation.run(context, "token drill", cluster, (operator, of, access) -> {
                 Instant now = environment.now();
-                int port = of.policy().pveproxy().port();
+                int port = of.policy().get(PolicyKeys.PVEPROXY_PORT);
                 Principal token = Principal.token(user + "!holdfast-drill-" + now.getEpochSecond());
                 TokenRequest request = new TokenRequest(
                         token,

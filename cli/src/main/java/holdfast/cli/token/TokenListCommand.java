@@ -69,10 +69,7 @@ final class TokenListCommand implements Callable<Integer> {
                         instanceof
                         holdfast.remote.probe.Reading.Known<holdfast.model.access.ClusterAccess>(var access)) {
                     List<TokenRow> all = TokenRow.of(
-                            access,
-                            cluster.log(),
-                            cluster.policy().access().list(access.names()),
-                            now.getEpochSecond());
+                            access, cluster.log(), cluster.policy().accessList(access.names()), now.getEpochSecond());
                     Optional<SeenFrom> seen = seenFrom.search(context, cluster);
                     complete &= seen.stream().allMatch(found -> found.gaps().isEmpty());
                     rows.put(cluster, seen.map(found -> found.among(all)).orElse(all));

@@ -15,6 +15,7 @@ import holdfast.model.access.ClusterAccess;
 import holdfast.model.access.ConfigEdit;
 import holdfast.model.access.Principal;
 import holdfast.model.access.UserConfig;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.operation.token.RejectedRequests;
 import holdfast.operation.token.RevokedSecrets;
 import holdfast.operation.token.SeenFrom;
@@ -117,7 +118,7 @@ final class TokenRevokeCommand implements Callable<Integer> {
             List<TokenRow> all = TokenRow.of(
                     access,
                     cluster.log(),
-                    cluster.policy().access().list(access.names()),
+                    cluster.policy().accessList(access.names()),
                     environment.now().getEpochSecond());
             Optional<SeenFrom> seen = seenFrom.search(context, cluster);
             List<TokenRow> rows = seen.map(found -> found.among(all)).orElseGet(() -> List.of(named(all, cluster)));
@@ -194,7 +195,7 @@ final class TokenRevokeCommand implements Callable<Integer> {
                     }
                     // The calls take seconds, so they follow the last revocation.
                     Map<String, String> since = new LinkedHashMap<>(revoked.since());
-                    var responses = secrets.call(cluster.policy().pveproxy().port());
+                    var responses = secrets.call(cluster.policy().get(PolicyKeys.PVEPROXY_PORT));
                     responses.forEach((node, reading) -> {
                         reading.ifKnown(member -> since.replace(node, member.clock()));
                     });

@@ -14,6 +14,7 @@ import holdfast.model.access.ClusterAccess;
 import holdfast.model.access.Principal;
 import holdfast.model.access.TokenCalls;
 import holdfast.model.access.UserConfig.Token;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.operation.token.Rotation;
 import holdfast.operation.token.TokenCreator;
 import holdfast.operation.token.TokenException;
@@ -244,7 +245,7 @@ final class TokenRotateCommand implements Callable<Integer> {
         return TokenOperation.run(context, "token rotate", cluster, (operator, of, access) -> {
             Instant now = environment.now();
             Optional<AccessList.TokenEntry> entry =
-                    of.policy().access().list(access.names()).flatMap(list -> list.token(old.id()));
+                    of.policy().accessList(access.names()).flatMap(list -> list.token(old.id()));
             TokenRequest[] request = new TokenRequest[1];
             TokenCreator.CreatedToken result = new TokenCreator(operator)
                     .create(
@@ -257,9 +258,7 @@ final class TokenRotateCommand implements Callable<Integer> {
                                         next,
                                         TokenOptions.allowedExpiry(
                                                 expires,
-                                                lifetime(
-                                                        current,
-                                                        of.policy().access().tokenMaxDays()),
+                                                lifetime(current, of.policy().get(PolicyKeys.ACCESS_TOKEN_MAX_DAYS)),
                                                 now,
                                                 access.files().knownTokenPolicy(),
                                                 context.notices()),
@@ -276,7 +275,7 @@ final class TokenRotateCommand implements Callable<Integer> {
                                                 .toList());
                                 return request[0];
                             },
-                            of.policy().pveproxy().port(),
+                            of.policy().get(PolicyKeys.PVEPROXY_PORT),
                             (subject, secret) -> sink.deliver(context.screen(), subject, secret));
             TokenView view = new TokenView(context.screen());
             view.created(

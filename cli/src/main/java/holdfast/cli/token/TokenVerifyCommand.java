@@ -5,6 +5,7 @@ import holdfast.base.problem.ExitCode;
 import holdfast.model.access.Permissions;
 import holdfast.model.access.Principal;
 import holdfast.model.access.UserConfig;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.proxmox.Membership;
 import holdfast.operation.token.ApiCall;
 import holdfast.operation.token.TokenException;
@@ -70,7 +71,7 @@ final class TokenVerifyCommand implements Callable<Integer> {
                             source.then(Membership.PROBE::read).stream().map(Membership::nodeName))
                     .findFirst()
                     .flatMap(node -> ApiCall.forbidden(permissions, token, node));
-            int port = cluster.policy().pveproxy().port();
+            int port = cluster.policy().get(PolicyKeys.PVEPROXY_PORT);
             try (TokenOperator operator = TokenOperator.open(
                     context.sessions(), cluster.name(), cluster.assignments(), context.progress(), entry -> {}, "")) {
                 int code = report(context, ApiCall.VERSION, 200, operator.call(own, secret, ApiCall.VERSION, port));

@@ -8,6 +8,7 @@ import holdfast.inventory.Inventory;
 import holdfast.model.accounts.KeptAccess;
 import holdfast.model.policy.PolicyEntries;
 import holdfast.model.policy.PolicyEntry;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.proxmox.Membership;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.remedy.Advice;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class PolicyAdviceTest {
 
     private static final Advice STEP =
-            PolicyEntry.add("access.administrators", "ci@pve").step("add");
+            PolicyEntry.add(PolicyKeys.ACCESS_ADMINISTRATORS, "ci@pve").step("add");
 
     /** Only pve1.ams was read. Its cluster also has the member pve2. */
     private static PolicyAdvice blocks(String source) {
@@ -81,14 +82,18 @@ final class PolicyAdviceTest {
     @Test
     void keyOfTheFleetNeedsNoOverride() {
         assertThat(blocks("pve1.ams,other")
-                        .placed(PolicyEntry.set("access.create_listed", true).step("add"), List.of("cluster ams"))
+                        .placed(
+                                PolicyEntry.set(PolicyKeys.ACCESS_CREATE_LISTED, true)
+                                        .step("add"),
+                                List.of("cluster ams"))
                         .toString())
                 .isEqualTo("add:\naccess:\n  create_listed: true");
     }
 
     @Test
     void projectGetsACommandWithItsTarget() {
-        Advice step = PolicyEntry.add("access.administrators", "ci@pve!it's").step("add");
+        Advice step =
+                PolicyEntry.add(PolicyKeys.ACCESS_ADMINISTRATORS, "ci@pve!it's").step("add");
         assertThat(blocks("pve1.ams,pve2.ams,other", Optional.of(""))
                         .placed(step, List.of("cluster ams"))
                         .toString())

@@ -16,6 +16,7 @@ import holdfast.inventory.Login;
 import holdfast.model.accounts.AccessPath;
 import holdfast.model.policy.Policies;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.operation.operator.LocalRun;
 import holdfast.operation.operator.OperatorSession;
 import holdfast.operation.operator.OperatorSession.Kind;
@@ -136,7 +137,7 @@ final class OperatorQuestionsTest {
         Policy policy = Policies.read(List.of(Files.writeString(file, chosen.text())), problems)
                 .base();
         assertThat(problems.list()).isEmpty();
-        assertThat(policy.sshd().exceptions().rootFrom())
+        assertThat(policy.get(PolicyKeys.SSHD_ROOT_LOGIN_FROM))
                 .as("holdfast's own login")
                 .containsExactly(NODE);
         return policy;
@@ -152,9 +153,9 @@ final class OperatorQuestionsTest {
 
         Policy policy = init(ssh("root", OWN.fingerprint(), "192.168.1.50"));
 
-        assertThat(policy.host().allAdminKeys()).containsExactly(OWN);
-        assertThat(policy.firewall().adminNetworks()).containsExactly(LAN);
-        assertThat(policy.sshd().exceptions().passwords()).isEmpty();
+        assertThat(policy.allAdminKeys()).containsExactly(OWN);
+        assertThat(policy.get(PolicyKeys.FIREWALL_ADMIN_NETWORKS)).containsExactly(LAN);
+        assertThat(policy.get(PolicyKeys.SSHD_PASSWORD_LOGINS)).isEmpty();
     }
 
     @Test
@@ -163,8 +164,8 @@ final class OperatorQuestionsTest {
 
         Policy policy = init(ssh("root", OWN.fingerprint(), "198.51.100.7"), "--approve-access", "--admin-user=ops");
 
-        assertThat(policy.host().allAdminKeys()).containsExactly(OWN);
-        assertThat(policy.firewall().adminNetworks()).containsExactly(network("198.51.100.7"));
+        assertThat(policy.allAdminKeys()).containsExactly(OWN);
+        assertThat(policy.get(PolicyKeys.FIREWALL_ADMIN_NETWORKS)).containsExactly(network("198.51.100.7"));
         assertThat(printed()).contains("198.51.100.7/32 is public, and your provider may change it");
     }
 
@@ -174,9 +175,9 @@ final class OperatorQuestionsTest {
 
         Policy policy = init(ssh("ops", AccessPath.PASSWORD, "192.168.1.50"));
 
-        assertThat(policy.host().accounts()).isEmpty();
-        assertThat(policy.sshd().exceptions().passwordUsers()).containsExactly("ops");
-        assertThat(policy.sshd().exceptions().passwordFrom("ops")).containsExactly(LAN);
+        assertThat(policy.adminAccounts()).isEmpty();
+        assertThat(policy.loginExceptions().passwordUsers()).containsExactly("ops");
+        assertThat(policy.loginExceptions().passwordFrom("ops")).containsExactly(LAN);
         assertThat(printed()).contains("ssh-keygen -t ed25519", "Windows", "stays open");
     }
 
@@ -186,8 +187,8 @@ final class OperatorQuestionsTest {
 
         Policy policy = init(ssh("root", AccessPath.PASSWORD, "192.168.1.50"));
 
-        assertThat(policy.host().allAdminKeys()).containsExactly(OWN);
-        assertThat(policy.sshd().exceptions().passwords()).isEmpty();
+        assertThat(policy.allAdminKeys()).containsExactly(OWN);
+        assertThat(policy.get(PolicyKeys.SSHD_PASSWORD_LOGINS)).isEmpty();
         assertThat(printed()).doesNotContain("b3BlbnNzaC1");
     }
 
@@ -196,10 +197,10 @@ final class OperatorQuestionsTest {
         present = Optional.of("host:\n  admins:\n    - { name: anna, keys: ['%s'] }\n".formatted(OWN.text()));
         OperatorSession session = ssh("root", AccessPath.PASSWORD, "192.168.1.50");
 
-        assertThat(init(session).sshd().exceptions().passwordFrom("root")).containsExactly(LAN);
+        assertThat(init(session).loginExceptions().passwordFrom("root")).containsExactly(LAN);
 
         keyAnswers.add("1");
-        assertThat(init(session).sshd().exceptions().passwords()).isEmpty();
+        assertThat(init(session).get(PolicyKeys.SSHD_PASSWORD_LOGINS)).isEmpty();
     }
 
     @Test
@@ -215,7 +216,7 @@ final class OperatorQuestionsTest {
     void keyOfNodeIsNotTheOperatorsEvenFromOutside() throws IOException {
         Policy policy = init(ssh("root", OF_NODE.fingerprint(), "192.168.1.50"));
 
-        assertThat(policy.host().accounts()).isEmpty();
+        assertThat(policy.adminAccounts()).isEmpty();
     }
 
     @Test
@@ -223,10 +224,10 @@ final class OperatorQuestionsTest {
         authorized = List.of(OWN);
         OperatorSession shell = withoutLogin(Kind.WEB_SHELL, Cidr.parse("192.168.1.50"));
 
-        assertThat(init(shell).host().accounts()).isEmpty();
+        assertThat(init(shell).adminAccounts()).isEmpty();
 
         keyAnswers.add("1");
-        assertThat(init(shell).host().allAdminKeys()).containsExactly(OWN);
+        assertThat(init(shell).allAdminKeys()).containsExactly(OWN);
     }
 
     @Test
@@ -235,7 +236,7 @@ final class OperatorQuestionsTest {
 
         Policy policy = init(withoutLogin(Kind.WEB_SHELL, Cidr.parse("192.168.1.50")));
 
-        assertThat(policy.sshd().exceptions().passwords()).isEmpty();
+        assertThat(policy.get(PolicyKeys.SSHD_PASSWORD_LOGINS)).isEmpty();
     }
 
     @Test
@@ -245,8 +246,8 @@ final class OperatorQuestionsTest {
 
         Policy policy = init(ssh("ops", OWN.fingerprint(), "192.168.1.50"));
 
-        assertThat(policy.sshd().breakGlass()).containsExactly("ops");
-        assertThat(policy.host().accounts()).isEmpty();
+        assertThat(policy.get(PolicyKeys.SSHD_BREAK_GLASS)).containsExactly("ops");
+        assertThat(policy.adminAccounts()).isEmpty();
     }
 
     @Test
@@ -255,8 +256,8 @@ final class OperatorQuestionsTest {
 
         Policy policy = init(withoutLogin(Kind.CONSOLE, Optional.empty()));
 
-        assertThat(policy.firewall().adminNetworks()).containsExactly(LAN);
-        assertThat(policy.sshd().exceptions().passwordFrom("root")).containsExactly(LAN);
+        assertThat(policy.get(PolicyKeys.FIREWALL_ADMIN_NETWORKS)).containsExactly(LAN);
+        assertThat(policy.loginExceptions().passwordFrom("root")).containsExactly(LAN);
     }
 
     @Test
@@ -265,9 +266,9 @@ final class OperatorQuestionsTest {
 
         Policy policy = init(OperatorSession.UNKNOWN, "--approve-access", "--admin-user=ops");
 
-        assertThat(policy.host().accounts()).isEmpty();
-        assertThat(policy.firewall().adminNetworks()).isEmpty();
-        assertThat(policy.sshd().exceptions().passwords()).isEmpty();
-        assertThat(policy.sshd().authorizedKeys()).containsExactly(OWN.fingerprint());
+        assertThat(policy.adminAccounts()).isEmpty();
+        assertThat(policy.get(PolicyKeys.FIREWALL_ADMIN_NETWORKS)).isEmpty();
+        assertThat(policy.get(PolicyKeys.SSHD_PASSWORD_LOGINS)).isEmpty();
+        assertThat(policy.get(PolicyKeys.SSHD_AUTHORIZED_KEYS)).containsExactly(OWN.fingerprint());
     }
 }

@@ -19,6 +19,8 @@ import holdfast.model.accounts.SudoRules;
 import holdfast.model.policy.Admin;
 import holdfast.model.policy.Policies;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
+import holdfast.model.policy.RoutineChangeRule;
 import holdfast.operation.access.AccessHistory;
 import holdfast.operation.access.EndedRuns;
 import holdfast.remote.probe.LoginUsed;
@@ -206,7 +208,7 @@ final class PolicyOptionsTest {
         routineAnswer = "";
         assertThat(policy(withClients("ams1"), List.of(), DECIDED)).doesNotContain("routine_changes");
         policy(withClients("ams1"), answers, DECIDED);
-        assertThat(of("ams1").acceptsRoutineChanges()).isTrue();
+        assertThat(of("ams1").get(PolicyKeys.CONFIG_ROUTINE_CHANGES)).isEqualTo(RoutineChangeRule.ACCEPT);
     }
 
     @Test
@@ -217,13 +219,13 @@ final class PolicyOptionsTest {
 
         // The question about tokens has no default.
         policy(withClients("ams1", "ber1"), List.of("y", "y", "y", "y", "", "", "", "", "n"), DECIDED);
-        assertThat(of("ams1").access().administrators()).containsExactly("ci@pve");
-        assertThat(of("ams1").sshd().exceptions().rootSources())
+        assertThat(of("ams1").get(PolicyKeys.ACCESS_ADMINISTRATORS)).containsExactly("ci@pve");
+        assertThat(of("ams1").loginExceptions().rootSources())
                 .map(Cidr::shortest)
                 .containsExactly("192.0.2.8", "192.0.2.9");
-        assertThat(of("ber1").access().administrators()).isEmpty();
-        assertThat(of("ber1").sshd().exceptions().sources()).isEmpty();
-        assertThat(of("new1").sshd().authorizedKeys()).isEmpty();
+        assertThat(of("ber1").get(PolicyKeys.ACCESS_ADMINISTRATORS)).isEmpty();
+        assertThat(of("ber1").loginExceptions().sources()).isEmpty();
+        assertThat(of("new1").get(PolicyKeys.SSHD_AUTHORIZED_KEYS)).isEmpty();
         assertThat(chosen.waivers())
                 .singleElement()
                 .satisfies(waived -> assertThat(waived.waiver().nodes()).containsExactly("ber"));
@@ -256,8 +258,7 @@ final class PolicyOptionsTest {
                                                 443,
                                                 "tcp 443 (nginx)",
                                                 List.of(new OwnerServices.Source(
-                                                        policy.firewall()
-                                                                .adminNetworks()
+                                                        policy.get(PolicyKeys.FIREWALL_ADMIN_NETWORKS)
                                                                 .getFirst(),
                                                         "administrators"))))),
                                 Reading.known(List.of(new OwnerServices.ApiClient(
@@ -267,7 +268,7 @@ final class PolicyOptionsTest {
     }
 
     private List<String> services(String host) {
-        return of(host).firewall().privateServices().stream()
+        return of(host).get(PolicyKeys.FIREWALL_PRIVATE_SERVICES).stream()
                 .map(entry -> entry.ports() + " "
                         + entry.from().stream().map(Cidr::shortest).toList())
                 .toList();
@@ -354,8 +355,8 @@ final class PolicyOptionsTest {
         assertThat(policy(survey, List.of(""), others)).doesNotContain("require_admin_networks");
 
         String declined = policy(survey, List.of("none"), others);
-        assertThat(of("pve1").firewall().requiresAdminNetworks()).isTrue();
-        assertThat(of("pve1").firewall().adminNetworks()).isEmpty();
+        assertThat(of("pve1").get(PolicyKeys.FIREWALL_REQUIRE_ADMIN_NETWORKS)).isTrue();
+        assertThat(of("pve1").get(PolicyKeys.FIREWALL_ADMIN_NETWORKS)).isEmpty();
 
         present = Optional.of(declined);
         assertThat(policy(survey, List.of(""), others)).isEqualTo(declined);
@@ -378,8 +379,8 @@ final class PolicyOptionsTest {
 
         present = Optional.of(policy(survey, List.of("y", "y"), DECIDED));
 
-        assertThat(of("pve1").sshd().exceptions().passwordUsers()).containsExactly("root", "ops");
-        assertThat(of("pve1").sshd().exceptions().rootFrom()).isEmpty();
+        assertThat(of("pve1").loginExceptions().passwordUsers()).containsExactly("root", "ops");
+        assertThat(of("pve1").get(PolicyKeys.SSHD_ROOT_LOGIN_FROM)).isEmpty();
     }
 
     @Test
@@ -392,7 +393,7 @@ final class PolicyOptionsTest {
         assertThat(screen.toString(StandardCharsets.UTF_8)).contains("sshd.password_logins");
         assertThat(policy(survey, List.of(""), DECIDED)).doesNotContain("password_logins");
         present = Optional.of(policy(survey, List.of("y"), DECIDED));
-        assertThat(of("pve1").sshd().exceptions().passwordFrom("root"))
+        assertThat(of("pve1").loginExceptions().passwordFrom("root"))
                 .map(Cidr::shortest)
                 .containsExactly("203.0.113.7");
         screen.reset();
@@ -405,11 +406,11 @@ final class PolicyOptionsTest {
         isAdopted = true;
         Survey survey = survey(List.of(node("root", "")), List.of());
         policy(survey, List.of("0.0.0.0/0", ""), DECIDED);
-        assertThat(of("pve1").sshd().exceptions().rootFrom())
+        assertThat(of("pve1").get(PolicyKeys.SSHD_ROOT_LOGIN_FROM))
                 .map(Cidr::shortest)
                 .containsExactly("203.0.113.7");
-        assertThat(of("pve1").sshd().authorizedKeys()).contains(OTHER);
-        assertThat(of("new1").sshd().authorizedKeys()).isEmpty();
+        assertThat(of("pve1").get(PolicyKeys.SSHD_AUTHORIZED_KEYS)).contains(OTHER);
+        assertThat(of("new1").get(PolicyKeys.SSHD_AUTHORIZED_KEYS)).isEmpty();
         assertThat(policy(survey, List.of(), DECIDED)).doesNotContain("root_login_from");
         assertThat(policy(survey, List.of(), "--root-login-from", "192.0.2.0/28"))
                 .contains("192.0.2.0/28");
@@ -423,9 +424,10 @@ final class PolicyOptionsTest {
         Survey survey = survey(List.of(node("pve1", "anna", "", earlier, NO_CLIENTS)), List.of());
         // Only the key in use has a default.
         policy(survey, List.of("", "", "n"), DECIDED);
-        assertThat(of("pve1").host().admins()).containsExactly(new Admin("anna", PublicKeyLine.in(PUBLIC_KEY)));
-        assertThat(of("pve1").sshd().authorizedKeys()).containsExactly("host.admins");
-        assertThat(of("pve1").host().rootUsers()).isEmpty();
+        assertThat(of("pve1").get(PolicyKeys.HOST_ADMINS))
+                .containsExactly(new Admin("anna", PublicKeyLine.in(PUBLIC_KEY)));
+        assertThat(of("pve1").get(PolicyKeys.SSHD_AUTHORIZED_KEYS)).containsExactly("host.admins");
+        assertThat(of("pve1").get(PolicyKeys.HOST_ROOT_USERS)).isEmpty();
     }
 
     @Test
@@ -459,7 +461,7 @@ final class PolicyOptionsTest {
         Survey survey = survey(List.of(node("anna", "")), List.of());
         assertThat(policy(survey, List.of("", "none"))).isEqualTo(present.orElseThrow());
         assertThat(policy(survey, List.of("y", "enterprise"))).contains("# ours", "# inline", "channel: enterprise");
-        assertThat(of("pve1").sshd().authorizedKeys()).containsExactlyInAnyOrder(OWN, OTHER);
+        assertThat(of("pve1").get(PolicyKeys.SSHD_AUTHORIZED_KEYS)).containsExactlyInAnyOrder(OWN, OTHER);
     }
 
     @Test
@@ -595,7 +597,7 @@ final class PolicyOptionsTest {
     void serviceCanBePublicButTheApiCannot() throws IOException {
         policy(withServices("ams1"), List.of("1=public", "2=public"), DECIDED);
 
-        assertThat(of("ams1").firewall().publicPorts()).containsExactly(443);
+        assertThat(of("ams1").get(PolicyKeys.FIREWALL_PUBLIC_PORTS)).containsExactly(443);
         assertThat(services("ams1")).isEmpty();
     }
 
@@ -675,7 +677,7 @@ final class PolicyOptionsTest {
                                 "none")))
                 .contains("admin_networks: [\"192.0.2.0/24\", \"2001:db8::/64\"]")
                 .doesNotContain(OWN, OTHER, "host:", "backup:");
-        assertThat(of("pve1").sshd().authorizedKeys()).containsExactly("host.admins");
+        assertThat(of("pve1").get(PolicyKeys.SSHD_AUTHORIZED_KEYS)).containsExactly("host.admins");
     }
 
     @Test
@@ -724,9 +726,9 @@ final class PolicyOptionsTest {
                 "--root-login-from",
                 "192.0.2.7");
         assertThat(of("ber1").loginUsers()).contains("ops");
-        assertThat(of("ber1").sshd().exceptions().rootFrom()).hasSize(1);
-        assertThat(of("ber1").firewall().adminNetworks()).hasSize(1);
-        assertThat(of("ber1").sshd().authorizedKeys()).isEmpty();
+        assertThat(of("ber1").get(PolicyKeys.SSHD_ROOT_LOGIN_FROM)).hasSize(1);
+        assertThat(of("ber1").get(PolicyKeys.FIREWALL_ADMIN_NETWORKS)).hasSize(1);
+        assertThat(of("ber1").get(PolicyKeys.SSHD_AUTHORIZED_KEYS)).isEmpty();
     }
 
     @Test
@@ -802,7 +804,7 @@ final class PolicyOptionsTest {
     @Test
     void clusterWithoutKeysGetsAList() throws IOException {
         policy(installation(PUBLIC_KEY), List.of());
-        assertThat(of("pve1").sshd().authorizedKeys()).containsExactly("host.admins");
+        assertThat(of("pve1").get(PolicyKeys.SSHD_AUTHORIZED_KEYS)).containsExactly("host.admins");
         assertThat(policy(installation(PUBLIC_KEY), List.of(), "--no-approve-access"))
                 .doesNotContain("authorized_keys");
     }
@@ -816,8 +818,8 @@ final class PolicyOptionsTest {
         assertThat(policy(site, List.of("n", "n"), options)).doesNotContain("authorized_keys");
         // The key has no default, and the list has.
         policy(site, List.of("", "n", ""), options);
-        assertThat(of("ber1").sshd().authorizedKeys()).containsExactly("host.admins");
-        assertThat(of("ams1").sshd().authorizedKeys()).isEmpty();
+        assertThat(of("ber1").get(PolicyKeys.SSHD_AUTHORIZED_KEYS)).containsExactly("host.admins");
+        assertThat(of("ams1").get(PolicyKeys.SSHD_AUTHORIZED_KEYS)).isEmpty();
     }
 
     @Test
@@ -828,7 +830,9 @@ final class PolicyOptionsTest {
         policy(survey, List.of(), "--admin-user", "alice");
         assertThat(screen.toString(StandardCharsets.UTF_8)).contains("--admin-user and a new name");
         present = Optional.of(policy(survey, List.of("none", "alice", "bob", "", "none"), "--no-approve-access"));
-        assertThat(of("pve1").host().admins()).hasSize(2).contains(new Admin("bob", PublicKeyLine.in(PUBLIC_KEY)));
+        assertThat(of("pve1").get(PolicyKeys.HOST_ADMINS))
+                .hasSize(2)
+                .contains(new Admin("bob", PublicKeyLine.in(PUBLIC_KEY)));
         assertThat(policy(survey, List.of("none", "", "none"), "--no-approve-access"))
                 .isEqualTo(present.orElseThrow());
     }
@@ -838,7 +842,7 @@ final class PolicyOptionsTest {
         present = Optional.of("sshd: {authorized_keys: [host.admins], root_login_from: [192.0.2.7]}\n");
         Survey survey = survey(List.of(node("root", "")), List.of());
         policy(survey, List.of(), "--root-login-from", "192.0.2.7/32,192.0.2.8/32");
-        assertThat(of("pve1").sshd().exceptions().rootFrom()).hasSize(2);
+        assertThat(of("pve1").get(PolicyKeys.SSHD_ROOT_LOGIN_FROM)).hasSize(2);
         assertThatThrownBy(() -> policy(survey, List.of(), "--approve-access"))
                 .hasMessageContaining("--approve-access");
         assertThatThrownBy(() -> policy(survey, List.of(), "--profile", "enhanced"))
@@ -854,7 +858,7 @@ final class PolicyOptionsTest {
                 ExistingAccounts.NONE);
         assertThat(policy(with(onlyRoot, "ams1"), List.of(), DECIDED)).doesNotContain("single_administrator");
         policy(with(onlyRoot, "ams1", "ber1"), List.of("y", ""), DECIDED);
-        assertThat(of("ams1").access().singleAdministrator()).isTrue();
-        assertThat(of("ber1").access().singleAdministrator()).isFalse();
+        assertThat(of("ams1").get(PolicyKeys.ACCESS_SINGLE_ADMINISTRATOR)).isTrue();
+        assertThat(of("ber1").get(PolicyKeys.ACCESS_SINGLE_ADMINISTRATOR)).isFalse();
     }
 }

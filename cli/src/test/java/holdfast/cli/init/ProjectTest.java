@@ -10,6 +10,7 @@ import holdfast.inventory.discovery.Discovered;
 import holdfast.inventory.discovery.KeyCheck;
 import holdfast.inventory.discovery.Roster;
 import holdfast.model.policy.Policies;
+import holdfast.model.policy.PolicyKey;
 import holdfast.model.policy.PolicyKeys;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -82,13 +83,13 @@ final class ProjectTest {
         Inventory after = Inventory.load(sources, List.of(), policies);
         assertThat(project.hasCluster(cluster(2), after)).isTrue();
         Host added = after.select("lab_2").getFirst();
-        assertThat(added.policy().pveproxy().addresses()).isEmpty();
-        assertThat(added.policy().certificates().names()).isEmpty();
+        assertThat(added.policy().get(PolicyKeys.PVEPROXY_ADDRESSES)).isEmpty();
+        assertThat(added.policy().get(PolicyKeys.CERTIFICATES_NAMES)).isEmpty();
         assertThat(added.name()).isEqualTo("pve1-2");
         assertThat(added.access().user()).contains("bob");
-        assertThat(added.policy().access().administrators()).isEmpty();
-        assertThat(added.policy().access().unusedDays()).isEqualTo(7);
-        assertThat(after.select("lab").getFirst().policy().access().administrators())
+        assertThat(added.policy().get(PolicyKeys.ACCESS_ADMINISTRATORS)).isEmpty();
+        assertThat(added.policy().get(PolicyKeys.ACCESS_UNUSED_DAYS)).isEqualTo(7);
+        assertThat(after.select("lab").getFirst().policy().get(PolicyKeys.ACCESS_ADMINISTRATORS))
                 .containsExactly("ci@pve");
         assertThat(project.inventory()).content().contains("# mine\r\n").doesNotContainPattern("[^\r]\n");
         assertThat(project.policy()).content().contains("# ticket");
@@ -102,10 +103,10 @@ final class ProjectTest {
     void keysOfOneClusterHaveNoDefault() {
         for (String profile : PolicyKeys.PROFILES) {
             assertThat(PolicyKeys.all())
-                    .filteredOn(key -> key.scope() == PolicyKeys.Scope.CLUSTER)
+                    .filteredOn(key -> key.scope() == PolicyKey.Scope.CLUSTER)
                     .isNotEmpty()
                     .allSatisfy(key -> assertThat(
-                                    key.get().apply(Policies.builtIn(profile).base()))
+                                    key.plain(Policies.builtIn(profile).base()))
                             .isIn("", List.of(), false));
         }
     }

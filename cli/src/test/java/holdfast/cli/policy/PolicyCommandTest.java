@@ -6,6 +6,7 @@ import holdfast.base.text.Cidr;
 import holdfast.cli.Invocation;
 import holdfast.cli.Program;
 import holdfast.inventory.Inventory;
+import holdfast.model.policy.PolicyKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,8 +60,7 @@ final class PolicyCommandTest {
                 .host(host)
                 .orElseThrow()
                 .policy()
-                .firewall()
-                .adminNetworks()
+                .get(PolicyKeys.FIREWALL_ADMIN_NETWORKS)
                 .stream()
                 .map(Cidr::shortest)
                 .sorted()

@@ -1,6 +1,7 @@
 package holdfast.audit.check;
 
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 
 /** The versions of the set of built-in checks. A release that adds checks adds a version, which a policy can pin. */
 public final class ChecksVersion {
@@ -10,8 +11,8 @@ public final class ChecksVersion {
     /** Turns the result of a check that is later than the pinned version into a skip that mentions the result. */
     public static Verdict apply(CheckDefinition check, Verdict verdict, Policy policy) {
         if (check.since() == 1
-                || policy.checksVersion().equals("latest")
-                || check.since() <= Integer.parseInt(policy.checksVersion())) {
+                || policy.get(PolicyKeys.CHECKS_VERSION).equals("latest")
+                || check.since() <= Integer.parseInt(policy.get(PolicyKeys.CHECKS_VERSION))) {
             return verdict;
         }
         String message = "new and not counted, would %s: %s";

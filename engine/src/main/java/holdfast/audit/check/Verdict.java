@@ -3,6 +3,7 @@ package holdfast.audit.check;
 import com.google.errorprone.annotations.FormatMethod;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.model.policy.PolicyKey;
 import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
@@ -26,7 +27,7 @@ public sealed interface Verdict {
      * @param key the policy key
      * @param values its values that apply here; the result is unchanged if there are none
      */
-    default Verdict exempting(String key, Collection<?> values) {
+    default Verdict exempting(PolicyKey<?> key, Collection<?> values) {
         if (values.isEmpty()) {
             return this;
         }

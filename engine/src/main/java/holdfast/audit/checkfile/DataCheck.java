@@ -12,6 +12,7 @@ import holdfast.base.yaml.Value.Mapping;
 import holdfast.base.yaml.Value.Scalar;
 import holdfast.model.fact.Fact;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Source;
@@ -166,7 +167,7 @@ public final class DataCheck {
     }
 
     private Bound bind(Policy policy) {
-        return bound.computeIfAbsent(header.variables().overriddenBy(policy.vars()), variables -> {
+        return bound.computeIfAbsent(header.variables().overriddenBy(policy.get(PolicyKeys.VARS)), variables -> {
             Problems problems = new Problems();
             return new Bound(Rules.read(source, facts, new Fields(variables, problems)), problems.list());
         });

@@ -251,7 +251,7 @@ public record AccessRun(Instant queriedAt, long millis, AccessPoll.Result polled
                     case Reading.Unknown<ClusterAccess> unknown ->
                         new Compared(cluster, Optional.empty(), List.of(), List.of());
                     case Reading.Known<ClusterAccess>(var known) -> {
-                        Optional<AccessList> list = cluster.policy().access().list(known.names());
+                        Optional<AccessList> list = cluster.policy().accessList(known.names());
                         List<String> notes = new ArrayList<>(notes(cluster));
                         UserConfig config = withoutGrants(known.files().config(), queriedAt, notes);
                         yield new Compared(
@@ -306,8 +306,7 @@ public record AccessRun(Instant queriedAt, long millis, AccessPoll.Result polled
         UserConfig config = known.files().config();
         List<Guest> guests = known.files().guests().orElse(List.of());
         return cluster.policy()
-                .access()
-                .list(known.names())
+                .accessList(known.names())
                 .map(former -> AccessExport.of(Optional.of(label), config, guests, former))
                 .orElseGet(() -> AccessExport.of(Optional.of(label), config, guests));
     }

@@ -7,6 +7,7 @@ import holdfast.audit.scan.NodeReader;
 import holdfast.audit.scan.Progress;
 import holdfast.inventory.Assignment;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.proxmox.CorosyncStart;
 import holdfast.model.proxmox.LinkStatistics;
 import holdfast.model.proxmox.MemberLoad;
@@ -296,9 +297,8 @@ public final class QuorumPoll {
                 group.members().stream()
                         .sorted(Comparator.comparing(QueriedNode::name))
                         .map(node -> node.assignment().policy())
-                        .max(Comparator.comparingInt(
-                                        (Policy policy) -> policy.cluster().minMargin())
-                                .thenComparingInt(policy -> policy.cluster().minLinks()))
+                        .max(Comparator.comparingInt((Policy policy) -> policy.get(PolicyKeys.CLUSTER_MIN_MARGIN))
+                                .thenComparingInt(policy -> policy.get(PolicyKeys.CLUSTER_MIN_LINKS)))
                         .orElseThrow(),
                 state,
                 rejoin(state, cluster.nodes()),

@@ -1,6 +1,7 @@
 package holdfast.audit.poll;
 
 import holdfast.base.problem.ExitCode;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.proxmox.GuestStarts;
 import holdfast.model.proxmox.HighAvailability;
 import holdfast.model.proxmox.MemberLoad;
@@ -250,12 +251,12 @@ public record QuorumRun(
                         new QuorumQuery(
                                 lost,
                                 request.allPresent(),
-                                cluster.policy().cluster().minMargin(),
+                                cluster.policy().get(PolicyKeys.CLUSTER_MIN_MARGIN),
                                 request.isForMaintenance()
                                         ? 0
-                                        : cluster.policy().cluster().minLinks(),
+                                        : cluster.policy().get(PolicyKeys.CLUSTER_MIN_LINKS),
                                 !request.isForMaintenance(),
-                                cluster.policy().time().maxSkewMs()),
+                                cluster.policy().get(PolicyKeys.TIME_MAX_SKEW_MS)),
                         cluster.rejoin())
                 .noting(slowLinks(cluster));
         Optional<Headroom> headroom =
@@ -282,7 +283,7 @@ public record QuorumRun(
 
     /** A slow link is only a note: the votes are present. */
     private static List<String> slowLinks(QuorumPoll.Polled cluster) {
-        int limit = cluster.policy().cluster().maxLatencyMs();
+        int limit = cluster.policy().get(PolicyKeys.CLUSTER_MAX_LATENCY_MS);
         return cluster.links().values().stream()
                 .flatMap(statistics -> statistics.slowerThan(limit).stream())
                 .map(link -> link.number())

@@ -4,6 +4,7 @@ import holdfast.base.problem.Problems;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.inventory.Assignment;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.policy.Waiver;
 import holdfast.model.policy.WaiverRequest;
 import java.time.LocalDate;
@@ -75,7 +76,7 @@ public record WaiverReview(Waiver waiver, State state, int findings, String mess
             LocalDate today) {
         Map<Waiver, Set<String>> where = new LinkedHashMap<>();
         for (Assignment assignment : assignments) {
-            for (Waiver waiver : assignment.policy().waivers()) {
+            for (Waiver waiver : assignment.policy().get(PolicyKeys.WAIVERS)) {
                 where.computeIfAbsent(waiver, unused -> new LinkedHashSet<>())
                         .add(assignment.target().name());
             }

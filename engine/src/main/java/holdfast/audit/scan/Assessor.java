@@ -12,6 +12,7 @@ import holdfast.model.access.AccessFiles;
 import holdfast.model.access.AccessLog;
 import holdfast.model.access.ApiUse;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.policy.Waiver;
 import holdfast.model.proxmox.ConfigFiles;
 import holdfast.model.proxmox.Membership;
@@ -88,7 +89,7 @@ final class Assessor {
     /** Evaluates the node checks, in order. */
     List<Finding> assessNode(ScannedNode node) {
         Reading<Source> source = node.source(ApiUsageHistory.NONE);
-        List<Waiver> waivers = node.assignment.policy().waivers().stream()
+        List<Waiver> waivers = node.assignment.policy().get(PolicyKeys.WAIVERS).stream()
                 .filter(waiver -> waiver.names(List.of(node.name())))
                 .toList();
         SharedFindings.Traits traits = new SharedFindings.Traits(lacksProxmox(node), waivers, findings.today());

@@ -17,6 +17,7 @@ import holdfast.base.template.Templates;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.policy.Waiver;
 import holdfast.remote.remedy.Lockout;
 import holdfast.remote.remedy.Remedy;
@@ -300,7 +301,7 @@ final class Findings {
 
     /** A waiver that names a fault takes precedence over one of the entire check. */
     private static List<Waiver> waivers(Check<?> check, Predicate<Waiver> applies, Policy policy) {
-        return policy.waivers().stream()
+        return policy.get(PolicyKeys.WAIVERS).stream()
                 .filter(waiver -> waiver.isAbout(check.id()) && applies.test(waiver))
                 .sorted(Comparator.comparing(Waiver::isEntire))
                 .toList();

@@ -4,6 +4,7 @@ import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEntry;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.proxmox.Membership;
 import holdfast.model.quorum.MemberState;
 import holdfast.model.quorum.QuorumAssessment;
@@ -84,9 +85,9 @@ public final class FixObstacles {
 
     /** Returns the users that must still be able to log in: those in the policy, or else this run's user. */
     public static List<String> breakGlassUsers(Policy policy, LoginUsed login) {
-        return policy.sshd().breakGlass().isEmpty()
+        return policy.get(PolicyKeys.SSHD_BREAK_GLASS).isEmpty()
                 ? List.of(login.user())
-                : policy.sshd().breakGlass();
+                : policy.get(PolicyKeys.SSHD_BREAK_GLASS);
     }
 
     public static Remedy.Refused onlyRoot(String node) {
@@ -94,7 +95,7 @@ public final class FixObstacles {
                 "%s needs a second administrator login first, because root's SSH keys are unavailable when pve-cluster stops"
                         .formatted(node),
                 Lockout.ADD_ACCOUNT,
-                PolicyEntry.add("sshd.break_glass", PolicyEntry.Placeholder.USER)
+                PolicyEntry.add(PolicyKeys.SSHD_BREAK_GLASS, PolicyEntry.Placeholder.USER)
                         .alternative(
                                 "name an existing user with an SSH key under /home and sudo access without a password in the policy"));
     }

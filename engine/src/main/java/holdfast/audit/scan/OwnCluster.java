@@ -2,6 +2,7 @@ package holdfast.audit.scan;
 
 import holdfast.base.text.Cidr;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.proxmox.Membership;
 import holdfast.remote.probe.LoginUsed;
 import holdfast.remote.probe.Source;
@@ -46,12 +47,12 @@ public record OwnCluster(Controller controller) {
 
     /** Such a policy keeps root's login for this machine, and has administrators whose keys this machine lacks. */
     private boolean wasSetUpFromHere(LoginUsed login, Policy policy) {
-        List<Cidr> rootSources = policy.sshd().exceptions().rootFrom();
+        List<Cidr> rootSources = policy.get(PolicyKeys.SSHD_ROOT_LOGIN_FROM);
         boolean listsThisMachine =
                 controller.addresses().stream().anyMatch(own -> !own.isLoopback() && rootSources.contains(own));
         return listsThisMachine
                 && login.user().equals("root")
-                && policy.host().accountOf(login).isEmpty()
+                && policy.adminAccountOf(login).isEmpty()
                 && namesOutsideLogin(policy);
     }
 
@@ -60,12 +61,12 @@ public record OwnCluster(Controller controller) {
      * forwarded agent has an administrator's key, because a timer would lack that key.
      */
     public static boolean isNoAdministrator(LoginUsed login, Policy policy) {
-        return login.user().equals("root") || policy.host().accountOf(login).isEmpty();
+        return login.user().equals("root") || policy.adminAccountOf(login).isEmpty();
     }
 
     /** Whether the policy names a login that does not depend on root's keys, which need pve-cluster. */
     public static boolean namesOutsideLogin(Policy policy) {
         return policy.loginUsers().stream().anyMatch(user -> !user.equals("root"))
-                || !policy.sshd().exceptions().passwords().isEmpty();
+                || !policy.get(PolicyKeys.SSHD_PASSWORD_LOGINS).isEmpty();
     }
 }

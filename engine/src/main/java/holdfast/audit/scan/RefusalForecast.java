@@ -101,7 +101,7 @@ final class RefusalForecast {
             return OwnCluster.namesOutsideLogin(policy) ? Optional.empty() : Optional.of(FixObstacles.noOutsideLogin());
         }
         return FixObstacles.breakGlassUsers(policy, login).stream().allMatch("root"::equals)
-                        && policy.host().accountOf(login).isEmpty()
+                        && policy.adminAccountOf(login).isEmpty()
                 ? Optional.of(FixObstacles.onlyRoot(NODE))
                 : Optional.empty();
     }

@@ -2,6 +2,7 @@ package holdfast.model.accounts;
 
 import holdfast.model.accounts.Account.Password;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
@@ -56,7 +57,7 @@ public record Accounts(
         List<String> users = policy.loginUsers();
         return Probe.both(
                 sections(policy),
-                SudoRules.probe(users, policy.host().acceptedSudoCommands()),
+                SudoRules.probe(users, policy.get(PolicyKeys.HOST_ACCEPTED_SUDO_COMMANDS)),
                 (sections, sudo) -> parse(sections, sudo, !users.isEmpty()));
     }
 

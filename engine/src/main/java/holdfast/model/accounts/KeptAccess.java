@@ -1,8 +1,8 @@
 package holdfast.model.accounts;
 
 import holdfast.base.text.Cidr;
-import holdfast.model.policy.LoginExceptions;
 import holdfast.model.policy.PolicyEntry;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.policy.PrivateService;
 import holdfast.remote.remedy.Advice;
 import java.util.ArrayList;
@@ -39,13 +39,14 @@ public final class KeptAccess {
                 from.isEmpty()
                         ? List.of(PolicyEntry.Placeholder.NETWORK.name())
                         : from.stream().map(Cidr::shortest).toList());
-        return PolicyEntry.add(PrivateService.KEY, fields);
+        return PolicyEntry.add(PolicyKeys.FIREWALL_PRIVATE_SERVICES, fields);
     }
 
     /** For a login as root or with a password. It also opens the firewall. */
     public static PolicyEntry login(RecentClient client) {
         if (!client.byPassword()) {
-            return PolicyEntry.add(LoginExceptions.ROOT_KEY, client.from().shortest());
+            return PolicyEntry.add(
+                    PolicyKeys.SSHD_ROOT_LOGIN_FROM, client.from().shortest());
         }
         return passwordLogin(client.path().user(), List.of(client.from().shortest()));
     }
@@ -54,7 +55,7 @@ public final class KeptAccess {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("user", user);
         fields.put("from", from);
-        return PolicyEntry.add(LoginExceptions.PASSWORD_KEY, fields);
+        return PolicyEntry.add(PolicyKeys.SSHD_PASSWORD_LOGINS, fields);
     }
 
     /** Returns the step that keeps an access. */
@@ -76,7 +77,8 @@ public final class KeptAccess {
             if (!client.path().user().equals("root")) {
                 return List.of();
             }
-            entries.add(PolicyEntry.add("sshd.authorized_keys", client.path().method()));
+            entries.add(PolicyEntry.add(
+                    PolicyKeys.SSHD_AUTHORIZED_KEYS, client.path().method()));
         }
         if (layers.contains(AccessRule.Layer.ROOT_LOGIN) || layers.contains(AccessRule.Layer.PASSWORDS)) {
             entries.add(login(client));

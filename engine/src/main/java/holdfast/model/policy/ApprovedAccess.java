@@ -2,9 +2,9 @@ package holdfast.model.policy;
 
 import holdfast.base.text.Cidr;
 import holdfast.base.text.PublicKeyLine;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -12,61 +12,44 @@ import java.util.stream.Stream;
  *
  * @param key the policy key that has the entry
  */
-public record ApprovedAccess(String key, Object value) {
-
-    public static final String KEYS = "sshd.authorized_keys";
-    public static final String NETWORKS = "firewall.admin_networks";
-
-    private static final String ADMINS = "host.admins";
-    private static final String ADMIN_KEYS = "host.admin_keys";
-    private static final String BREAK_GLASS = "sshd.break_glass";
-    private static final String ROOT_LOGIN = "sshd.root_login";
-    private static final String PEERS = "sshd.root_login_from_peers";
-    private static final String PASSWORDS = "sshd.password_authentication";
-    private static final String FIREWALL = "firewall.enabled";
-    private static final String INPUT_POLICY = "firewall.input_policy";
-    private static final String PORTS = "firewall.public_ports";
-    private static final String USERS = "host.root_users";
-    private static final String COMMANDS = "host.accepted_sudo_commands";
-
-    /** Approves no further key, but makes {@link #KEYS} a list that a fix enforces. */
-    public static final ApprovedAccess ENFORCED_KEYS = new ApprovedAccess(KEYS, ADMINS);
+public record ApprovedAccess(PolicyKey<?> key, Object value) {
+    /** Approves no further key, but makes {@code sshd.authorized_keys} a list that a fix enforces. */
+    public static final ApprovedAccess ENFORCED_KEYS =
+            new ApprovedAccess(PolicyKeys.SSHD_AUTHORIZED_KEYS, PolicyKeys.HOST_ADMINS.path());
 
     /** Returns the approvals of a policy, with one source and one port in each. */
     public static List<ApprovedAccess> of(Policy policy) {
-        Policy.Sshd sshd = policy.sshd();
-        Policy.Firewall firewall = policy.firewall();
-        Policy.Host host = policy.host();
+        boolean enforcesKeys = !policy.get(PolicyKeys.SSHD_AUTHORIZED_KEYS).isEmpty();
         return Stream.of(
-                        each(KEYS, sshd.authorizedKeys().stream()),
-                        Stream.of(ENFORCED_KEYS)
-                                .filter(entry -> !sshd.authorizedKeys().isEmpty()),
-                        each(ROOT_LOGIN, Stream.of(sshd.rootLogin()).filter(login -> login != RootLogin.NO)),
-                        each(PASSWORDS, Stream.of(sshd.passwordAuthentication()).filter(allowed -> allowed)),
-                        each(LoginExceptions.ROOT_KEY, sshd.exceptions().rootFrom().stream()),
-                        each(
-                                LoginExceptions.PASSWORD_KEY,
-                                sshd.exceptions().passwords().stream().flatMap(ApprovedAccess::split)),
-                        each(PEERS, Stream.of(sshd.rootLoginFromPeers()).filter(RootLogin.YES::equals)),
-                        each(BREAK_GLASS, sshd.breakGlass().stream()),
-                        each(FIREWALL, Stream.of(firewall.enabled()).filter(enabled -> !enabled)),
-                        each(INPUT_POLICY, Stream.of(firewall.inputPolicy()).filter(InputPolicy.ACCEPT::equals)),
-                        each(NETWORKS, firewall.adminNetworks().stream()),
-                        each(PORTS, firewall.publicPorts().stream()),
-                        each(
-                                PrivateService.KEY,
-                                firewall.privateServices().stream().flatMap(ApprovedAccess::split)),
-                        each(USERS, host.rootUsers().stream()),
-                        each(COMMANDS, host.acceptedSudoCommands().stream()),
-                        each(ADMIN_KEYS, host.adminKeys().stream()),
-                        each(ADMINS, host.accounts().stream()))
+                        items(policy, PolicyKeys.SSHD_AUTHORIZED_KEYS, Stream::of),
+                        Stream.of(ENFORCED_KEYS).filter(entry -> enforcesKeys),
+                        valueIf(policy, PolicyKeys.SSHD_ROOT_LOGIN, login -> login != RootLogin.NO),
+                        valueIf(policy, PolicyKeys.SSHD_PASSWORD_AUTHENTICATION, isAllowed -> isAllowed),
+                        items(policy, PolicyKeys.SSHD_ROOT_LOGIN_FROM, Stream::of),
+                        items(policy, PolicyKeys.SSHD_PASSWORD_LOGINS, ApprovedAccess::split),
+                        valueIf(policy, PolicyKeys.SSHD_ROOT_LOGIN_FROM_PEERS, RootLogin.YES::equals),
+                        items(policy, PolicyKeys.SSHD_BREAK_GLASS, Stream::of),
+                        valueIf(policy, PolicyKeys.FIREWALL_ENABLED, isEnabled -> !isEnabled),
+                        valueIf(policy, PolicyKeys.FIREWALL_INPUT_POLICY, InputPolicy.ACCEPT::equals),
+                        items(policy, PolicyKeys.FIREWALL_ADMIN_NETWORKS, Stream::of),
+                        items(policy, PolicyKeys.FIREWALL_PUBLIC_PORTS, Stream::of),
+                        items(policy, PolicyKeys.FIREWALL_PRIVATE_SERVICES, ApprovedAccess::split),
+                        items(policy, PolicyKeys.HOST_ROOT_USERS, Stream::of),
+                        items(policy, PolicyKeys.HOST_ACCEPTED_SUDO_COMMANDS, Stream::of),
+                        items(policy, PolicyKeys.HOST_ADMIN_KEYS, Stream::of),
+                        policy.adminAccounts().stream().map(admin -> new ApprovedAccess(PolicyKeys.HOST_ADMINS, admin)))
                 .flatMap(approvals -> approvals)
                 .distinct()
                 .toList();
     }
 
-    private static Stream<ApprovedAccess> each(String key, Stream<?> values) {
-        return values.map(value -> new ApprovedAccess(key, value));
+    private static <T> Stream<ApprovedAccess> items(
+            Policy policy, PolicyKey<List<T>> key, Function<T, Stream<T>> parts) {
+        return policy.get(key).stream().flatMap(parts).map(part -> new ApprovedAccess(key, part));
+    }
+
+    private static <T> Stream<ApprovedAccess> valueIf(Policy policy, PolicyKey<T> key, Predicate<T> approves) {
+        return Stream.of(policy.get(key)).filter(approves).map(value -> new ApprovedAccess(key, value));
     }
 
     private static Stream<LoginExceptions.Password> split(LoginExceptions.Password entry) {
@@ -95,59 +78,45 @@ public record ApprovedAccess(String key, Object value) {
 
     /** Returns the policy with this entry. An account is only tolerated with its keys, and so is never created. */
     public Policy addTo(Policy policy) {
-        Policy.Sshd sshd = policy.sshd();
-        Policy.Firewall firewall = policy.firewall();
-        Policy.Host host = policy.host();
-        List<String> keys = extended(sshd.authorizedKeys(), KEYS, String.class);
-        List<String> users = extended(extended(host.rootUsers(), USERS, String.class), BREAK_GLASS, String.class);
-        if (value instanceof Admin admin) {
-            keys.addAll(admin.fingerprints());
-            users.add(admin.name());
-        }
-        return policy.with(
-                new Policy.Sshd(
-                        key.equals(ROOT_LOGIN)
-                                        && value instanceof RootLogin login
-                                        && login.compareTo(sshd.rootLogin()) > 0
-                                ? login
-                                : sshd.rootLogin(),
-                        key.equals(PEERS) ? RootLogin.YES : sshd.rootLoginFromPeers(),
-                        sshd.passwordAuthentication() || key.equals(PASSWORDS),
-                        sshd.maxAuthTries(),
-                        sshd.breakGlass(),
-                        // The first entry would make the fix remove all other keys. The same applies to users.
-                        sshd.authorizedKeys().isEmpty() && !equals(ENFORCED_KEYS) ? List.of() : keys,
-                        new LoginExceptions(
-                                extended(sshd.exceptions().rootFrom(), LoginExceptions.ROOT_KEY, Cidr.class),
-                                extended(
-                                        sshd.exceptions().passwords(),
-                                        LoginExceptions.PASSWORD_KEY,
-                                        LoginExceptions.Password.class))),
-                new Policy.Firewall(
-                        firewall.enabled() && !key.equals(FIREWALL),
-                        value instanceof InputPolicy input ? input : firewall.inputPolicy(),
-                        extended(firewall.adminNetworks(), NETWORKS, Cidr.class),
-                        extended(firewall.publicPorts(), PORTS, Integer.class),
-                        extended(firewall.privateServices(), PrivateService.KEY, PrivateService.class),
-                        firewall.requiresAdminNetworks()),
-                new Policy.Host(
-                        host.rootUsers().isEmpty() ? List.of() : users,
-                        extended(host.acceptedSudoCommands(), COMMANDS, String.class),
-                        host.adminUser(),
-                        extended(host.adminKeys(), ADMIN_KEYS, PublicKeyLine.class),
-                        host.admins(),
-                        host.rootPasswordDays(),
-                        host.fail2ban(),
-                        host.held()),
-                policy.access());
+        return switch (value) {
+            case Admin admin -> tolerating(withKeys(policy, admin.fingerprints()), admin.name());
+            case RootLogin login
+            when key == PolicyKeys.SSHD_ROOT_LOGIN_FROM_PEERS ->
+                policy.with(PolicyKeys.SSHD_ROOT_LOGIN_FROM_PEERS, login);
+            case RootLogin login ->
+                login.compareTo(policy.get(PolicyKeys.SSHD_ROOT_LOGIN)) > 0
+                        ? policy.with(PolicyKeys.SSHD_ROOT_LOGIN, login)
+                        : policy;
+            case String fingerprint
+            when key == PolicyKeys.SSHD_AUTHORIZED_KEYS && !equals(ENFORCED_KEYS) ->
+                withKeys(policy, List.of(fingerprint));
+            case String user
+            when key == PolicyKeys.HOST_ROOT_USERS || key == PolicyKeys.SSHD_BREAK_GLASS -> tolerating(policy, user);
+            default -> withValue(policy, key);
+        };
     }
 
-    private <T> List<T> extended(Collection<T> list, String ofKey, Class<T> type) {
-        List<T> all = new ArrayList<>(list);
-        if (key.equals(ofKey) && !all.contains(type.cast(value))) {
-            all.add(type.cast(value));
-        }
-        return all;
+    /** An empty list is not enforced, and its first item would make the fix remove all other keys. */
+    private static Policy withKeys(Policy policy, List<String> fingerprints) {
+        List<String> listed = policy.get(PolicyKeys.SSHD_AUTHORIZED_KEYS);
+        return listed.isEmpty() ? policy : policy.with(PolicyKeys.SSHD_AUTHORIZED_KEYS, union(listed, fingerprints));
+    }
+
+    /** As with keys, the first user would make the fix end the root access of all others. */
+    private static Policy tolerating(Policy policy, String user) {
+        List<String> listed = policy.get(PolicyKeys.HOST_ROOT_USERS);
+        return listed.isEmpty() ? policy : policy.with(PolicyKeys.HOST_ROOT_USERS, union(listed, List.of(user)));
+    }
+
+    /** Adds the value to a list, or replaces a single value. */
+    @SuppressWarnings("unchecked") // of() has taken the value from this key
+    private <T> Policy withValue(Policy policy, PolicyKey<T> ofEntry) {
+        Object changed = policy.get(ofEntry) instanceof List<?> listed ? union(listed, List.of(value)) : value;
+        return policy.with(ofEntry, (T) changed);
+    }
+
+    private static <T> List<T> union(List<? extends T> first, List<? extends T> second) {
+        return Stream.<T>concat(first.stream(), second.stream()).distinct().toList();
     }
 
     @Override

@@ -20,16 +20,13 @@ import java.util.stream.Collectors;
  */
 final class ListItems {
 
-    static final String ADMINS = "host.admins";
-    static final String ADMIN_KEYS = "host.admin_keys";
-
     /** The fields in which an item lists its parts. */
-    private static final Map<String, List<String>> DIVIDED_BY = Map.of(
-            LoginExceptions.PASSWORD_KEY,
+    private static final Map<PolicyKey<?>, List<String>> DIVIDED_BY = Map.of(
+            PolicyKeys.SSHD_PASSWORD_LOGINS,
             List.of("from"),
-            PrivateService.KEY,
+            PolicyKeys.FIREWALL_PRIVATE_SERVICES,
             List.of("ports", "from"),
-            ADMINS,
+            PolicyKeys.HOST_ADMINS,
             List.of("keys"));
 
     private final PolicyEntry entry;
@@ -42,12 +39,12 @@ final class ListItems {
     }
 
     private List<String> fields() {
-        return DIVIDED_BY.getOrDefault(entry.key(), List.of());
+        return entry.definition().map(DIVIDED_BY::get).orElse(List.of());
     }
 
     /** Returns the items that a policy has in this list, as plain values. */
     List<?> itemsOf(Policy policy) {
-        return entry.definition().orElseThrow().get().apply(policy) instanceof Collection<?> all
+        return entry.definition().orElseThrow().plain(policy) instanceof Collection<?> all
                 ? List.copyOf(all)
                 : List.of();
     }

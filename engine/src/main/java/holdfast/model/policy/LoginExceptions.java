@@ -11,9 +11,6 @@ import java.util.stream.Stream;
  */
 public record LoginExceptions(List<Cidr> rootFrom, List<Password> passwords) {
 
-    public static final String ROOT_KEY = "sshd.root_login_from";
-    public static final String PASSWORD_KEY = "sshd.password_logins";
-
     /** A user that logs in with a password. */
     public record Password(String user, List<Cidr> from) {
         public Password {

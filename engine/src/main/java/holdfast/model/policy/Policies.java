@@ -30,7 +30,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -44,8 +43,18 @@ public final class Policies {
     private static final Map<String, Map<String, Setting>> PROFILES =
             PolicyKeys.PROFILES.stream().collect(Collectors.toUnmodifiableMap(name -> name, Policies::profile));
 
-    private static final Pattern LATER_KEYS = Pattern.compile(
-            "sshd\\.(?:root_login_from|password_logins):|firewall\\.(?:private_services|require_admin_networks):|host\\.(?:admin|root_password|fail2ban)|access\\.re(?:view|quire)_|config\\.|vars:|frameworks:|checks_version:|updates\\.|storage\\.|cluster\\.max_latency|access\\.(?:max_denied|single_administrator|create_listed)|guests\\.|logging\\.(?!max_failed_logins)");
+    /** The keys of the first release. A digest has any later key only if its value is not the default. Add none here. */
+    private static final Set<String> FIRST_KEYS = Set.of("""
+            profile sshd.root_login sshd.root_login_from_peers sshd.password_authentication sshd.max_auth_tries
+            sshd.break_glass sshd.authorized_keys time.servers time.max_offset_ms time.max_skew_ms pveproxy.port
+            pveproxy.addresses firewall.enabled firewall.input_policy firewall.admin_networks firewall.public_ports
+            certificates.warn_days certificates.fail_days certificates.require_trusted certificates.names
+            certificates.ca_file host.root_users host.accepted_sudo_commands logging.max_failed_logins
+            cluster.require_quorum cluster.min_margin cluster.min_links access.administrators access.token_max_days
+            access.token_warn_days access.token_rotation_days access.second_factor access.without_second_factor
+            access.enforced_realms access.min_recovery_keys access.root_days access.unused_days access.tenants
+            access.lists backup.to backup.keep backup.recipients backup.max_hours backup.guests_days
+            backup.guests_without backup.offsite backup.kept_keys waivers""".split("\\s+"));
 
     private final List<PolicyLayer> layers;
     private final Map<String, Setting> file = new LinkedHashMap<>();
@@ -185,8 +194,8 @@ public final class Policies {
                 override.names(),
                 override.where(),
                 ApprovedAccess.of(applyToProfile(override.settings())),
-                Optional.of(new Policies(withCommon, override.names()).base().access())
-                        .filter(rules -> !rules.equals(base().access())));
+                Optional.of(new Policies(withCommon, override.names()).base().accessRules())
+                        .filter(rules -> !rules.equals(base().accessRules())));
     }
 
     /** Whether an override sets a key at this place. */
@@ -203,7 +212,7 @@ public final class Policies {
     }
 
     /** Returns where the policy files set a key for a host, lowest precedence first. */
-    public Stream<SourceLocation> origins(PolicyKeys.Key key, String host, List<String> groups) {
+    public Stream<SourceLocation> origins(PolicyKey<?> key, String host, List<String> groups) {
         List<String> names = Stream.concat(Stream.of(host), groups.stream()).toList();
         Map<String, Setting> effective = forHost(host, groups).file;
         return layers.stream()
@@ -240,41 +249,44 @@ public final class Policies {
         Map<String, Setting> merged = new LinkedHashMap<>(file);
         merged.putAll(over);
         Policy policy = cache.computeIfAbsent(over, first -> applyToProfile(merged));
-        int warn = policy.certificates().warnDays();
-        int fail = policy.certificates().failDays();
+        int warn = policy.get(PolicyKeys.CERTIFICATES_WARN_DAYS);
+        int fail = policy.get(PolicyKeys.CERTIFICATES_FAIL_DAYS);
         if (fail > warn) {
             Setting violation = merged.getOrDefault(
-                    "certificates.fail_days",
-                    merged.getOrDefault("certificates.warn_days", new Setting("", holdfast.where())));
+                    PolicyKeys.CERTIFICATES_FAIL_DAYS.path(),
+                    merged.getOrDefault(PolicyKeys.CERTIFICATES_WARN_DAYS.path(), new Setting("", holdfast.where())));
             problems.add(
                     violation.where(),
                     "certificates.fail_days (%d) must not exceed certificates.warn_days (%d)".formatted(fail, warn));
         }
-        Setting admin = merged.get("host.admin_user");
+        Setting admin = merged.get(PolicyKeys.HOST_ADMIN_USER.path());
         if (admin != null
-                && policy.host().adminUser().isPresent()
-                && policy.host().adminKeys().isEmpty()) {
+                && policy.get(PolicyKeys.HOST_ADMIN_USER).isPresent()
+                && policy.get(PolicyKeys.HOST_ADMIN_KEYS).isEmpty()) {
             problems.add(
                     admin.where(),
                     "host.admin_user needs at least one key in host.admin_keys: add the line from your .pub file");
         }
-        Setting admins = merged.get("host.admins");
+        Setting admins = merged.get(PolicyKeys.HOST_ADMINS.path());
         if (admins != null) {
-            checkAdmins(policy.host(), admins.where(), problems);
+            checkAdmins(policy, admins.where(), problems);
         }
-        Setting exceptions = merged.getOrDefault(LoginExceptions.PASSWORD_KEY, merged.get(LoginExceptions.ROOT_KEY));
+        Setting exceptions = merged.getOrDefault(
+                PolicyKeys.SSHD_PASSWORD_LOGINS.path(), merged.get(PolicyKeys.SSHD_ROOT_LOGIN_FROM.path()));
         if (exceptions != null) {
-            checkExceptions(policy.sshd().exceptions(), exceptions.where(), problems);
+            checkExceptions(policy.loginExceptions(), exceptions.where(), problems);
         }
-        Setting services = merged.get(PrivateService.KEY);
+        Setting services = merged.get(PolicyKeys.FIREWALL_PRIVATE_SERVICES.path());
         if (services != null) {
-            for (PrivateService service : policy.firewall().privateServices()) {
+            for (PrivateService service : policy.get(PolicyKeys.FIREWALL_PRIVATE_SERVICES)) {
                 service.problem()
                         .ifPresent(problem -> problems.add(
                                 services.where(),
                                 "%s: the entry for %s %s"
                                         .formatted(
-                                                PrivateService.KEY, PrivateService.name(service.protocol()), problem)));
+                                                PolicyKeys.FIREWALL_PRIVATE_SERVICES,
+                                                PrivateService.name(service.protocol()),
+                                                problem)));
             }
         }
         return policy;
@@ -299,9 +311,10 @@ public final class Policies {
         }
     }
 
-    private static void checkAdmins(Policy.Host host, SourceLocation where, Problems problems) {
-        Set<String> names = new HashSet<>(host.adminUser().stream().toList());
-        for (Admin admin : host.admins()) {
+    private static void checkAdmins(Policy policy, SourceLocation where, Problems problems) {
+        Set<String> names =
+                new HashSet<>(policy.get(PolicyKeys.HOST_ADMIN_USER).stream().toList());
+        for (Admin admin : policy.get(PolicyKeys.HOST_ADMINS)) {
             if (admin.name().equals("root")) {
                 problems.add(where, "host.admins cannot list root: choose a personal name");
             } else if (!names.add(admin.name())) {
@@ -327,7 +340,7 @@ public final class Policies {
     /** Returns one line per policy key, in reference order. Equal policies produce equal lines. */
     public static List<String> canonical(Policy policy) {
         return PolicyKeys.all().stream()
-                .map(key -> key.path() + ": " + quoted(key.get().apply(policy)))
+                .map(key -> key.path() + ": " + quoted(key.plain(policy)))
                 .toList();
     }
 
@@ -350,10 +363,10 @@ public final class Policies {
 
     /** Omits the later keys that have their default, so that a policy written before they existed keeps its digest. */
     private static String digested(Policy policy) {
-        List<String> defaults = canonical(builtIn(policy.profile()).base());
+        List<String> defaults =
+                canonical(builtIn(policy.get(PolicyKeys.PROFILE)).base());
         return canonical(policy).stream()
-                .filter(line ->
-                        !defaults.contains(line) || !LATER_KEYS.matcher(line).lookingAt())
+                .filter(line -> !defaults.contains(line) || FIRST_KEYS.contains(line.split(":", 2)[0]))
                 .collect(Collectors.joining("\n", "", "\n"));
     }
 
@@ -372,6 +385,7 @@ public final class Policies {
         };
     }
 
+    /** The default profile has every key. Another profile has only the keys in which it differs. */
     private static Map<String, Setting> profile(String name) {
         try (InputStream in = Policies.class.getResourceAsStream(name + ".yml")) {
             if (in == null) {
@@ -379,7 +393,8 @@ public final class Policies {
             }
             String text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
             Problems problems = new Problems();
-            Map<String, Setting> settings = new LinkedHashMap<>();
+            Map<String, Setting> settings =
+                    name.equals(DEFAULT_PROFILE) ? new LinkedHashMap<>() : profile(DEFAULT_PROFILE);
             settings.put("profile", new Setting(name, SourceLocation.in(name)));
             Yaml.read(name + ".yml", text, problems)
                     .ifPresent(value -> settings.putAll(PolicyReader.read(value, "", problems)));

@@ -46,9 +46,8 @@ public final class PolicyEditor {
         }
         ListItems list = listOf(files, entry);
         // One part at a time, because each can be in another item or layer. An administrator has only one item.
-        boolean isDivided = (entry.operation() == PolicyEntry.Operation.REMOVE
-                        || entry.key().equals(ListItems.ADMINS))
-                && entry.definition().orElseThrow().type() instanceof ValueSyntax.Maps;
+        boolean isDivided = (entry.operation() == PolicyEntry.Operation.REMOVE || entry.isFor(PolicyKeys.HOST_ADMINS))
+                && entry.definition().orElseThrow().syntax() instanceof ValueSyntax.Maps;
         Optional<PolicyFiles> edited = Optional.of(files);
         for (String value : entry.values()) {
             for (String item : isDivided ? list.divided(entry.yaml(value)) : List.of(value)) {
@@ -205,7 +204,7 @@ public final class PolicyEditor {
 
     /** Adds a key to the item of an administrator who is already listed. */
     private static Optional<String> withFurtherKey(String text, List<Value> listed, PolicyEntry entry) {
-        if (!entry.key().equals(ListItems.ADMINS)) {
+        if (!entry.isFor(PolicyKeys.HOST_ADMINS)) {
             return Optional.empty();
         }
         Value added = YamlEditor.find(entry.values().getFirst(), List.of()).orElseThrow();

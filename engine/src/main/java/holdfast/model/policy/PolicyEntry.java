@@ -59,28 +59,28 @@ public record PolicyEntry(Operation operation, String key, List<String> values, 
         values = List.copyOf(values);
     }
 
-    public static PolicyEntry set(String key, Object value) {
+    public static PolicyEntry set(PolicyKey<?> key, Object value) {
         return of(Operation.SET, key, List.of(value));
     }
 
-    public static PolicyEntry add(String key, Object item) {
+    public static PolicyEntry add(PolicyKey<?> key, Object item) {
         return addAll(key, List.of(item));
     }
 
-    public static PolicyEntry addAll(String key, Collection<?> items) {
+    public static PolicyEntry addAll(PolicyKey<?> key, Collection<?> items) {
         return of(Operation.ADD, key, items);
     }
 
-    public static PolicyEntry remove(String key, Object item) {
+    public static PolicyEntry remove(PolicyKey<?> key, Object item) {
         return of(Operation.REMOVE, key, List.of(item));
     }
 
-    private static PolicyEntry of(Operation operation, String key, Collection<?> values) {
+    private static PolicyEntry of(Operation operation, PolicyKey<?> key, Collection<?> values) {
         List<String> texts = values.stream()
                 .map(value -> value instanceof Map<?, ?> ? YamlWriter.line(value) : Clean.line(value.toString()))
                 .distinct()
                 .toList();
-        return new PolicyEntry(operation, key, texts, PolicyTarget.ALL);
+        return new PolicyEntry(operation, key.path(), texts, PolicyTarget.ALL);
     }
 
     public PolicyEntry on(PolicyTarget other) {
@@ -100,23 +100,29 @@ public record PolicyEntry(Operation operation, String key, List<String> values, 
         return Advice.of(instruction, new PolicyEntries(List.copyOf(entries)));
     }
 
-    /** The key's definition. A variable has that of {@code vars}. */
-    public Optional<PolicyKeys.Key> definition() {
-        String path = key.startsWith("vars.") ? "vars" : key;
-        return PolicyKeys.all().stream()
-                .filter(known -> known.path().equals(path))
-                .findFirst();
+    /** Returns the declaration of the key; empty for a misspelled one. */
+    public Optional<PolicyKey<?>> definition() {
+        return definitionOf(key);
+    }
+
+    /** A variable has the declaration of {@code vars}. */
+    public static Optional<PolicyKey<?>> definitionOf(String key) {
+        return key.startsWith("vars.") ? Optional.of(PolicyKeys.VARS) : PolicyKeys.find(key);
+    }
+
+    public boolean isFor(PolicyKey<?> other) {
+        return key.equals(other.path());
     }
 
     public boolean isList() {
-        ValueSyntax type = definition().map(PolicyKeys.Key::type).orElse(null);
+        ValueSyntax type = definition().map(PolicyKey::syntax).orElse(null);
         return type instanceof ValueSyntax.ListOf || type instanceof ValueSyntax.Maps;
     }
 
     /** Whether it is an approval, an exemption or an address, which another cluster must not inherit. */
     public boolean belongsToCluster() {
         return definition()
-                .filter(known -> known.scope() == PolicyKeys.Scope.CLUSTER)
+                .filter(known -> known.scope() == PolicyKey.Scope.CLUSTER)
                 .isPresent();
     }
 
@@ -152,7 +158,7 @@ public record PolicyEntry(Operation operation, String key, List<String> values, 
 
     /** Returns one value as YAML on one line. */
     String yaml(String value) {
-        ValueSyntax type = definition().map(PolicyKeys.Key::type).orElse(null);
+        ValueSyntax type = definition().map(PolicyKey::syntax).orElse(null);
         if (type instanceof ValueSyntax.Maps || type instanceof ValueSyntax.Variables) {
             return YamlEditor.oneLine(value).orElseGet(() -> YamlWriter.line(value));
         }

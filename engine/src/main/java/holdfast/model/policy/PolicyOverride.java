@@ -19,7 +19,7 @@ public record PolicyOverride(
         List<String> names,
         SourceLocation where,
         List<ApprovedAccess> approvals,
-        Optional<Policy.Access> access) {
+        Optional<Policy.Values> access) {
 
     @Override
     public String toString() {

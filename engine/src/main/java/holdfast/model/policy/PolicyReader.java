@@ -2,11 +2,7 @@ package holdfast.model.policy;
 
 import holdfast.base.problem.Problems;
 import holdfast.base.problem.SourceLocation;
-import holdfast.base.text.BackupTarget;
-import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
-import holdfast.base.text.PublicKeyLine;
-import holdfast.base.text.Recipient;
 import holdfast.base.yaml.Confusables;
 import holdfast.base.yaml.Value;
 import holdfast.base.yaml.Value.Entry;
@@ -14,12 +10,10 @@ import holdfast.base.yaml.Value.Kind;
 import holdfast.base.yaml.Value.Mapping;
 import holdfast.base.yaml.Value.Scalar;
 import holdfast.base.yaml.Value.Sequence;
-import holdfast.model.access.AccessList;
-import holdfast.model.access.Principal;
-import holdfast.model.access.Tenant;
 import java.time.DateTimeException;
 import java.time.LocalDate;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -30,7 +24,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Reads one layer of a policy into settings by path and reports all errors in it. */
 final class PolicyReader {
@@ -81,7 +74,7 @@ final class PolicyReader {
             if (!known.contains(name)) {
                 unknown(entry, "", name, known);
             } else {
-                key(name)
+                PolicyKeys.find(name)
                         .ifPresentOrElse(
                                 key -> setting(key, entry, settings), () -> section(name, entry.value(), settings));
             }
@@ -95,7 +88,7 @@ final class PolicyReader {
         }
         List<String> names = PolicyKeys.all().stream()
                 .filter(key -> key.section().equals(section))
-                .map(PolicyKeys.Key::name)
+                .map(PolicyKey::name)
                 .toList();
         if (!(value instanceof Mapping map)) {
             problems.add(
@@ -104,14 +97,10 @@ final class PolicyReader {
             return;
         }
         map.entries()
-                .forEach((name, entry) -> key(section + "." + name)
+                .forEach((name, entry) -> PolicyKeys.find(section + "." + name)
                         .ifPresentOrElse(
                                 key -> setting(key, entry, settings),
                                 () -> unknown(entry, section + ".", name, names)));
-    }
-
-    private static Optional<PolicyKeys.Key> key(String path) {
-        return PolicyKeys.all().stream().filter(key -> key.path().equals(path)).findFirst();
     }
 
     private void unknown(Entry entry, String section, String name, java.util.Collection<String> names) {
@@ -125,10 +114,10 @@ final class PolicyReader {
         problems.add(entry.where(), "unknown key " + prefix + section + name + "; " + suggestion);
     }
 
-    private void setting(PolicyKeys.Key key, Entry entry, Map<String, Setting> settings) {
+    private void setting(PolicyKey<?> key, Entry entry, Map<String, Setting> settings) {
         Value value = entry.value();
-        read(key.path(), key.type(), value).ifPresent(right -> {
-            if (key.type() instanceof ValueSyntax.Variables && right instanceof Map<?, ?> variables) {
+        read(key.path(), key.syntax(), value).ifPresent(right -> {
+            if (key.syntax() instanceof ValueSyntax.Variables && right instanceof Map<?, ?> variables) {
                 // One setting for each variable, so that a layer overrides only the ones that it names.
                 variables.forEach((name, values) -> settings.put(VARIABLE + name, new Setting(values, value.where())));
             } else {
@@ -288,7 +277,8 @@ final class PolicyReader {
             } else {
                 problems.add(
                         element.where(),
-                        prefix + "waivers: a waiver must be a map with " + String.join(", ", PolicyKeys.WAIVER_KEYS));
+                        prefix + "waivers: a waiver must be a map with "
+                                + String.join(", ", ValueSyntax.Waivers.REQUIRED));
             }
         }
         return Optional.of(List.copyOf(waivers));
@@ -296,21 +286,21 @@ final class PolicyReader {
 
     private Optional<Waiver> waiver(Mapping map) {
         int before = problems.size();
-        List<String> known = new ArrayList<>(PolicyKeys.WAIVER_KEYS);
+        List<String> known = new ArrayList<>(ValueSyntax.Waivers.REQUIRED);
         known.add("subjects");
         map.entries().forEach((name, entry) -> {
             if (!known.contains(name)) {
                 unknown(entry, "waivers.", name, known);
             }
         });
-        List<String> missing = PolicyKeys.WAIVER_KEYS.stream()
+        List<String> missing = ValueSyntax.Waivers.REQUIRED.stream()
                 .filter(name -> map.get(name).filter(value -> !value.isNull()).isEmpty())
                 .toList();
         if (!missing.isEmpty()) {
             problems.add(
                     map.where(),
                     prefix + "waivers: this waiver is missing " + String.join(", ", missing) + "; all of "
-                            + String.join(", ", PolicyKeys.WAIVER_KEYS) + " are required");
+                            + String.join(", ", ValueSyntax.Waivers.REQUIRED) + " are required");
             return Optional.empty();
         }
         String check = text(map, "check", CHECK, "a check ID or glob such as certificate.*");
@@ -384,265 +374,16 @@ final class PolicyReader {
     }
 
     /** Builds a policy from settings that contain every key. */
-    static Policy policy(Map<String, Setting> s) {
-        return new Policy(
-                text(s, "profile"),
-                new Policy.Sshd(
-                        rootLogin(text(s, "sshd.root_login")),
-                        rootLogin(text(s, "sshd.root_login_from_peers")),
-                        flag(s, "sshd.password_authentication"),
-                        number(s, "sshd.max_auth_tries"),
-                        texts(s, "sshd.break_glass"),
-                        texts(s, "sshd.authorized_keys"),
-                        new LoginExceptions(
-                                networks(texts(s, LoginExceptions.ROOT_KEY)),
-                                list(s, LoginExceptions.PASSWORD_KEY).stream()
-                                        .map(Fields::of)
-                                        .map(entry -> new LoginExceptions.Password(
-                                                entry.text("user"), networks(entry.texts("from"))))
-                                        .toList())),
-                new Policy.Time(
-                        texts(s, "time.servers"), number(s, "time.max_offset_ms"), number(s, "time.max_skew_ms")),
-                new Policy.Pveproxy(number(s, "pveproxy.port"), texts(s, "pveproxy.addresses")),
-                new Policy.Firewall(
-                        flag(s, "firewall.enabled"),
-                        InputPolicy.valueOf(text(s, "firewall.input_policy")),
-                        networks(texts(s, "firewall.admin_networks")),
-                        texts(s, "firewall.public_ports").stream()
-                                .map(Integer::valueOf)
-                                .toList(),
-                        list(s, PrivateService.KEY).stream()
-                                .map(Fields::of)
-                                .map(entry -> new PrivateService(
-                                        entry.text("protocol"), entry.texts("ports"), networks(entry.texts("from"))))
-                                .toList(),
-                        flag(s, Policy.Firewall.REQUIRE_NETWORKS)),
-                new Policy.Certificates(
-                        number(s, "certificates.warn_days"),
-                        number(s, "certificates.fail_days"),
-                        flag(s, "certificates.require_trusted"),
-                        texts(s, "certificates.names"),
-                        (CaFile) get(s, "certificates.ca_file")),
-                new Policy.Host(
-                        texts(s, "host.root_users"),
-                        texts(s, "host.accepted_sudo_commands"),
-                        optional(s, "host.admin_user"),
-                        keys(texts(s, "host.admin_keys")),
-                        list(s, "host.admins").stream()
-                                .map(Fields::of)
-                                .map(admin -> new Admin(admin.text("name"), keys(admin.texts("keys"))))
-                                .toList(),
-                        number(s, "host.root_password_days"),
-                        new Policy.Fail2ban(
-                                flag(s, Policy.Fail2ban.REQUIRED), networks(texts(s, Policy.Fail2ban.EXEMPT)))),
-                logging(s),
-                new Policy.Cluster(
-                        flag(s, "cluster.require_quorum"),
-                        number(s, "cluster.min_margin"),
-                        number(s, "cluster.min_links"),
-                        number(s, "cluster.max_latency_ms")),
-                access(s),
-                new Policy.Backup(
-                        BackupTarget.parse(text(s, "backup.to")),
-                        number(s, "backup.keep"),
-                        texts(s, "backup.recipients").stream()
-                                .map(Recipient::parse)
-                                .flatMap(Optional::stream)
-                                .toList(),
-                        number(s, "backup.max_hours"),
-                        number(s, "backup.guests_days"),
-                        texts(s, "backup.guests_without"),
-                        texts(s, "backup.offsite"),
-                        texts(s, "backup.kept_keys")),
-                list(s, "waivers").stream().map(Waiver.class::cast).toList(),
-                s.keySet().stream()
-                        .filter(path -> path.startsWith(VARIABLE))
-                        .collect(Collectors.toMap(path -> path.substring(VARIABLE.length()), path -> texts(s, path))),
-                texts(s, "frameworks"),
-                new Policy.Updates(
-                        optional(s, "updates.channel"),
-                        number(s, "updates.max_days"),
-                        optional(s, "updates.supported_until").map(LocalDate::parse)),
-                new Policy.Guests(
-                        texts(s, "guests.unconfined"),
-                        flag(s, "guests.firewall"),
-                        flag(s, "guests.ip_filter"),
-                        texts(s, "guests.without_firewall"),
-                        flag(s, "guests.require_tenants")),
-                new Policy.Storage(number(s, "storage.scrub_days"), flag(s, "storage.ceph_encryption")),
-                text(s, "config.routine_changes").equals("accept"),
-                text(s, "checks_version"));
-    }
-
-    private static Policy.Logging logging(Map<String, Setting> s) {
-        return new Policy.Logging(
-                number(s, "logging.max_failed_logins"),
-                number(s, "logging.days"),
-                flag(s, "logging.require_forwarding"),
-                optional(s, "logging.collector"),
-                LogTransport.valueOf(text(s, "logging.transport").toUpperCase(Locale.ROOT)),
-                (CaFile) get(s, "logging.collector_ca"),
-                optional(s, "logging.verify_command"));
-    }
-
-    private static Policy.Access access(Map<String, Setting> s) {
-        return new Policy.Access(
-                texts(s, "access.administrators"),
-                number(s, "access.token_max_days"),
-                number(s, "access.token_warn_days"),
-                number(s, "access.token_rotation_days"),
-                SecondFactorRule.valueOf(text(s, "access.second_factor").toUpperCase(Locale.ROOT)),
-                texts(s, "access.without_second_factor"),
-                texts(s, "access.enforced_realms"),
-                number(s, "access.min_recovery_keys"),
-                number(s, "access.root_days"),
-                number(s, "access.max_denied_calls"),
-                number(s, "access.unused_days"),
-                number(s, "access.review_days"),
-                flag(s, "access.require_pools"),
-                flag(s, "access.require_groups"),
-                flag(s, "access.single_administrator"),
-                flag(s, "access.create_listed"),
-                list(s, "access.tenants").stream()
-                        .map(Fields::of)
-                        .map(PolicyReader::tenant)
-                        .toList(),
-                list(s, "access.lists").stream()
-                        .map(Fields::of)
-                        .map(PolicyReader::accessList)
-                        .toList(),
-                // Only the command line can allow this, for a single run.
-                /* revokeInUse= */ false);
-    }
-
-    private static List<Cidr> networks(List<String> texts) {
-        return texts.stream().flatMap(text -> Cidr.parse(text).stream()).toList();
-    }
-
-    private static List<PublicKeyLine> keys(List<String> lines) {
-        return lines.stream()
-                .map(PublicKeyLine::parse)
-                .flatMap(Optional::stream)
-                .toList();
-    }
-
-    private static Tenant tenant(Fields tenant) {
-        return new Tenant(
-                tenant.text("name"),
-                tenant.texts("members").stream()
-                        .map(Principal::parse)
-                        .flatMap(Optional::stream)
-                        .toList(),
-                tenant.texts("pools"),
-                tenant.texts("storages"),
-                tenant.texts("paths"),
-                new Tenant.Limits(
-                        tenant.number("max_memory_gib"), tenant.number("max_cores"), tenant.number("max_disk_gib")));
-    }
-
-    private static AccessList accessList(Fields list) {
-        return new AccessList(
-                list.maybe("cluster"),
-                list.maps("users")
-                        .map(user -> new AccessList.UserEntry(
-                                user.text("id"), user.flag("enabled", true), user.day("expires")))
-                        .toList(),
-                list.maps("groups")
-                        .map(group -> new AccessList.GroupEntry(group.text("name"), group.texts("members")))
-                        .toList(),
-                list.maps("tokens")
-                        .map(token -> new AccessList.TokenEntry(
-                                token.text("id"),
-                                token.maybe("owner"),
-                                token.maybe("purpose"),
-                                token.texts("scope"),
-                                token.day("created"),
-                                token.day("rotated"),
-                                token.day("expires"),
-                                token.flag("privilege_separation", true),
-                                token.flag("in_use", false),
-                                networks(token.texts("from")),
-                                token.number("rotate_days")))
-                        .toList(),
-                list.maps("roles")
-                        .map(role -> new AccessList.RoleEntry(role.text("name"), role.texts("privileges")))
-                        .toList(),
-                list.maps("acl")
-                        .map(acl -> new AccessList.AclEntry(
-                                acl.text("path"),
-                                Principal.parse(acl.text("subject")).orElseThrow(),
-                                acl.text("role"),
-                                acl.flag("propagate", true)))
-                        .toList());
-    }
-
-    /** A map with validated fields. */
-    private record Fields(Map<?, ?> map) {
-        static Fields of(Object item) {
-            return new Fields((Map<?, ?>) item);
-        }
-
-        String text(String name) {
-            return (String) Objects.requireNonNull(map.get(name), name);
-        }
-
-        Optional<String> maybe(String name) {
-            return Optional.ofNullable((String) map.get(name));
-        }
-
-        Optional<Integer> number(String name) {
-            return Optional.ofNullable((Integer) map.get(name));
-        }
-
-        Optional<LocalDate> day(String name) {
-            return maybe(name).map(LocalDate::parse);
-        }
-
-        boolean flag(String name, boolean defaultValue) {
-            Object value = map.get(name);
-            return value == null ? defaultValue : (Boolean) value;
-        }
-
-        List<String> texts(String name) {
-            return map.get(name) instanceof List<?> list
-                    ? list.stream().map(String.class::cast).toList()
-                    : List.of();
-        }
-
-        Stream<Fields> maps(String name) {
-            return map.get(name) instanceof List<?> list ? list.stream().map(Fields::of) : Stream.empty();
-        }
-    }
-
-    private static RootLogin rootLogin(String label) {
-        return RootLogin.valueOf(label.toUpperCase(Locale.ROOT).replace('-', '_'));
-    }
-
-    private static Object get(Map<String, Setting> settings, String path) {
-        return Objects.requireNonNull(settings.get(path), path).value();
-    }
-
-    private static String text(Map<String, Setting> settings, String path) {
-        return (String) get(settings, path);
-    }
-
-    private static Optional<String> optional(Map<String, Setting> settings, String path) {
-        return Optional.of(text(settings, path)).filter(text -> !text.isEmpty());
-    }
-
-    private static boolean flag(Map<String, Setting> settings, String path) {
-        return (Boolean) get(settings, path);
-    }
-
-    private static int number(Map<String, Setting> settings, String path) {
-        return (Integer) get(settings, path);
-    }
-
-    private static List<?> list(Map<String, Setting> settings, String path) {
-        return (List<?>) get(settings, path);
-    }
-
-    private static List<String> texts(Map<String, Setting> settings, String path) {
-        return list(settings, path).stream().map(String.class::cast).toList();
+    static Policy policy(Map<String, Setting> settings) {
+        Map<String, Object> variables = new HashMap<>();
+        settings.forEach((path, setting) -> {
+            if (path.startsWith(VARIABLE)) {
+                variables.put(path.substring(VARIABLE.length()), setting.value());
+            }
+        });
+        return Policy.of(key -> key == PolicyKeys.VARS
+                ? variables
+                : Objects.requireNonNull(settings.get(key.path()), () -> key + " has no default in baseline.yml")
+                        .value());
     }
 }

@@ -2,13 +2,13 @@ package holdfast.model.policy;
 
 import holdfast.base.text.Plural;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -49,7 +49,9 @@ public record PolicySummary(
                 .forEach(exemption -> nodes.computeIfAbsent(exemption, key -> new ArrayList<>())
                         .add(node)));
         return new PolicySummary(
-                byNode.values().stream().map(Policy::profile).toList(),
+                byNode.values().stream()
+                        .map(policy -> policy.get(PolicyKeys.PROFILE))
+                        .toList(),
                 nodes.entrySet().stream()
                         .map(entry -> entry.getValue().size() == byNode.size()
                                 ? entry.getKey()
@@ -70,36 +72,30 @@ public record PolicySummary(
 
     private static Stream<String> exemptions(Policy policy) {
         return Stream.of(
-                        setting(
-                                "access.second_factor",
-                                policy.access().secondFactor() == SecondFactorRule.NOBODY,
-                                "nobody"),
-                        setting("access.single_administrator", policy.access().singleAdministrator(), "true"),
-                        setting("access.unused_days", policy.access().unusedDays() == 0, "0"),
-                        setting("cluster.require_quorum", !policy.cluster().requireQuorum(), "false"),
-                        setting("sshd.password_authentication", policy.sshd().passwordAuthentication(), "true"),
-                        setting("firewall.enabled", !policy.firewall().enabled(), "false"),
-                        list("access.without_second_factor", policy.access().withoutSecondFactor()),
-                        list(
-                                LoginExceptions.ROOT_KEY,
-                                policy.sshd().exceptions().rootFrom()),
-                        list(
-                                LoginExceptions.PASSWORD_KEY,
-                                policy.sshd().exceptions().passwords()),
-                        list("backup.guests_without", policy.backup().guestsWithout()),
-                        list("guests.unconfined", policy.guests().unconfined()),
-                        list("guests.without_firewall", policy.guests().withoutFirewall()),
-                        setting("checks_version", !policy.checksVersion().equals("latest"), policy.checksVersion()),
-                        list("firewall.public_ports", policy.firewall().publicPorts()),
-                        list("host.accepted_sudo_commands", policy.host().acceptedSudoCommands()))
+                        setting(policy, PolicyKeys.ACCESS_SECOND_FACTOR, SecondFactorRule.NOBODY::equals),
+                        setting(policy, PolicyKeys.ACCESS_SINGLE_ADMINISTRATOR, isSingle -> isSingle),
+                        setting(policy, PolicyKeys.ACCESS_UNUSED_DAYS, days -> days == 0),
+                        setting(policy, PolicyKeys.CLUSTER_REQUIRE_QUORUM, isRequired -> !isRequired),
+                        setting(policy, PolicyKeys.SSHD_PASSWORD_AUTHENTICATION, isAllowed -> isAllowed),
+                        setting(policy, PolicyKeys.FIREWALL_ENABLED, isEnabled -> !isEnabled),
+                        setting(policy, PolicyKeys.CHECKS_VERSION, version -> !version.equals("latest")),
+                        list(policy, PolicyKeys.ACCESS_WITHOUT_SECOND_FACTOR),
+                        list(policy, PolicyKeys.SSHD_ROOT_LOGIN_FROM),
+                        list(policy, PolicyKeys.SSHD_PASSWORD_LOGINS),
+                        list(policy, PolicyKeys.BACKUP_GUESTS_WITHOUT),
+                        list(policy, PolicyKeys.GUESTS_UNCONFINED),
+                        list(policy, PolicyKeys.GUESTS_WITHOUT_FIREWALL),
+                        list(policy, PolicyKeys.FIREWALL_PUBLIC_PORTS),
+                        list(policy, PolicyKeys.HOST_ACCEPTED_SUDO_COMMANDS))
                 .filter(text -> !text.isEmpty());
     }
 
-    private static String setting(String key, boolean exempts, String value) {
-        return exempts ? key + ": " + value : "";
+    private static <T> String setting(Policy policy, PolicyKey<T> key, Predicate<T> exempts) {
+        return exempts.test(policy.get(key)) ? key + ": " + key.plain(policy) : "";
     }
 
-    private static String list(String key, Collection<?> values) {
+    private static String list(Policy policy, PolicyKey<? extends List<?>> key) {
+        List<?> values = policy.get(key);
         return values.isEmpty()
                 ? ""
                 : values.stream().map(Object::toString).collect(Collectors.joining(", ", key + ": ", ""));

@@ -64,8 +64,8 @@ public final class PolicyText {
     }
 
     /** Returns the value of a key or of one variable, with one line for each item of a list. */
-    public static List<String> lines(String key, PolicyKeys.Key definition, Policy policy) {
-        Object value = value(definition.path(), definition.get().apply(policy));
+    public static List<String> lines(String key, PolicyKey<?> definition, Policy policy) {
+        Object value = value(definition.path(), definition.plain(policy));
         if (value instanceof Map<?, ?> variables && !key.equals(definition.path())) {
             Object variable = variables.get(key.substring(definition.path().length() + 1));
             value = variable == null ? List.of() : variable;
@@ -81,7 +81,7 @@ public final class PolicyText {
 
     private static List<String> settings(Policy policy) {
         return PolicyKeys.all().stream()
-                .map(key -> setting(key.path(), key.get().apply(policy)))
+                .map(key -> setting(key.path(), key.plain(policy)))
                 .toList();
     }
 

@@ -13,8 +13,6 @@ import java.util.Optional;
  */
 public record PrivateService(String protocol, List<String> ports, List<Cidr> from) {
 
-    public static final String KEY = "firewall.private_services";
-
     private static final Map<String, String> CANONICAL = Map.ofEntries(
             Map.entry("6", "tcp"),
             Map.entry("17", "udp"),

@@ -18,10 +18,11 @@ public final class RemainingAccess {
      * @param item in YAML
      * @param isComplete false if it grants only a part of the removed access
      */
-    public record Grant(String key, String item, boolean isComplete) {}
+    public record Grant(PolicyKey<?> key, String item, boolean isComplete) {}
 
     /** The fields that name an item which can be removed only as a whole. */
-    private static final Map<String, String> NAMED_BY = Map.of("access.tenants", "name", "access.lists", "cluster");
+    private static final Map<PolicyKey<?>, String> NAMED_BY =
+            Map.of(PolicyKeys.ACCESS_TENANTS, "name", PolicyKeys.ACCESS_LISTS, "cluster");
 
     private final PolicyEntry removal;
     private final Policy policy;
@@ -38,7 +39,7 @@ public final class RemainingAccess {
         ListItems list = new ListItems(removal, "policy");
         for (String value : removal.values()) {
             for (Object part : list.partsOf(removal.yaml(value))) {
-                remaining.find(removal.key(), part);
+                remaining.find(removal.definition().orElseThrow(), part);
                 remaining.findInOtherLists(part);
             }
         }
@@ -47,61 +48,54 @@ public final class RemainingAccess {
 
     private void findInOtherLists(Object part) {
         Map<?, ?> fields = part instanceof Map<?, ?> map ? map : Map.of();
-        switch (removal.key()) {
-            case ListItems.ADMIN_KEYS -> find(ApprovedAccess.KEYS, part);
-            case ApprovedAccess.KEYS -> {
-                find(ListItems.ADMIN_KEYS, part);
-                find(ListItems.ADMINS, Map.of("keys", part));
+        RootLogin rootLogin = policy.get(PolicyKeys.SSHD_ROOT_LOGIN);
+        if (removal.isFor(PolicyKeys.HOST_ADMIN_KEYS)) {
+            find(PolicyKeys.SSHD_AUTHORIZED_KEYS, part);
+        } else if (removal.isFor(PolicyKeys.SSHD_AUTHORIZED_KEYS)) {
+            find(PolicyKeys.HOST_ADMIN_KEYS, part);
+            find(PolicyKeys.HOST_ADMINS, Map.of("keys", part));
+        } else if (removal.isFor(PolicyKeys.HOST_ADMINS)) {
+            find(PolicyKeys.SSHD_AUTHORIZED_KEYS, String.valueOf(fields.get("keys")));
+            findAdminUser(fields.get("name"));
+        } else if (removal.isFor(PolicyKeys.HOST_ROOT_USERS)) {
+            find(PolicyKeys.HOST_ADMINS, Map.of("name", part));
+            findAdminUser(part);
+        } else if (removal.isFor(PolicyKeys.SSHD_ROOT_LOGIN_FROM)) {
+            find(PolicyKeys.SSHD_PASSWORD_LOGINS, Map.of("user", "root", "from", part));
+            if (rootLogin != RootLogin.NO) {
+                grants.add(new Grant(PolicyKeys.SSHD_ROOT_LOGIN, rootLogin.label(), /* isComplete= */ true));
             }
-            case ListItems.ADMINS -> {
-                find(ApprovedAccess.KEYS, String.valueOf(fields.get("keys")));
-                findAdminUser(fields.get("name"));
+        } else if (removal.isFor(PolicyKeys.SSHD_PASSWORD_LOGINS)) {
+            boolean isAllowed = !"root".equals(fields.get("user")) || rootLogin == RootLogin.YES;
+            if (policy.get(PolicyKeys.SSHD_PASSWORD_AUTHENTICATION) && isAllowed) {
+                grants.add(new Grant(PolicyKeys.SSHD_PASSWORD_AUTHENTICATION, "true", /* isComplete= */ true));
             }
-            case "host.root_users" -> {
-                find(ListItems.ADMINS, Map.of("name", part));
-                findAdminUser(part);
-            }
-            case LoginExceptions.ROOT_KEY -> {
-                find(LoginExceptions.PASSWORD_KEY, Map.of("user", "root", "from", part));
-                if (policy.sshd().rootLogin() != RootLogin.NO) {
-                    grants.add(new Grant(
-                            "sshd.root_login", policy.sshd().rootLogin().label(), /* isComplete= */ true));
-                }
-            }
-            case LoginExceptions.PASSWORD_KEY -> {
-                boolean isAllowed =
-                        !"root".equals(fields.get("user")) || policy.sshd().rootLogin() == RootLogin.YES;
-                if (policy.sshd().passwordAuthentication() && isAllowed) {
-                    grants.add(new Grant("sshd.password_authentication", "true", /* isComplete= */ true));
-                }
-            }
-            case PrivateService.KEY -> find("firewall.public_ports", String.valueOf(fields.get("ports")));
-            default -> {}
+        } else if (removal.isFor(PolicyKeys.FIREWALL_PRIVATE_SERVICES)) {
+            find(PolicyKeys.FIREWALL_PUBLIC_PORTS, String.valueOf(fields.get("ports")));
         }
     }
 
     private void findAdminUser(@Nullable Object name) {
-        policy.host()
-                .adminUser()
+        policy.get(PolicyKeys.HOST_ADMIN_USER)
                 .filter(user -> user.equals(name))
-                .ifPresent(user -> grants.add(new Grant("host.admin_user", user, /* isComplete= */ true)));
+                .ifPresent(user -> grants.add(new Grant(PolicyKeys.HOST_ADMIN_USER, user, /* isComplete= */ true)));
     }
 
-    private void find(String key, Object removed) {
+    private void find(PolicyKey<?> key, Object removed) {
         ListItems list =
-                new ListItems(new PolicyEntry(removal.operation(), key, List.of(), PolicyTarget.ALL), "policy");
+                new ListItems(new PolicyEntry(removal.operation(), key.path(), List.of(), PolicyTarget.ALL), "policy");
         for (Object item : list.itemsOf(policy)) {
             List<Object> parts = list.partsOfItem(item);
             if (parts.stream().anyMatch(part -> includes(part, removed) || hasSameName(key, part, removed))) {
                 grants.add(new Grant(key, PolicyText.line(item), /* isComplete= */ true));
-            } else if (key.equals(removal.key()) && parts.stream().anyMatch(part -> overlaps(part, removed))) {
+            } else if (removal.isFor(key) && parts.stream().anyMatch(part -> overlaps(part, removed))) {
                 grants.add(new Grant(key, PolicyText.line(item), /* isComplete= */ false));
             }
         }
     }
 
     /** Whether two such items share a member or a permission. */
-    private static boolean hasSameName(String key, Object listed, Object removed) {
+    private static boolean hasSameName(PolicyKey<?> key, Object listed, Object removed) {
         String name = NAMED_BY.get(key);
         return name != null
                 && listed instanceof Map<?, ?> fields

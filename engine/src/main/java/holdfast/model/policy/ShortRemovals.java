@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /** Lets a removal name an administrator or a tenant by its name, and a key by its fingerprint. */
 public final class ShortRemovals {
 
-    private static final List<String> NAMED = List.of(ListItems.ADMINS, "access.tenants");
+    private static final List<PolicyKey<?>> NAMED = List.of(PolicyKeys.HOST_ADMINS, PolicyKeys.ACCESS_TENANTS);
 
     private ShortRemovals() {}
 
@@ -27,14 +27,13 @@ public final class ShortRemovals {
         List<Value> listed = new ArrayList<>(files.items(entry));
         for (Policy policy : policies) {
             List<Object> items = new ArrayList<>(new ListItems(entry, "policy").itemsOf(policy));
-            if (entry.key().equals(ListItems.ADMINS)) {
-                policy.host()
-                        .adminUser()
+            if (entry.isFor(PolicyKeys.HOST_ADMINS)) {
+                policy.get(PolicyKeys.HOST_ADMIN_USER)
                         .ifPresent(name -> items.add(Map.of(
                                 "name",
                                 name,
                                 "keys",
-                                policy.host().adminKeys().stream()
+                                policy.get(PolicyKeys.HOST_ADMIN_KEYS).stream()
                                         .map(PublicKeyLine::text)
                                         .toList())));
             }
@@ -44,12 +43,12 @@ public final class ShortRemovals {
         List<String> values = new ArrayList<>();
         for (String value : entry.values()) {
             Value given = YamlEditor.find(entry.yaml(value), List.of()).orElse(null);
-            if (entry.key().equals(ListItems.ADMIN_KEYS) && isFingerprint(value)) {
+            if (entry.isFor(PolicyKeys.HOST_ADMIN_KEYS) && isFingerprint(value)) {
                 keysWith(value, listed).forEach(values::add);
-            } else if (entry.key().equals(ListItems.ADMINS) && isFingerprint(value)) {
+            } else if (entry.isFor(PolicyKeys.HOST_ADMINS) && isFingerprint(value)) {
                 listed.forEach(admin -> keysWith(value, ListItems.valuesOf(admin, "keys"))
                         .forEach(key -> values.add(withKey(nameOf(admin), key))));
-            } else if (NAMED.contains(entry.key())
+            } else if (NAMED.stream().anyMatch(entry::isFor)
                     && (given instanceof Value.Mapping || (given != null && value.matches("[\\w.-]+")))) {
                 values.addAll(ofNamed(given, listed));
             } else {

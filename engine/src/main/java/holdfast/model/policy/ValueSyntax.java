@@ -83,17 +83,41 @@ public sealed interface ValueSyntax {
 
     /** The list of waivers. */
     record Waivers() implements ValueSyntax {
+        static final List<String> REQUIRED = List.of("check", "nodes", "reason", "owner", "expires");
+
         @Override
         public String expected() {
-            return "a list of maps, each with " + String.join(", ", PolicyKeys.WAIVER_KEYS)
-                    + ", and optionally subjects";
+            return "a list of maps, each with " + String.join(", ", REQUIRED) + ", and optionally subjects";
         }
     }
 
-    /**
-     * A field of a map in a list.
+    /** A field of a map in a list.
      *
      * @param required whether the field is mandatory
      */
-    record Field(String name, ValueSyntax type, boolean required, String doc) {}
+    record Field(String name, ValueSyntax type, boolean required, String doc) {
+        static Field required(String name, ItemFormat format, String doc) {
+            return new Field(name, new One(format), true, doc);
+        }
+
+        static Field optional(String name, ItemFormat format, String doc) {
+            return new Field(name, new One(format), false, doc);
+        }
+
+        static Field requiredList(String name, ItemFormat format, String doc) {
+            return new Field(name, new ListOf(format), true, doc);
+        }
+
+        static Field list(String name, ItemFormat format, String doc) {
+            return new Field(name, new ListOf(format), false, doc);
+        }
+
+        static Field flag(String name, String doc) {
+            return new Field(name, new Flag(), false, doc);
+        }
+
+        static Field integer(String name, int max, String doc) {
+            return new Field(name, new IntegerRange(1, max), false, doc);
+        }
+    }
 }

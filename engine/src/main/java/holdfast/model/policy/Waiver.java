@@ -5,7 +5,9 @@ import holdfast.base.text.Plural;
 import java.time.LocalDate;
 import java.util.Comparator;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
@@ -128,5 +130,19 @@ public record Waiver(
     /** Whether the waiver has expired. It is valid through the end of its expiry date. */
     public boolean expiredOn(LocalDate day) {
         return day.isAfter(expires);
+    }
+
+    /** Returns this waiver as a policy file has it. */
+    Map<String, Object> plain() {
+        Map<String, Object> map = new LinkedHashMap<>();
+        map.put("check", check);
+        map.put("nodes", nodes);
+        if (!subjects.isEmpty()) {
+            map.put("subjects", subjects);
+        }
+        map.put("reason", reason);
+        map.put("owner", owner);
+        map.put("expires", expires.toString());
+        return map;
     }
 }

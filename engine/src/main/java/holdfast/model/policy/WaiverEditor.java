@@ -25,7 +25,7 @@ public final class WaiverEditor {
 
     private static String item(Waiver waiver) {
         List<String> lines = new ArrayList<>();
-        PolicyKeys.plain(waiver).forEach((key, value) -> {
+        waiver.plain().forEach((key, value) -> {
             if (key.equals("subjects") && !waiver.isEntire()) {
                 lines.add(key + ":");
                 waiver.subjects().forEach(subject -> lines.add("  - " + YamlWriter.line(subject)));
@@ -44,7 +44,7 @@ public final class WaiverEditor {
     /** Returns the waivers in the policy text. */
     public static List<Waiver> waivers(String text) {
         return parse(text)
-                .map(document -> Policies.of(document, new Problems()).base().waivers())
+                .map(document -> Policies.of(document, new Problems()).base().get(PolicyKeys.WAIVERS))
                 .orElse(List.of());
     }
 
@@ -101,9 +101,10 @@ public final class WaiverEditor {
         Problems problems = new Problems();
         Policy old = Policies.of(before, problems).base();
         Policy edited = Policies.of(after, problems).base();
-        List<Waiver> expected = new ArrayList<>(old.waivers());
+        List<Waiver> expected = new ArrayList<>(old.get(PolicyKeys.WAIVERS));
         edit.accept(expected);
-        return edited.waivers().equals(expected) && otherKeys(edited).equals(otherKeys(old));
+        return edited.get(PolicyKeys.WAIVERS).equals(expected)
+                && otherKeys(edited).equals(otherKeys(old));
     }
 
     private static List<String> otherKeys(Policy policy) {

@@ -3,6 +3,7 @@ package holdfast.model.record;
 import holdfast.base.text.Clean;
 import holdfast.model.access.UserEntry;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.cached.AccessEvent;
 import holdfast.remote.cached.AccessEvent.Access;
 import holdfast.remote.cached.ConfigChange;
@@ -41,7 +42,7 @@ public final class AccessEvents {
 
     /** Reads {@link #RECORDED} only if the policy has {@code host.admin_user}.  */
     public static Probe<List<AccessEvent>> ofAdminUser(Policy policy) {
-        return policy.host().adminUser().isEmpty() ? Probe.constant(List.of()) : RECORDED;
+        return policy.get(PolicyKeys.HOST_ADMIN_USER).isEmpty() ? Probe.constant(List.of()) : RECORDED;
     }
 
     /** Each row has the run, its command, {@code -} for before or {@code +} for after, a subject, an attribute and its value. */

@@ -3,6 +3,7 @@ package holdfast.model.service;
 import holdfast.base.text.Cidr;
 import holdfast.model.netfilter.ProxyAccess;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.policy.PrivateService;
 import holdfast.remote.probe.Sections;
 import holdfast.remote.remedy.LoadAction;
@@ -92,17 +93,20 @@ record ProxyLoad(Sections output, List<String> changed, NextLoad.Clients clients
             }
         }
         Policy policy = clients.policy();
-        for (Cidr network : policy.firewall().adminNetworks()) {
+        for (Cidr network : policy.get(PolicyKeys.FIREWALL_ADMIN_NETWORKS)) {
             LoadFault.Kind kind =
                     controller.filter(network::covers).isPresent() ? LoadFault.Kind.CONTROLLER : LoadFault.Kind.CLIENT;
-            all.add(new Client(kind, "firewall.admin_networks", network, List.of()));
+            all.add(new Client(kind, PolicyKeys.FIREWALL_ADMIN_NETWORKS.path(), network, List.of()));
         }
-        String port = Integer.toString(policy.pveproxy().port());
-        for (PrivateService service : policy.firewall().privateServices()) {
+        String port = Integer.toString(policy.get(PolicyKeys.PVEPROXY_PORT));
+        for (PrivateService service : policy.get(PolicyKeys.FIREWALL_PRIVATE_SERVICES)) {
             if (service.protocol().equals("tcp") && service.ports().contains(port)) {
                 service.from()
-                        .forEach(source ->
-                                all.add(new Client(LoadFault.Kind.CLIENT, PrivateService.KEY, source, List.of())));
+                        .forEach(source -> all.add(new Client(
+                                LoadFault.Kind.CLIENT,
+                                PolicyKeys.FIREWALL_PRIVATE_SERVICES.path(),
+                                source,
+                                List.of())));
             }
         }
         return all;

@@ -5,6 +5,7 @@ import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.model.policy.LoginExceptions;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.service.SshdLogin.AuthorizedKey;
 import holdfast.model.service.SshdLogin.Client;
 import holdfast.model.service.SshdLogin.Line;
@@ -32,10 +33,11 @@ record SshdLoad(Sections output, List<String> changed, NextLoad.Clients clients)
         Set<String> logins = new LinkedHashSet<>();
         for (String user : policy.loginUsers()) {
             logins.add(user + "/key/");
-            policy.firewall().adminNetworks().forEach(network -> logins.add(user + "/key/" + network.sample()));
+            policy.get(PolicyKeys.FIREWALL_ADMIN_NETWORKS)
+                    .forEach(network -> logins.add(user + "/key/" + network.sample()));
         }
-        policy.firewall().adminNetworks().forEach(network -> logins.add("/key/" + network.sample()));
-        LoginExceptions exceptions = policy.sshd().exceptions();
+        policy.get(PolicyKeys.FIREWALL_ADMIN_NETWORKS).forEach(network -> logins.add("/key/" + network.sample()));
+        LoginExceptions exceptions = policy.loginExceptions();
         exceptions.rootFrom().forEach(network -> logins.add("root/key/" + network.sample()));
         for (LoginExceptions.Password entry : exceptions.passwords()) {
             entry.from().forEach(network -> logins.add(entry.user() + "/password/" + network.sample()));
@@ -69,7 +71,7 @@ record SshdLoad(Sections output, List<String> changed, NextLoad.Clients clients)
         if (client.role() != Role.POLICY || isFromController(client) || isListedSource(client)) {
             return false;
         }
-        for (Cidr network : clients.policy().firewall().adminNetworks()) {
+        for (Cidr network : clients.policy().get(PolicyKeys.FIREWALL_ADMIN_NETWORKS)) {
             if (network.sample().equals(client.source())
                     && controller().filter(network::covers).isPresent()) {
                 return true;
@@ -87,7 +89,7 @@ record SshdLoad(Sections output, List<String> changed, NextLoad.Clients clients)
     }
 
     private boolean isListedSource(Client client) {
-        LoginExceptions listed = clients.policy().sshd().exceptions();
+        LoginExceptions listed = clients.policy().loginExceptions();
         List<Cidr> sources = client.user().equals("root") ? listed.rootSources() : listed.passwordFrom(client.user());
         return sources.stream().anyMatch(source -> source.sample().equals(client.source()));
     }
@@ -221,8 +223,8 @@ record SshdLoad(Sections output, List<String> changed, NextLoad.Clients clients)
                     && keyword.equals("authenticationmethods");
             return !mayUseSecondFactor || changedSource(login, keyword).isPresent();
         }
-        boolean isBreakGlass =
-                isFromController(client) && clients.policy().sshd().breakGlass().contains(client.user());
+        boolean isBreakGlass = isFromController(client)
+                && clients.policy().get(PolicyKeys.SSHD_BREAK_GLASS).contains(client.user());
         // The allow lists of all files add up.
         boolean mayHaveLostEntry = isListedSource(client) && keyword.startsWith("allow");
         return isBreakGlass || mayHaveLostEntry || mayBeNew(login, keyword);

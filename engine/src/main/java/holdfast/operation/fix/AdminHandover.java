@@ -7,6 +7,7 @@ import holdfast.inventory.Assignment;
 import holdfast.model.accounts.Accounts;
 import holdfast.model.policy.Admin;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.policy.RootLogin;
 import holdfast.operation.fix.InventoryLogins.Variables;
 import holdfast.operation.fix.PlanException.RefusalReason;
@@ -96,8 +97,7 @@ record AdminHandover(Optional<String> ready, Optional<TargetPlan> inventory, Opt
                 findings.stream().filter(one -> one.check().equals(CHECK)).findFirst();
         Assignment node = seen.assignment();
         String admin = node.policy()
-                .host()
-                .accountOf(Preconditions.login(seen))
+                .adminAccountOf(Preconditions.login(seen))
                 .map(Admin::name)
                 .orElse("");
         if (admin.isEmpty()
@@ -144,7 +144,7 @@ record AdminHandover(Optional<String> ready, Optional<TargetPlan> inventory, Opt
                 throw new EditException("it lists this node under several names");
             }
             InventoryLogins.HostEntry entry = editor.read(name);
-            boolean isPersonal = !node.policy().host().admins().isEmpty()
+            boolean isPersonal = !node.policy().get(PolicyKeys.HOST_ADMINS).isEmpty()
                     && entry.personalUser().equals(Optional.of(admin));
             TargetPlan plan = LoginSwitch.plan(
                     node, entry, isPersonal ? Variables.personal(admin, "true") : new Variables(admin, "true"), false);
@@ -161,14 +161,16 @@ record AdminHandover(Optional<String> ready, Optional<TargetPlan> inventory, Opt
 
     /** Whether the policy allows this run's login as root. The inventory then needs no change. */
     private static boolean keepsRoot(Assignment node, boolean byKey, Logins logins) {
-        Policy.Sshd sshd = node.policy().sshd();
+        Policy policy = node.policy();
         RootLogin needed = byKey ? RootLogin.PROHIBIT_PASSWORD : RootLogin.YES;
-        if (sshd.rootLogin().compareTo(needed) >= 0 && (byKey || sshd.passwordAuthentication())) {
+        if (policy.get(PolicyKeys.SSHD_ROOT_LOGIN).compareTo(needed) >= 0
+                && (byKey || policy.get(PolicyKeys.SSHD_PASSWORD_AUTHENTICATION))) {
             return true;
         }
-        return !sshd.exceptions().sources().isEmpty()
+        return !policy.loginExceptions().sources().isEmpty()
                 && logins.source(node.target())
-                        .filter(address -> sshd.exceptions().rootLogin(address).compareTo(needed) >= 0)
+                        .filter(address ->
+                                policy.loginExceptions().rootLogin(address).compareTo(needed) >= 0)
                         .isPresent();
     }
 
@@ -208,9 +210,9 @@ record AdminHandover(Optional<String> ready, Optional<TargetPlan> inventory, Opt
 
     /** Makes the account a break-glass user, whose login every guarded change verifies. */
     static Assignment verifying(String user, Assignment node) {
-        List<String> users = Stream.concat(node.policy().sshd().breakGlass().stream(), Stream.of(user))
+        List<String> users = Stream.concat(node.policy().get(PolicyKeys.SSHD_BREAK_GLASS).stream(), Stream.of(user))
                 .distinct()
                 .toList();
-        return new Assignment(node.target(), node.policy().withBreakGlass(users));
+        return new Assignment(node.target(), node.policy().with(PolicyKeys.SSHD_BREAK_GLASS, users));
     }
 }

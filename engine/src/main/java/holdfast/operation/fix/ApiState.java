@@ -2,6 +2,7 @@ package holdfast.operation.fix;
 
 import holdfast.model.netfilter.ProxyAccess;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.proxmox.ApiEndpoint;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.probe.Probe;
@@ -24,7 +25,7 @@ record ApiState(Optional<Boolean> onNode, Optional<Boolean> toController) {
      * @param alsoFromController whether to connect from this machine, which takes seconds if a firewall drops the packets
      */
     static ApiState read(RootSession session, Policy policy, boolean alsoFromController) throws NodeException {
-        int port = policy.pveproxy().port();
+        int port = policy.get(PolicyKeys.PVEPROXY_PORT);
         Probe<ApiEndpoint> probe = ApiEndpoint.probe(port);
         Optional<Boolean> onNode =
                 probe.read(session.read(probe.commands().toList())).toOptional().flatMap(ApiState::responds);

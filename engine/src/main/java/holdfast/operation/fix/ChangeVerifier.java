@@ -7,6 +7,7 @@ import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.inventory.Assignment;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Target;
 import holdfast.remote.node.ssh.LoginRefused;
@@ -142,7 +143,7 @@ final class ChangeVerifier {
         } catch (NodeException e) {
             return Optional.of(failedLogin(target.name(), e));
         }
-        for (String user : assignment.policy().sshd().breakGlass()) {
+        for (String user : assignment.policy().get(PolicyKeys.SSHD_BREAK_GLASS)) {
             if (user.equals("root") || Logins.isBreakGlass(login, user)) {
                 continue;
             }
@@ -161,7 +162,7 @@ final class ChangeVerifier {
             return List.of();
         }
         List<String> users = new ArrayList<>();
-        for (String user : plan.executor().policy().sshd().breakGlass()) {
+        for (String user : plan.executor().policy().get(PolicyKeys.SSHD_BREAK_GLASS)) {
             boolean isOther = !user.equals("root") && !user.equals(own.user());
             if (isOther
                     && logins.breakGlass(plan.executor().target(), user, own.user(), System.nanoTime())

@@ -10,6 +10,7 @@ import holdfast.inventory.OverrideGap;
 import holdfast.model.accounts.AccessEffect;
 import holdfast.model.policy.ApprovedAccess;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.probe.Source;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
@@ -61,10 +62,11 @@ final class DisputedAccess {
         this.source = source;
         this.checks = checks;
         // Otherwise a new member without a list would block the removal of every key from the shared file.
-        boolean lacksKeys = assigned.sshd().authorizedKeys().isEmpty()
+        boolean lacksKeys = assigned.get(PolicyKeys.SSHD_AUTHORIZED_KEYS).isEmpty()
                 && members.stream()
-                        .anyMatch(member ->
-                                !member.policy().sshd().authorizedKeys().isEmpty());
+                        .anyMatch(member -> !member.policy()
+                                .get(PolicyKeys.SSHD_AUTHORIZED_KEYS)
+                                .isEmpty());
         base = lacksKeys ? enforcingKeys(assigned) : assigned;
         policy = base;
         Map<ApprovedAccess, Dispute.Origin> elsewhere = new LinkedHashMap<>();
@@ -82,11 +84,15 @@ final class DisputedAccess {
         ApprovedAccess.of(base).forEach(elsewhere::remove);
         // Without any list, the fix removes no key anyway, but its refusal would not name the cause.
         if (elsewhere.remove(ApprovedAccess.ENFORCED_KEYS) instanceof Dispute.OfOverride origin) {
-            disputes.add(
-                    new Dispute(host.name(), "sshd.authorized-keys", ApprovedAccess.KEYS, origin, /* blocks= */ true));
+            disputes.add(new Dispute(
+                    host.name(),
+                    "sshd.authorized-keys",
+                    PolicyKeys.SSHD_AUTHORIZED_KEYS.path(),
+                    origin,
+                    /* blocks= */ true));
         }
         elsewhere.forEach(this::keep);
-        assigned.firewall().adminNetworks().forEach(this::withhold);
+        assigned.get(PolicyKeys.FIREWALL_ADMIN_NETWORKS).forEach(this::withhold);
     }
 
     /** The other members' list applies only to the shared file, never to this node's own files. */
@@ -99,7 +105,7 @@ final class DisputedAccess {
                 disputes.add(new Dispute(
                         host.name(),
                         check.id(),
-                        ApprovedAccess.KEYS,
+                        PolicyKeys.SSHD_AUTHORIZED_KEYS.path(),
                         amongMembers(ApprovedAccess.ENFORCED_KEYS),
                         /* blocks= */ true));
             }
@@ -130,8 +136,8 @@ final class DisputedAccess {
         Policy wider = entry.addTo(base);
         boolean isShared = origin instanceof Dispute.OfMembers;
         // The first admin network would make the fix close the ports for all other networks.
-        boolean onlyKeeps = !entry.key().equals(ApprovedAccess.NETWORKS)
-                || !base.firewall().adminNetworks().isEmpty();
+        boolean onlyKeeps = !entry.key().equals(PolicyKeys.FIREWALL_ADMIN_NETWORKS)
+                || !base.get(PolicyKeys.FIREWALL_ADMIN_NETWORKS).isEmpty();
         List<String> ending = new ArrayList<>();
         for (Check.OfNode<?> check : checks) {
             Verdict without = own(check);
@@ -162,13 +168,14 @@ final class DisputedAccess {
     /** An admin network is added to the IP set that all members share, so all their policies must list it. */
     private void withhold(Cidr network) {
         if (members.stream()
-                .allMatch(member -> network.isWithin(member.policy().firewall().adminNetworks()))) {
+                .allMatch(member -> network.isWithin(member.policy().get(PolicyKeys.FIREWALL_ADMIN_NETWORKS)))) {
             return;
         }
-        ApprovedAccess entry = new ApprovedAccess(ApprovedAccess.NETWORKS, network);
+        ApprovedAccess entry = new ApprovedAccess(PolicyKeys.FIREWALL_ADMIN_NETWORKS, network);
         Policy narrower = base.withoutAdminNetwork(network);
-        boolean isLast =
-                policy.withoutAdminNetwork(network).firewall().adminNetworks().isEmpty();
+        boolean isLast = policy.withoutAdminNetwork(network)
+                .get(PolicyKeys.FIREWALL_ADMIN_NETWORKS)
+                .isEmpty();
         for (Check.OfNode<?> check : checks) {
             Verdict without = Evaluator.node(check, source, narrower);
             if (check.id().equals(ACTIVATION) && !effect(without, true).containsAll(effect(own(check), true))) {

@@ -32,7 +32,7 @@ final class DisputedUsers {
     }
 
     private final List<Dispute> disputes = new ArrayList<>();
-    private final Policy.Access access;
+    private final Policy.Values access;
 
     DisputedUsers(
             String target,
@@ -40,11 +40,11 @@ final class DisputedUsers {
             List<OverrideGap> gaps,
             List<Evaluator.Read> read,
             List<Check.OfCluster<?>> checks) {
-        Map<Policy.Access, Dispute.Origin> origins = new LinkedHashMap<>();
+        Map<Policy.Values, Dispute.Origin> origins = new LinkedHashMap<>();
         members.forEach(member -> origins.computeIfAbsent(
-                member.policy().access(),
+                member.policy().accessRules(),
                 rules -> Dispute.OfMembers.of(
-                        members, other -> other.policy().access().equals(rules))));
+                        members, other -> other.policy().accessRules().equals(rules))));
         gaps.stream()
                 .filter(gap -> members.stream().allMatch(gap::concerns))
                 .forEach(gap -> gap.override()
@@ -52,13 +52,12 @@ final class DisputedUsers {
                         .ifPresent(rules -> origins.putIfAbsent(rules, new Dispute.OfOverride(gap))));
         Policy assigned = read.getFirst().policy();
         if (origins.size() == 1) {
-            access = assigned.access();
+            access = assigned.accessRules();
             return;
         }
         List<Variant> variants = new ArrayList<>();
         origins.forEach((rules, origin) -> {
-            Policy policy =
-                    assigned.access().revokeInUse() ? assigned.with(rules).revokingInUse() : assigned.with(rules);
+            Policy policy = assigned.with(rules);
             variants.add(new Variant(
                     policy,
                     origin,
@@ -71,16 +70,14 @@ final class DisputedUsers {
         });
         Variant least =
                 variants.stream().min(Comparator.comparingInt(Variant::size)).orElseThrow();
-        access = least.policy().access();
+        access = least.policy().accessRules();
         for (Check<?> check : checks) {
             for (Variant other : variants) {
                 boolean blocks = !other.of(check.id()).containsAll(least.of(check.id()));
                 boolean isOwn = other.origin() instanceof Dispute.OfMembers;
                 if (blocks || (isOwn && !least.of(check.id()).containsAll(other.of(check.id())))) {
                     PolicyKeys.all().stream()
-                            .filter(key -> !key.get()
-                                    .apply(least.policy())
-                                    .equals(key.get().apply(other.policy())))
+                            .filter(key -> !key.plain(least.policy()).equals(key.plain(other.policy())))
                             .forEach(key -> disputes.add(new Dispute(
                                     target, check.id(), key.path(), (isOwn ? least : other).origin(), blocks)));
                 }
@@ -88,7 +85,7 @@ final class DisputedUsers {
         }
     }
 
-    Policy.Access access() {
+    Policy.Values access() {
         return access;
     }
 

@@ -223,9 +223,9 @@ final class Drafts {
     /** The administrator account is a target of its own, unless the run already logs in with it. */
     private static Optional<String> account(Proposal proposal, Predicate<Assignment> lacksAdminKey) {
         Assignment node = proposal.seen().assignment();
-        Policy.Host host = node.policy().host();
-        return host.accountOf(Preconditions.login(proposal.seen()))
-                .or(() -> host.accounts().stream().findFirst().filter(first -> lacksAdminKey.test(node)))
+        Policy policy = node.policy();
+        return policy.adminAccountOf(Preconditions.login(proposal.seen()))
+                .or(() -> policy.adminAccounts().stream().findFirst().filter(first -> lacksAdminKey.test(node)))
                 .map(Admin::name)
                 .filter(admin -> proposal.finding().check().equals(AdminHandover.CHECK))
                 .filter(admin -> !Preconditions.login(proposal.seen()).user().equals(admin));

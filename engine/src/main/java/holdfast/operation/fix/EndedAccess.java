@@ -73,8 +73,7 @@ record EndedAccess(
                             .get(i)
                             .assignment()
                             .policy()
-                            .host()
-                            .accounts()
+                            .adminAccounts()
                             .isEmpty()) {
                 witnesses.put(i, members(scanned, i));
             }
@@ -199,7 +198,7 @@ record EndedAccess(
 
     private Map<String, RefusalReason> held(Policy policy, Reading<Node> node, List<Node> members, List<Node> fleet) {
         Map<String, RefusalReason> held = new LinkedHashMap<>();
-        for (Admin admin : policy.host().accounts()) {
+        for (Admin admin : policy.adminAccounts()) {
             (switch (node) {
                         case Reading.Known<Node>(var own) ->
                             offboarded(admin, own, members, fleet)
@@ -351,10 +350,9 @@ record EndedAccess(
     private Optional<Finding> replanned(Finding finding, Scan.Seen seen, RefusalReason reason) {
         Policy policy = seen.assignment().policy();
         boolean lacksOwn = finding.check().equals(AdminHandover.CHECK)
-                && policy.host()
-                        .accountOf(Preconditions.login(seen))
+                && policy.adminAccountOf(Preconditions.login(seen))
                         .map(Admin::name)
-                        .filter(own -> policy.host().held().contains(own)
+                        .filter(own -> policy.heldAccounts().contains(own)
                                 && !Preconditions.login(seen).user().equals(own))
                         .isPresent();
         Optional<Remedy> remedy = checks.stream()

@@ -2,6 +2,7 @@ package holdfast.operation.fix;
 
 import holdfast.inventory.Assignment;
 import holdfast.model.accounts.AccessPath;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.operation.fix.InventoryLogins.Variables;
 import holdfast.operation.journal.Entry;
 import holdfast.remote.remedy.Advice;
@@ -141,8 +142,10 @@ final class HandoverUndo {
         return new Assignment(
                 node.target(),
                 node.policy()
-                        .withBreakGlass(node.policy().sshd().breakGlass().stream()
-                                .filter(other -> !other.equals(user))
-                                .toList()));
+                        .with(
+                                PolicyKeys.SSHD_BREAK_GLASS,
+                                node.policy().get(PolicyKeys.SSHD_BREAK_GLASS).stream()
+                                        .filter(other -> !other.equals(user))
+                                        .toList()));
     }
 }

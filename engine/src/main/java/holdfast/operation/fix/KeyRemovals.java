@@ -9,6 +9,7 @@ import holdfast.inventory.Assignment;
 import holdfast.model.accounts.NodeKeys;
 import holdfast.model.accounts.NodeKeys.KeyLine;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.proxmox.Membership;
 import holdfast.operation.access.AccessHistory;
 import holdfast.operation.access.AccountChanges;
@@ -204,16 +205,16 @@ public record KeyRemovals(Sessions sessions, int forks, String operator, List<St
 
     /** An empty sshd.authorized_keys would keep the fix from removing the key from root's file. */
     private static List<String> approvals(Policy policy, String fingerprint) {
-        List<String> listed = policy.sshd().authorizedKeys();
+        List<String> listed = policy.get(PolicyKeys.SSHD_AUTHORIZED_KEYS);
         return Stream.concat(
                         Stream.of(
                                         listed.size() == 1
                                                 ? "replace it in sshd.authorized_keys with the entry host.admins"
                                                 : "delete it from sshd.authorized_keys")
                                 .filter(step -> listed.contains(fingerprint)),
-                        policy.host().accounts().stream()
+                        policy.adminAccounts().stream()
                                 .filter(admin -> admin.fingerprints().contains(fingerprint))
-                                .map(admin -> policy.host().admins().contains(admin)
+                                .map(admin -> policy.get(PolicyKeys.HOST_ADMINS).contains(admin)
                                         ? "delete it from %s in host.admins".formatted(admin.name())
                                         : "delete it from host.admin_keys"))
                 .toList();

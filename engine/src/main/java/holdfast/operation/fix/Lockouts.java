@@ -9,8 +9,8 @@ import holdfast.model.accounts.AccessEffect;
 import holdfast.model.accounts.AccessPath;
 import holdfast.model.accounts.AccessRule;
 import holdfast.model.accounts.RecentClient;
-import holdfast.model.policy.ApprovedAccess;
 import holdfast.model.policy.PolicyEntry;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.service.SshdAdmission;
 import holdfast.operation.fix.PlanException.RefusalReason;
 import holdfast.operation.operator.AdminLogins;
@@ -63,7 +63,7 @@ record Lockouts(LocalRun run, TargetPlan target, Assignment node) {
         if (target.isUndo()) {
             return "first give another administrator account your key, and verify its login from your own computer";
         }
-        boolean namesOperator = node.policy().host().allAdminKeys().stream()
+        boolean namesOperator = node.policy().allAdminKeys().stream()
                 .anyMatch(key -> !logins.nodeKeys().contains(key.fingerprint()));
         return namesOperator
                 ? Advice.holdfast("set up the accounts of host.admins first", "fix --checks " + AdminHandover.CHECK)
@@ -129,7 +129,7 @@ record Lockouts(LocalRun run, TargetPlan target, Assignment node) {
                 why,
                 target.isUndo()
                         ? "run the undo in an SSH session from an address that had access before that run"
-                        : PolicyEntry.addAll(ApprovedAccess.NETWORKS, networks)
+                        : PolicyEntry.addAll(PolicyKeys.FIREWALL_ADMIN_NETWORKS, networks)
                                 .step("list the network from which you connect in the policy"));
     }
 

@@ -121,8 +121,8 @@ record LoginForecast(TargetPlan target, Assignment node, AdminLogins before) {
     private List<AccessPath> addedKeys() {
         List<AccessPath> added = new ArrayList<>();
         if (target.checks().stream().anyMatch(planned -> planned.check().id().equals(AdminHandover.CHECK))) {
-            for (Admin admin : node.policy().host().accounts()) {
-                if (!node.policy().host().held().contains(admin.name())) {
+            for (Admin admin : node.policy().adminAccounts()) {
+                if (!node.policy().heldAccounts().contains(admin.name())) {
                     admin.fingerprints().forEach(key -> added.add(AccessPath.login(admin.name(), key)));
                 }
             }

@@ -3,6 +3,7 @@ package holdfast.operation.fix;
 import holdfast.base.text.Clean;
 import holdfast.inventory.Assignment;
 import holdfast.model.accounts.RecentClient;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.operation.access.Reversal;
 import holdfast.operation.fix.Lockouts.Objection;
 import holdfast.operation.fix.PlanException.RefusalReason;
@@ -67,7 +68,7 @@ public final class OperatorGuard {
     /** Returns a target that names the operator's login as such, and tries no login for which holdfast has no key. */
     TargetPlan adapted(TargetPlan target) {
         TargetPlan possible = target.with(node -> lacksAdminKey(node)
-                ? new Assignment(node.target(), node.policy().withBreakGlass(List.of()))
+                ? new Assignment(node.target(), node.policy().with(PolicyKeys.SSHD_BREAK_GLASS, List.of()))
                 : node);
         Optional<RecentClient> login = run.flatMap(local -> local.session().client());
         if (login.isEmpty()) {

@@ -181,7 +181,7 @@ final class Preconditions {
 
     /** A run that logs in with the account needs no other key to verify it. */
     private Optional<RefusalReason> adminKey(Scan.Seen seen) {
-        Optional<Admin> own = seen.assignment().policy().host().accountOf(login(seen));
+        Optional<Admin> own = seen.assignment().policy().adminAccountOf(login(seen));
         if (own.isEmpty()) {
             return Optional.empty();
         }
@@ -223,11 +223,10 @@ final class Preconditions {
                     : Optional.of(RefusalReason.of(FixObstacles.noOutsideLogin()));
         }
         List<String> users = FixObstacles.breakGlassUsers(policy, login(seen));
-        Optional<String> verified = policy.host()
-                .accountOf(login(seen))
+        Optional<String> verified = policy.adminAccountOf(login(seen))
                 .map(Admin::name)
                 .filter(admin -> handover(seen).isReady() || Logins.isBreakGlass(login(seen), admin));
-        Optional<String> own = policy.host().accountOf(login(seen)).map(Admin::name);
+        Optional<String> own = policy.adminAccountOf(login(seen)).map(Admin::name);
         Optional<RefusalReason> unready = own.flatMap(admin -> handover(seen)
                 .obstacle()
                 .map(obstacle -> new RefusalReason(

@@ -5,6 +5,7 @@ import holdfast.model.access.AccessList;
 import holdfast.model.access.ClusterAccess;
 import holdfast.model.access.Principal;
 import holdfast.model.access.UserConfig;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.operation.token.TokenRow;
 import holdfast.remote.session.Sessions;
 import java.util.ArrayList;
@@ -25,7 +26,7 @@ final class Dependents {
             AccessPlan plan) {
         long now = sessions.time().instant().getEpochSecond();
         UserConfig config = access.files().config();
-        Optional<AccessList> list = polled.policy().access().list(access.names());
+        Optional<AccessList> list = polled.policy().accessList(access.names());
         List<String> notes = new ArrayList<>();
         for (TokenRow row : TokenRow.of(access, polled.log(), list, now)) {
             if (row.token().user().equals(user.id())) {
@@ -48,7 +49,7 @@ final class Dependents {
         config.groupsOf(user.id()).stream()
                 .filter(group -> group.members().size() == 1)
                 .forEach(group -> notes.add("group @%s will have no members".formatted(group.name())));
-        if (polled.policy().access().administrators().contains(user.id())
+        if (polled.policy().get(PolicyKeys.ACCESS_ADMINISTRATORS).contains(user.id())
                 || list.stream()
                         .flatMap(approved -> approved.users().stream())
                         .anyMatch(entry -> entry.id().equals(user.id()) && entry.enabled())) {

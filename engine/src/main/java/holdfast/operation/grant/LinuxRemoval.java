@@ -75,7 +75,7 @@ public record LinuxRemoval(List<String> accounts, List<String> keys) {
      */
     void plan(Member member, Traces traces, NodeKeys found, Set<String> shared, Sessions sessions, AccessPlan plan) {
         plan.refusals().addAll(objections(member, traces, found));
-        if (member.node().policy().host().allAdminKeys().stream().anyMatch(key -> keys.contains(key.fingerprint()))) {
+        if (member.node().policy().allAdminKeys().stream().anyMatch(key -> keys.contains(key.fingerprint()))) {
             plan.followUps()
                     .add(FollowUp.step(
                             "remove the key from host.admins or host.admin_keys in the policy, or a fix will add it again",

@@ -6,6 +6,7 @@ import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
 import holdfast.inventory.Assignment;
 import holdfast.model.access.Principal;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.proxmox.ApiEndpoint;
 import holdfast.model.proxmox.PmxcfsMount;
 import holdfast.operation.token.ApiCall;
@@ -44,7 +45,7 @@ record SessionCall(Assignment node, Principal user) {
 
     private Verification request(
             int expected, String path, String suffix, Collection<String> privileges, String claim) {
-        int port = node.policy().pveproxy().port();
+        int port = node.policy().get(PolicyKeys.PVEPROXY_PORT);
         String script = ApiEndpoint.address(port)
                 + "port=%d user=%s path=%s suffix=%s\n"
                         .formatted(

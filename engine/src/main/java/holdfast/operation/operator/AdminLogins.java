@@ -8,6 +8,7 @@ import holdfast.model.accounts.Accounts;
 import holdfast.model.accounts.NodeKeys;
 import holdfast.model.accounts.SudoRules;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.policy.RootLogin;
 import holdfast.model.service.SshdAdmission;
 import holdfast.remote.node.NodeException;
@@ -142,7 +143,7 @@ public record AdminLogins(
     /** Returns an address of each admin network that has one outside the cluster. */
     public static List<Cidr> adminAddresses(LocalRun run, Policy policy) {
         List<Cidr> samples = new ArrayList<>();
-        for (Cidr network : policy.firewall().adminNetworks()) {
+        for (Cidr network : policy.get(PolicyKeys.FIREWALL_ADMIN_NETWORKS)) {
             Stream.concat(Cidr.parse(network.sample()).stream(), network.boundaries().stream())
                     .filter(address -> network.covers(address) && !run.isInside(address))
                     .findFirst()
@@ -171,13 +172,14 @@ public record AdminLogins(
 
     private boolean isInPolicy(SshdAdmission login) {
         String user = login.path().user();
-        Policy.Sshd sshd = policy.sshd();
+
         if (login.byPassword()) {
-            return sshd.passwordAuthentication() || sshd.exceptions().allowsPassword(user, login.source());
+            return policy.get(PolicyKeys.SSHD_PASSWORD_AUTHENTICATION)
+                    || policy.loginExceptions().allowsPassword(user, login.source());
         }
         if (user.equals("root")) {
-            return sshd.rootLogin() != RootLogin.NO
-                    || login.source().isWithin(sshd.exceptions().rootFrom());
+            return policy.get(PolicyKeys.SSHD_ROOT_LOGIN) != RootLogin.NO
+                    || login.source().isWithin(policy.loginExceptions().rootFrom());
         }
         return policy.loginUsers().contains(user);
     }

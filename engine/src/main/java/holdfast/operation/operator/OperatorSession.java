@@ -66,9 +66,8 @@ public record OperatorSession(Kind kind, Optional<Cidr> source, Optional<Ssh> ss
      * than SSH does, so after a web shell a personal key is enough.
      */
     public Optional<Cidr> requiredSource(List<AccessPath> logins, Policy policy) {
-        List<String> personalKeys = policy.host().allAdminKeys().stream()
-                .map(PublicKeyLine::fingerprint)
-                .toList();
+        List<String> personalKeys =
+                policy.allAdminKeys().stream().map(PublicKeyLine::fingerprint).toList();
         boolean arePersonal = logins.stream().allMatch(login -> personalKeys.contains(login.method()));
         return kind == Kind.WEB_SHELL && arePersonal ? Optional.empty() : computer();
     }

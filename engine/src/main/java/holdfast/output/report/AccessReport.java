@@ -9,7 +9,7 @@ import holdfast.model.access.AccessImpact;
 import holdfast.model.access.AccessList;
 import holdfast.model.access.AccessMatrix;
 import holdfast.model.access.ClusterAccess;
-import holdfast.model.policy.PolicyKeys;
+import holdfast.model.policy.AccessListFormat;
 import holdfast.remote.probe.Reading;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
@@ -210,7 +210,8 @@ public final class AccessReport {
     /** Renders access lists as a policy file in YAML or JSON. */
     public static String policy(AccessRun run, List<AccessList> lists, boolean json) {
         Map<String, Object> policy = Map.of(
-                "access", Map.of("lists", lists.stream().map(PolicyKeys::plain).toList()));
+                "access",
+                Map.of("lists", lists.stream().map(AccessListFormat::plain).toList()));
         if (json) {
             return JsonMapper.shared().writerWithDefaultPrettyPrinter().writeValueAsString(policy) + "\n";
         }

@@ -16,6 +16,7 @@ import holdfast.model.fact.linux.FileFact;
 import holdfast.model.fact.linux.SysctlFact;
 import holdfast.model.policy.Policies;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.model.proxmox.NodeFacts;
 import holdfast.remote.node.Target;
 import holdfast.remote.probe.LoginUsed;
@@ -87,7 +88,7 @@ final class AssessorTest {
         public Verdict evaluate(String value, Policy policy) {
             evaluated.add(value);
             return value.contains("bad")
-                    ? Verdict.fail("%s with version %s", value, policy.checksVersion())
+                    ? Verdict.fail("%s with version %s", value, policy.get(PolicyKeys.CHECKS_VERSION))
                     : Verdict.pass("%s", value);
         }
     }

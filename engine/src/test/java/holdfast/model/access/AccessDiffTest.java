@@ -9,6 +9,7 @@ import holdfast.base.yaml.YamlWriter;
 import holdfast.model.access.AccessDiff.Difference;
 import holdfast.model.access.AccessDiff.Kind;
 import holdfast.model.access.AccessDiff.ObjectType;
+import holdfast.model.policy.AccessListFormat;
 import holdfast.model.policy.Policies;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyKeys;
@@ -55,12 +56,12 @@ final class AccessDiffTest {
 
     /** Returns the list after a round trip through a policy file. */
     private static AccessList adopted(AccessList list) {
-        String yaml = YamlWriter.write(Map.of("access", Map.of("lists", List.of(PolicyKeys.plain(list)))));
+        String yaml = YamlWriter.write(Map.of("access", Map.of("lists", List.of(AccessListFormat.plain(list)))));
         Problems problems = new Problems();
         Policy policy = Policies.of(Yaml.read("access.yml", yaml, problems).orElseThrow(), problems)
                 .base();
         assertThat(problems.list()).as(yaml).isEmpty();
-        return policy.access().lists().get(0);
+        return policy.get(PolicyKeys.ACCESS_LISTS).get(0);
     }
 
     // ------------------------------------------------------------------ round trip

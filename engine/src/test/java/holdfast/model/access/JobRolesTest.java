@@ -25,8 +25,7 @@ final class JobRolesTest {
                 .hosts()
                 .getFirst()
                 .policy()
-                .access()
-                .list(List.of("lab"))
+                .accessList(List.of("lab"))
                 .orElseThrow()
                 .roles();
 

@@ -85,8 +85,8 @@ final class ApprovedAccessTest {
         decided.addAll(List.of(OTHERS.strip().split("\\s+")));
 
         assertThat(PolicyKeys.all())
-                .map(PolicyKeys.Key::path)
-                .as("if a fix would end an access without this key, add it to ApprovedAccess.of, addTo and APPROVING;"
+                .map(PolicyKey::path)
+                .as("if a fix would end an access without this key, add it to ApprovedAccess.of and APPROVING;"
                         + " otherwise add it to OTHERS")
                 .containsExactlyInAnyOrderElementsOf(decided);
     }
@@ -106,8 +106,8 @@ final class ApprovedAccessTest {
         for (ApprovedAccess approval : approvals) {
             List<ApprovedAccess> added = ApprovedAccess.of(approval.addTo(other));
             // An account is only tolerated as a user with root access, so that no fix creates it.
-            if (approval.value() instanceof Admin || approval.key().equals("sshd.break_glass")) {
-                assertThat(added).contains(new ApprovedAccess("host.root_users", "ops"));
+            if (approval.value() instanceof Admin || approval.key() == PolicyKeys.SSHD_BREAK_GLASS) {
+                assertThat(added).contains(new ApprovedAccess(PolicyKeys.HOST_ROOT_USERS, "ops"));
             } else {
                 assertThat(added).contains(approval);
             }

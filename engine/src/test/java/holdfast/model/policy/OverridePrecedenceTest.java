@@ -24,9 +24,9 @@ final class OverridePrecedenceTest {
     @Test
     void hostBeatsGroupInAnyOrderAndListsExtend() {
         for (String entries : List.of(HOST + GROUP, GROUP + HOST)) {
-            Policy.Sshd sshd = forHost("overrides:\n" + entries).base().sshd();
-            assertThat(sshd.passwordAuthentication()).isFalse();
-            assertThat(sshd.exceptions().rootFrom()).hasSize(2);
+            Policy policy = forHost("overrides:\n" + entries).base();
+            assertThat(policy.get(PolicyKeys.SSHD_PASSWORD_AUTHENTICATION)).isFalse();
+            assertThat(policy.loginExceptions().rootFrom()).hasSize(2);
         }
     }
 
@@ -54,7 +54,7 @@ final class OverridePrecedenceTest {
         Policies policies = forHost(
                 "sshd: { root_login_from: [192.0.2.1] }\noverrides: { pve1: { sshd: { root_login_from: [] } } }");
 
-        assertThat(policies.base().sshd().exceptions().rootFrom()).hasSize(1);
+        assertThat(policies.base().get(PolicyKeys.SSHD_ROOT_LOGIN_FROM)).hasSize(1);
         assertThat(policies.notices()).singleElement().asString().contains("sshd.root_login_from", "holdfast: map");
     }
 }

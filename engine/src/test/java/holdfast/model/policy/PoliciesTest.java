@@ -11,11 +11,14 @@ import holdfast.base.yaml.Value;
 import holdfast.base.yaml.Yaml;
 import holdfast.testkit.Pem;
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -31,21 +34,43 @@ final class PoliciesTest {
     void baselineHasDocumentedDefaults() {
         Policy policy = Policies.builtIn().base();
 
-        assertThat(policy.profile()).isEqualTo("baseline");
-        assertThat(policy.sshd().rootLogin()).isEqualTo(RootLogin.NO);
-        assertThat(policy.sshd().rootLoginFromPeers()).isEqualTo(RootLogin.PROHIBIT_PASSWORD);
-        assertThat(policy.time()).isEqualTo(new Policy.Time(List.of(), 100, 500));
-        assertThat(policy.pveproxy().port()).isEqualTo(8006);
-        assertThat(policy.firewall().inputPolicy()).isEqualTo(InputPolicy.DROP);
-        assertThat(policy.certificates()).isEqualTo(new Policy.Certificates(30, 7, false, List.of(), CaFile.NONE));
-        assertThat(policy.cluster()).isEqualTo(new Policy.Cluster(true, 1, 1, 5));
+        assertThat(policy.get(PolicyKeys.PROFILE)).isEqualTo("baseline");
+        assertThat(policy.get(PolicyKeys.SSHD_ROOT_LOGIN)).isEqualTo(RootLogin.NO);
+        assertThat(policy.get(PolicyKeys.SSHD_ROOT_LOGIN_FROM_PEERS)).isEqualTo(RootLogin.PROHIBIT_PASSWORD);
+        assertThat(policy.get(PolicyKeys.TIME_SERVERS)).isEmpty();
+        assertThat(policy.get(PolicyKeys.TIME_MAX_OFFSET_MS)).isEqualTo(100);
+        assertThat(policy.get(PolicyKeys.TIME_MAX_SKEW_MS)).isEqualTo(500);
+        assertThat(policy.get(PolicyKeys.PVEPROXY_PORT)).isEqualTo(8006);
+        assertThat(policy.get(PolicyKeys.FIREWALL_INPUT_POLICY)).isEqualTo(InputPolicy.DROP);
+        assertThat(policy.get(PolicyKeys.CERTIFICATES_WARN_DAYS)).isEqualTo(30);
+        assertThat(policy.get(PolicyKeys.CERTIFICATES_FAIL_DAYS)).isEqualTo(7);
+        assertThat(policy.get(PolicyKeys.CERTIFICATES_REQUIRE_TRUSTED)).isFalse();
+        assertThat(policy.get(PolicyKeys.CERTIFICATES_NAMES)).isEmpty();
+        assertThat(policy.get(PolicyKeys.CERTIFICATES_CA_FILE)).isEqualTo(CaFile.NONE);
+        assertThat(policy.get(PolicyKeys.CLUSTER_REQUIRE_QUORUM)).isTrue();
+        assertThat(policy.get(PolicyKeys.CLUSTER_MIN_MARGIN)).isEqualTo(1);
+        assertThat(policy.get(PolicyKeys.CLUSTER_MIN_LINKS)).isEqualTo(1);
+        assertThat(policy.get(PolicyKeys.CLUSTER_MAX_LATENCY_MS)).isEqualTo(5);
     }
 
     @Test
     void everyProfileSetsEveryKey() {
         for (String profile : PolicyKeys.PROFILES) {
-            assertThat(Policies.builtIn(profile).base().profile()).isEqualTo(profile);
+            assertThat(Policies.builtIn(profile).base().get(PolicyKeys.PROFILE)).isEqualTo(profile);
         }
+    }
+
+    @Test
+    void constantOfEachKeyIsNamedAfterItsPath() throws IllegalAccessException {
+        List<PolicyKey<?>> declared = new ArrayList<>();
+        for (Field field : PolicyKeys.class.getFields()) {
+            if (field.get(null) instanceof PolicyKey<?> key) {
+                assertThat(field.getName())
+                        .isEqualTo(key.path().replace('.', '_').toUpperCase(Locale.ROOT));
+                declared.add(key);
+            }
+        }
+        assertThat(declared).containsExactlyInAnyOrderElementsOf(PolicyKeys.all());
     }
 
     @Test
@@ -56,8 +81,10 @@ final class PoliciesTest {
         Policy policy = file.merge(yaml("time: {servers: [b.example.com]}"), problems);
 
         assertThat(problems.list()).isEmpty();
-        assertThat(policy.time()).isEqualTo(new Policy.Time(List.of("b.example.com"), 70, 100));
-        assertThat(policy.certificates().warnDays()).isEqualTo(45);
+        assertThat(policy.get(PolicyKeys.TIME_SERVERS)).isEqualTo(List.of("b.example.com"));
+        assertThat(policy.get(PolicyKeys.TIME_MAX_OFFSET_MS)).isEqualTo(70);
+        assertThat(policy.get(PolicyKeys.TIME_MAX_SKEW_MS)).isEqualTo(100);
+        assertThat(policy.get(PolicyKeys.CERTIFICATES_WARN_DAYS)).isEqualTo(45);
     }
 
     @Test
@@ -75,9 +102,11 @@ final class PoliciesTest {
         Policy policy = Policies.read(List.of(one, two, three), problems).base();
 
         assertThat(problems.list()).isEmpty();
-        assertThat(policy.time()).isEqualTo(new Policy.Time(List.of("b.example.com"), 70, 100));
-        assertThat(policy.access().rootDays()).isEqualTo(3);
-        assertThat(policy.access().lists())
+        assertThat(policy.get(PolicyKeys.TIME_SERVERS)).isEqualTo(List.of("b.example.com"));
+        assertThat(policy.get(PolicyKeys.TIME_MAX_OFFSET_MS)).isEqualTo(70);
+        assertThat(policy.get(PolicyKeys.TIME_MAX_SKEW_MS)).isEqualTo(100);
+        assertThat(policy.get(PolicyKeys.ACCESS_ROOT_DAYS)).isEqualTo(3);
+        assertThat(policy.get(PolicyKeys.ACCESS_LISTS))
                 .extracting(holdfast.model.access.AccessList::cluster)
                 .containsExactly(java.util.Optional.of("b"));
         assertThat(Policies.read(List.of(), problems).base())
@@ -137,18 +166,22 @@ final class PoliciesTest {
         Policies file = Policies.of(yaml("certificates: {warn_days: 33}"), problems);
         Policy policy = file.merge(yaml("profile: enhanced"), problems);
 
-        assertThat(policy.certificates()).isEqualTo(new Policy.Certificates(33, 14, true, List.of(), CaFile.NONE));
+        assertThat(policy.get(PolicyKeys.CERTIFICATES_WARN_DAYS)).isEqualTo(33);
+        assertThat(policy.get(PolicyKeys.CERTIFICATES_FAIL_DAYS)).isEqualTo(14);
+        assertThat(policy.get(PolicyKeys.CERTIFICATES_REQUIRE_TRUSTED)).isTrue();
+        assertThat(policy.get(PolicyKeys.CERTIFICATES_NAMES)).isEmpty();
+        assertThat(policy.get(PolicyKeys.CERTIFICATES_CA_FILE)).isEqualTo(CaFile.NONE);
     }
 
     @Test
     void yamlBooleansMeanYesAndNo() {
         for (String no : List.of("no", "false", "off", "'no'")) {
             assertThat(read("sshd: {root_login: " + no + ", password_authentication: " + no + "}")
-                            .sshd()
-                            .rootLogin())
+                            .get(PolicyKeys.SSHD_ROOT_LOGIN))
                     .isEqualTo(RootLogin.NO);
         }
-        assertThat(read("sshd: {root_login: yes}").sshd().rootLogin()).isEqualTo(RootLogin.YES);
+        assertThat(read("sshd: {root_login: yes}").get(PolicyKeys.SSHD_ROOT_LOGIN))
+                .isEqualTo(RootLogin.YES);
     }
 
     @Test
@@ -160,7 +193,7 @@ final class PoliciesTest {
     @Test
     void waiverIsParsed() {
         assertThat(read("waivers: [{check: a.b, nodes: ['pve*'], reason: r, owner: o, expires: 2027-01-31}]")
-                        .waivers())
+                        .get(PolicyKeys.WAIVERS))
                 .containsExactly(new Waiver("a.b", List.of("pve*"), "r", "o", LocalDate.of(2027, 1, 31)));
     }
 
@@ -238,8 +271,8 @@ final class PoliciesTest {
     @Test
     void perRunConsentIsNotPartOfReportedPolicy() {
         Policy policy = read("access: { administrators: [alice@pve] }");
-        assertThat(policy.access().revokeInUse()).isFalse();
-        assertThat(policy.revokingInUse().access().revokeInUse()).isTrue();
+        assertThat(policy.revokesInUse()).isFalse();
+        assertThat(policy.revokingInUse().revokesInUse()).isTrue();
         assertThat(Policies.canonical(policy.revokingInUse())).isEqualTo(Policies.canonical(policy));
     }
 
@@ -292,7 +325,7 @@ final class PoliciesTest {
             Policy read = Policies.read(List.of(policy), problems).base();
             if (one.getValue().isEmpty()) {
                 assertThat(problems.list()).isEmpty();
-                assertThat(read.certificates().caFile().authorities())
+                assertThat(read.get(PolicyKeys.CERTIFICATES_CA_FILE).authorities())
                         .hasSize(one.getKey().isEmpty() ? 0 : 1);
             } else {
                 assertThat(problems.list().toString()).contains("policy.yml:1", "certificates.ca_file", one.getValue());

@@ -59,12 +59,17 @@ final class PolicyEditorTest {
 
     static Stream<String> lists() {
         return PolicyKeys.all().stream()
-                .map(PolicyKeys.Key::path)
-                .filter(key -> PolicyEntry.set(key, "").isList());
+                .map(PolicyKey::path)
+                .filter(key ->
+                        PolicyEntry.set(PolicyKeys.find(key).orElseThrow(), "").isList());
     }
 
     private static IntFunction<String> itemsOf(String key) {
-        if (PolicyEntry.set(key, "").definition().orElseThrow().type() instanceof ValueSyntax.ListOf(var item)) {
+        if (PolicyEntry.set(PolicyKeys.find(key).orElseThrow(), "")
+                        .definition()
+                        .orElseThrow()
+                        .syntax()
+                instanceof ValueSyntax.ListOf(var item)) {
             return TEXTS.stream()
                     .filter(text -> item.validationError(text.apply(1)).isEmpty())
                     .findFirst()
@@ -137,7 +142,7 @@ final class PolicyEditorTest {
 
     @Test
     void oneSourceLeavesOnePortOfAService() {
-        String key = PrivateService.KEY;
+        String key = PolicyKeys.FIREWALL_PRIVATE_SERVICES.path();
         PolicyFiles files = new PolicyFiles(
                 List.of("policy.yml"),
                 List.of(
@@ -147,7 +152,7 @@ final class PolicyEditorTest {
                 files, Operation.REMOVE, key, "{protocol: 6, ports: [81], from: [10.0.0.2/32]}", PolicyTarget.ALL);
 
         assertThat(ApprovedAccess.of(files.read(new Problems()).base()))
-                .filteredOn(access -> access.key().equals(key))
+                .filteredOn(access -> access.key().path().equals(key))
                 .map(access -> access.toString().substring(key.length() + 2))
                 .containsExactlyInAnyOrder("tcp 80 from 10.0.0.1", "tcp 80 from 10.0.0.2", "tcp 81 from 10.0.0.1");
     }

@@ -16,11 +16,11 @@ final class PolicyPages {
     static Map<String, Object> jsonSchema() {
         Policy baseline = Policies.builtIn().base();
         Map<String, Object> properties = new LinkedHashMap<>();
-        for (PolicyKeys.Key key : PolicyKeys.all()) {
+        for (PolicyKey<?> key : PolicyKeys.all()) {
             Map<String, Object> schema = new LinkedHashMap<>();
             schema.put("description", key.doc());
-            schema.putAll(schema(key.type()));
-            schema.put("default", key.get().apply(baseline));
+            schema.putAll(schema(key.syntax()));
+            schema.put("default", key.plain(baseline));
             if (key.section().isEmpty()) {
                 properties.put(key.name(), schema);
             } else {
@@ -121,14 +121,14 @@ final class PolicyPages {
                 date.put("type", "string");
                 date.put("pattern", "^[0-9]{4}-[0-9]{2}-[0-9]{2}$");
                 Map<String, Object> properties = new LinkedHashMap<>();
-                for (String key : PolicyKeys.WAIVER_KEYS) {
+                for (String key : ValueSyntax.Waivers.REQUIRED) {
                     properties.put(key, key.equals("nodes") ? nodes : key.equals("expires") ? date : text);
                 }
                 properties.put("subjects", nodes);
                 Map<String, Object> waiver = new LinkedHashMap<>();
                 waiver.put("type", "object");
                 waiver.put("additionalProperties", false);
-                waiver.put("required", PolicyKeys.WAIVER_KEYS);
+                waiver.put("required", ValueSyntax.Waivers.REQUIRED);
                 waiver.put("properties", properties);
                 schema.put("type", "array");
                 schema.put("items", waiver);
@@ -187,17 +187,17 @@ final class PolicyPages {
                 | Key | Values | `baseline` | `enhanced` | Meaning |
                 | --- | --- | --- | --- | --- |
                 """);
-        for (PolicyKeys.Key key : PolicyKeys.all()) {
+        for (PolicyKey<?> key : PolicyKeys.all()) {
             page.append("| `%s` | %s | `%s` | `%s` | %s |\n"
                     .formatted(
                             key.path(),
-                            key.type().expected().replace("|", "\\|"),
-                            key.get().apply(baseline),
-                            key.get().apply(enhanced),
+                            key.syntax().expected().replace("|", "\\|"),
+                            key.plain(baseline),
+                            key.plain(enhanced),
                             key.doc()));
         }
-        for (PolicyKeys.Key key : PolicyKeys.all()) {
-            if (key.type() instanceof ValueSyntax.Maps maps) {
+        for (PolicyKey<?> key : PolicyKeys.all()) {
+            if (key.syntax() instanceof ValueSyntax.Maps maps) {
                 table(page, key.path(), maps);
             }
         }

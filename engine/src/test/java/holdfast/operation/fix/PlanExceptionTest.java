@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.model.policy.PolicyEntries;
 import holdfast.model.policy.PolicyEntry;
+import holdfast.model.policy.PolicyKeys;
 import holdfast.operation.fix.PlanException.RefusalReason;
 import holdfast.remote.remedy.Advice;
 import java.util.List;
@@ -28,8 +29,8 @@ final class PlanExceptionTest {
 
     @Test
     void mergedPolicyEntriesStayEntries() {
-        PolicyEntry first = PolicyEntry.add("sshd.break_glass", "ann");
-        PolicyEntry second = PolicyEntry.add("sshd.break_glass", "bob");
+        PolicyEntry first = PolicyEntry.add(PolicyKeys.SSHD_BREAK_GLASS, "ann");
+        PolicyEntry second = PolicyEntry.add(PolicyKeys.SSHD_BREAK_GLASS, "bob");
         assertThat(merged(List.of(first.step("add")), List.of(second.step("add"))))
                 .map(PolicyEntries::of)
                 .containsExactly(List.of(first, second));

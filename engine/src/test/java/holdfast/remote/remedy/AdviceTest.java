@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import holdfast.audit.check.AdviceReader;
 import holdfast.model.policy.PolicyEntries;
 import holdfast.model.policy.PolicyEntry;
+import holdfast.model.policy.PolicyKeys;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -34,7 +35,7 @@ final class AdviceTest {
 
     @Test
     void policyCommandsAtTheEndOfAStepOfACheckFileAreEntries() {
-        PolicyEntry entry = PolicyEntry.add("sshd.break_glass", "ann");
+        PolicyEntry entry = PolicyEntry.add(PolicyKeys.SSHD_BREAK_GLASS, "ann");
         for (String lead : List.of("", "add the user:\n", "first decide\n")) {
             Advice step = AdviceReader.ofCheckFile(lead + entry.command());
             assertThat(PolicyEntries.of(step)).containsExactly(entry);
