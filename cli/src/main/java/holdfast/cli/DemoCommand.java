@@ -2,10 +2,10 @@ package holdfast.cli;
 
 import holdfast.base.problem.ExitCode;
 import holdfast.cli.console.Environment;
+import holdfast.cli.console.ProgramName;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.ColourOption;
-import holdfast.cli.options.RunOptions;
 import holdfast.cli.settings.Settings;
 import holdfast.lab.embedded.SimulatedCluster;
 import holdfast.output.store.ExecutableDirectory;
@@ -52,7 +52,7 @@ final class DemoCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         System.setProperty(Settings.PROPERTY, "none");
-        String program = RunOptions.program();
+        String program = ProgramName.asTyped();
         prepare();
         try (SimulatedCluster cluster = SimulatedCluster.start(3).withoutTcpDelays()) {
             cluster.closeAtExit();

@@ -11,6 +11,7 @@ import holdfast.cli.console.Environment;
 import holdfast.cli.console.LoginPrompts;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.OutputFile;
+import holdfast.cli.console.ProgramName;
 import holdfast.cli.console.Prompts;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
@@ -37,7 +38,6 @@ import holdfast.cli.inventory.OverrideRepair;
 import holdfast.cli.operation.Confirmation;
 import holdfast.cli.options.ColourOption;
 import holdfast.cli.options.InventoryOptions;
-import holdfast.cli.options.RunOptions;
 import holdfast.cli.options.SshOptionGroup;
 import holdfast.cli.options.StoreOptions;
 import holdfast.cli.scan.ScanCommand;
@@ -280,7 +280,7 @@ final class InitCommand implements Callable<Integer> {
         offerTrust(project, /* isOwn= */ false, prompts);
         println("The baseline is unchanged. After the fix, review the differences of all clusters, and approve them:");
         println("  %1$s scan --since approved\n  %1$s approve last --why %2$s"
-                .formatted(RunOptions.program(), Shell.quote("added " + String.join(", ", added.names()))));
+                .formatted(ProgramName.asTyped(), Shell.quote("added " + String.join(", ", added.names()))));
         return finish(project, existing.ownFleet(), /* needsBaseline= */ false);
     }
 
@@ -555,7 +555,7 @@ final class InitCommand implements Callable<Integer> {
         println("");
         if (force && !needsBaseline) {
             println("The baseline is unchanged. To review the differences: %s scan --since approved"
-                    .formatted(RunOptions.program()));
+                    .formatted(ProgramName.asTyped()));
         }
         if (needsBaseline
                 && fleet.isAdopted()
@@ -566,7 +566,7 @@ final class InitCommand implements Callable<Integer> {
                                 .map(Setting::value))) {
             println("next: record the baseline in the project's directory, where its limit applies:");
             println("  cd %s && %s init --trust"
-                    .formatted(Shell.word(project.directory().toString()), RunOptions.program()));
+                    .formatted(Shell.word(project.directory().toString()), ProgramName.asTyped()));
             return ExitCode.INCOMPLETE;
         }
         InventoryOptions files = inventory.options(environment, fleet, existing.isTrusted());
@@ -590,7 +590,7 @@ final class InitCommand implements Callable<Integer> {
         }
         if (terminal.canPrompt() && operator.isEmpty() && fleet.dependsOnRoot()) {
             println("warning: the policy has no administrator account, so holdfast fix cannot harden SSH.");
-            println("To add one: %s init --admin-user NAME".formatted(RunOptions.program()));
+            println("To add one: %s init --admin-user NAME".formatted(ProgramName.asTyped()));
         }
         new BackupTrial(ssh, new Notices(environment, false), terminal).run(fleet, surveyed);
         new NextCommands(ssh, store, inventory, terminal.out()).print(project, fleet, surveyed, operator.isPresent());

@@ -6,9 +6,9 @@ import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
+import holdfast.cli.console.ProgramName;
 import holdfast.cli.console.Text;
 import holdfast.cli.options.FormatOption;
-import holdfast.cli.options.RunOptions;
 import holdfast.inventory.Host;
 import holdfast.model.access.ClusterAccess;
 import holdfast.model.access.TemporaryRole;
@@ -81,7 +81,7 @@ public final class AccessGrantsCommand implements Callable<Integer> {
             out.println(json(rows, unread.isEmpty()));
         } else if (!rows.isEmpty()) {
             table(rows).forEach(out::println);
-            out.println("to end one early: %s access revoke GRANT".formatted(RunOptions.program()));
+            out.println("to end one early: %s access revoke GRANT".formatted(ProgramName.asTyped()));
         } else if (unread.isEmpty()) {
             out.println("no active grants");
         }

@@ -10,9 +10,9 @@ import holdfast.base.text.Shell;
 import holdfast.checks.Facts;
 import holdfast.checks.Library;
 import holdfast.cli.console.Environment;
+import holdfast.cli.console.ProgramName;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.CheckSources;
-import holdfast.cli.options.RunOptions;
 import holdfast.cli.settings.CheckDirectories;
 import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
@@ -108,7 +108,8 @@ final class ChecksNewCommand implements Callable<Integer> {
                 given == null
                         ? "edit it before the next scan or fix, which load it automatically"
                         : "scan and fix load it with --checks-dir " + Shell.word(directory.toString())));
-        out.println(Clean.line("next: %s checks test %s".formatted(RunOptions.program(), Shell.word(file.toString()))));
+        out.println(
+                Clean.line("next: %s checks test %s".formatted(ProgramName.asTyped(), Shell.word(file.toString()))));
         return ExitCode.OK;
     }
 

@@ -6,6 +6,7 @@ import holdfast.base.text.Clean;
 import holdfast.cli.access.AccessOptions;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
+import holdfast.cli.console.ProgramName;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.fix.ChangeOperation;
@@ -16,7 +17,6 @@ import holdfast.cli.operation.ConfirmOptions;
 import holdfast.cli.operation.FleetContext;
 import holdfast.cli.operation.JournaledRun;
 import holdfast.cli.options.DurationConverter;
-import holdfast.cli.options.RunOptions;
 import holdfast.cli.options.StoreOptions;
 import holdfast.inventory.Host;
 import holdfast.operation.fix.Share;
@@ -118,7 +118,7 @@ public final class FirewallObserveCommand implements Callable<Integer> {
 
     private int apply(JournaledRun run, ObservationPlan plan, Terminal screen) throws InterruptedException {
         PrintStream out = screen.out();
-        String program = RunOptions.program();
+        String program = ProgramName.asTyped();
         plan.unread()
                 .forEach((node, why) -> out.println(Clean.line("%s could not be read: %s".formatted(node, why), 600)));
         plan.counting()

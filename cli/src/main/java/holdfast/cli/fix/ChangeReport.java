@@ -9,6 +9,7 @@ import holdfast.cli.console.TypedCommand;
 import holdfast.cli.history.Archive;
 import holdfast.cli.history.ReportData;
 import holdfast.cli.operation.JournaledRun;
+import holdfast.cli.options.ReportFile;
 import holdfast.cli.options.RunOptions;
 import holdfast.cli.scan.ConsoleView;
 import holdfast.cli.scan.HostArguments;
@@ -117,7 +118,7 @@ final class ChangeReport {
             Run found,
             int code,
             Archive archive,
-            List<RunOptions.ReportFile> files,
+            List<ReportFile> files,
             Runnable console) {
         Run run = typed.policy().placed(found);
         journaled.end(code).ifPresent(journaled.fleet().notices());
@@ -126,13 +127,13 @@ final class ChangeReport {
                 format -> options.heading.on(ReportData.of(registry, archive, run, Optional.empty(), format)
                         .withCheckOptions(typed.checkOptions())
                         .withPlan(document));
-        options.printed().ifPresentOrElse(format -> RunOptions.print(screen, format, report.apply(format)), console);
+        options.printed().ifPresentOrElse(format -> ReportFile.print(screen, format, report.apply(format)), console);
         if (options.printed().isPresent()) {
             FixView.editedFiles(done.outcomes())
                     .forEach(file -> journaled.fleet().notices().accept("to commit: " + file));
         }
         if (!journaled.release()) {
-            RunOptions.write(files, report);
+            ReportFile.write(files, report);
         }
         return journaled.exitCode(code, archive);
     }

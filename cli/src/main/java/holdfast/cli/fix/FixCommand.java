@@ -9,6 +9,7 @@ import holdfast.base.text.Shell;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Operator;
+import holdfast.cli.console.ProgramName;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.history.Archive;
@@ -17,6 +18,8 @@ import holdfast.cli.operation.JournaledRun;
 import holdfast.cli.options.CheckSelection;
 import holdfast.cli.options.CheckSources;
 import holdfast.cli.options.InventoryOptions;
+import holdfast.cli.options.ReportFile;
+import holdfast.cli.options.RunIdentity;
 import holdfast.cli.options.RunOptions;
 import holdfast.cli.options.SshOptionGroup;
 import holdfast.cli.options.StoreOptions;
@@ -151,7 +154,7 @@ public final class FixCommand implements Callable<Integer> {
                                 .formatted(Clean.line(key, 80)));
             }
         }
-        List<RunOptions.ReportFile> files = options.files();
+        List<ReportFile> files = options.files();
         if (resume != null && !named.words().isEmpty()) {
             throw new UsageError("--resume uses the hosts of its run; omit HOST, or select some of them with -l");
         }
@@ -207,11 +210,7 @@ public final class FixCommand implements Callable<Integer> {
     }
 
     private int fix(
-            JournaledRun run,
-            Archive archive,
-            FixRequest request,
-            CheckRegistry registry,
-            List<RunOptions.ReportFile> files)
+            JournaledRun run, Archive archive, FixRequest request, CheckRegistry registry, List<ReportFile> files)
             throws InterruptedException {
         FleetContext fleet = run.fleet();
         Scan scan = new Scan(
@@ -220,7 +219,8 @@ public final class FixCommand implements Callable<Integer> {
                         request.readForks(),
                         fleet.notices().progress(),
                         request.templates())
-                .remembering(archive.past(/* deep= */ true).approvedIn(options.series(inventory, selection.words())))
+                .remembering(archive.past(/* deep= */ true)
+                        .approvedIn(RunIdentity.series(options.seriesName(), inventory, selection.words())))
                 .against(request.inventory(), inventory.sources)
                 .forFix();
         InventoryEditor editor =
@@ -277,7 +277,7 @@ public final class FixCommand implements Callable<Integer> {
                         "--resume: run %s applied a saved plan, which a resume would not compare; repeat its command: %s %s"
                                 .formatted(
                                         run.id(),
-                                        RunOptions.program(),
+                                        ProgramName.asTyped(),
                                         run.started().arguments().stream()
                                                 .map(Shell::word)
                                                 .collect(Collectors.joining(" "))));

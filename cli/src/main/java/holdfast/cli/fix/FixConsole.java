@@ -12,12 +12,15 @@ import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
 import holdfast.cli.console.PolicyAdvice;
+import holdfast.cli.console.ProgramName;
 import holdfast.cli.history.Archive;
 import holdfast.cli.operation.Confirmation;
 import holdfast.cli.operation.FleetContext;
 import holdfast.cli.operation.JournaledRun;
 import holdfast.cli.options.CheckSelection;
 import holdfast.cli.options.InventoryOptions;
+import holdfast.cli.options.ReportFile;
+import holdfast.cli.options.RunIdentity;
 import holdfast.cli.options.RunOptions;
 import holdfast.cli.scan.Waivers;
 import holdfast.inventory.Inventory;
@@ -91,9 +94,9 @@ record FixConsole(
     public String retryCommand(Scan.Result scan) {
         // Nothing can be resumed if --limit left out the member that is down, or if a saved plan lacks it.
         if (unreachable(scan).isEmpty() || review.involvesFile()) {
-            return RunOptions.program() + " fix";
+            return ProgramName.asTyped() + " fix";
         }
-        return RunOptions.program() + " fix --resume " + (fixing.confirmation().isDryRun() ? "RUN" : run.id());
+        return ProgramName.asTyped() + " fix --resume " + (fixing.confirmation().isDryRun() ? "RUN" : run.id());
     }
 
     @Override
@@ -106,7 +109,7 @@ record FixConsole(
         DifferenceView unchanged =
                 new DifferenceView(request.reconciles() ? List.of() : differences.all(), differences.unknown());
         PolicyAdvice entries = PolicyAdvice.of(
-                request.inventory(), before, Shell.word(RunOptions.program()), inventory.policyCommandOptions());
+                request.inventory(), before, Shell.word(ProgramName.asTyped()), inventory.policyCommandOptions());
         report.place(entries);
         report.name(unchanged);
         Inventory shared = inventory.withoutExtraVars(request.inventory());
@@ -167,7 +170,7 @@ record FixConsole(
             FixWorkflow.Result<Shown> fixed,
             CheckSelection selection,
             ReconcileOptions reconcile,
-            List<RunOptions.ReportFile> files)
+            List<ReportFile> files)
             throws InterruptedException {
         FleetContext fleet = run.fleet();
         Shown shown = fixed.applied();
@@ -179,7 +182,11 @@ record FixConsole(
             report.omitPasswordOption();
         }
         Run result = run.result(
-                        options.context(fleet.inventory(), fleet.hosts(), registry, selection.words()),
+                        RunIdentity.context(
+                                fleet.inventory(),
+                                fleet.hosts(),
+                                registry,
+                                RunIdentity.series(options.seriesName(), fleet.inventory(), selection.words())),
                         scope.checks(),
                         Changes.onNodes(after.nodes(), done.plan(), done.outcomes()),
                         Changes.onClusters(after.clusters(), done.plan(), done.outcomes()))

@@ -5,9 +5,9 @@ import holdfast.base.text.AdviceLayout;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
+import holdfast.cli.console.ProgramName;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
-import holdfast.cli.options.RunOptions;
 import holdfast.operation.fix.Outcome;
 import holdfast.operation.fix.Stage;
 import holdfast.operation.fix.TargetPlan;
@@ -83,7 +83,7 @@ public final class FixView {
         String unknown = unconfirmed(outcomes, false);
         if (!unknown.isEmpty()) {
             out.println("unknown:     " + unknown);
-            out.println("to find out: %s undo %s --check".formatted(RunOptions.program(), run));
+            out.println("to find out: %s undo %s --check".formatted(ProgramName.asTyped(), run));
         }
         boolean isAllKnown = lost.isEmpty() && unknown.isEmpty();
         if (isAllKnown || outcomes.stream().anyMatch(outcome -> outcome.state() == State.APPLIED)) {
@@ -103,7 +103,7 @@ public final class FixView {
                         .flatMap(plan -> plan.access().nodes().stream())
                         .anyMatch(node -> !node.grants().isEmpty())) {
             out.println("to check:    %s %s   (the restored access may contradict the policy)"
-                    .formatted(RunOptions.program(), scanAfterUndo.orElseThrow()));
+                    .formatted(ProgramName.asTyped(), scanAfterUndo.orElseThrow()));
         }
         editedFiles(outcomes).forEach(file -> out.println("to commit:   " + Clean.line(file)));
         PlanView.remains(applied).forEach(text -> out.println("remains:     " + Clean.line(text, 1000)));
@@ -196,7 +196,7 @@ public final class FixView {
                 .filter(outcome -> outcome.state() != State.APPLIED)
                 .flatMap(outcome -> PlanSteps.checks(outcome.plan()).stream())
                 .anyMatch(check -> !causes.contains(check));
-        String resume = "%s fix --resume %s".formatted(RunOptions.program(), run);
+        String resume = "%s fix --resume %s".formatted(ProgramName.asTyped(), run);
         boolean isCertain =
                 rolledBack.stream().noneMatch(outcome -> outcome.causes().isEmpty());
         if (!isCertain || !hasRest) {
@@ -235,7 +235,7 @@ public final class FixView {
     }
 
     private String undo(String run, List<Outcome> outcomes) {
-        String command = "%s undo %s".formatted(RunOptions.program(), run);
+        String command = "%s undo %s".formatted(ProgramName.asTyped(), run);
         if (outcomes.stream()
                 .anyMatch(outcome -> outcome.state() == State.UNCONFIRMED
                         && outcome.lostAccess().isEmpty())) {
@@ -246,12 +246,12 @@ public final class FixView {
                 .toList();
         if (!applied.isEmpty()
                 && applied.stream().allMatch(outcome -> outcome.plan().isIrreversible())) {
-            return "not possible (for details: %s history %s)".formatted(RunOptions.program(), run);
+            return "not possible (for details: %s history %s)".formatted(ProgramName.asTyped(), run);
         }
         return !applied.isEmpty()
                 ? command
                 : "nothing to %s (for details: %s history %s)"
-                        .formatted(undoing ? "redo" : "undo", RunOptions.program(), run);
+                        .formatted(undoing ? "redo" : "undo", ProgramName.asTyped(), run);
     }
 
     private static String describe(Outcome outcome) {

@@ -9,6 +9,7 @@ import holdfast.base.text.Clean;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Operator;
+import holdfast.cli.console.ProgramName;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.history.Archive;
@@ -17,6 +18,8 @@ import holdfast.cli.history.RunLookup;
 import holdfast.cli.operation.FleetContext;
 import holdfast.cli.operation.JournaledRun;
 import holdfast.cli.options.InventoryOptions;
+import holdfast.cli.options.ReportFile;
+import holdfast.cli.options.RunIdentity;
 import holdfast.cli.options.RunOptions;
 import holdfast.cli.options.SshOptionGroup;
 import holdfast.cli.options.StoreOptions;
@@ -123,7 +126,7 @@ public final class UndoCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         Terminal screen = options.screen.on(terminal);
         options.validate();
-        List<RunOptions.ReportFile> files = options.files();
+        List<ReportFile> files = options.files();
         if (fromNodes && !NodeRecord.isRunId(wanted)) {
             throw new UsageError(
                     "--from-nodes requires a complete run ID; to list them: holdfast history --from-nodes");
@@ -184,7 +187,7 @@ public final class UndoCommand implements Callable<Integer> {
             Inventory inventory,
             List<Assignment> nodes,
             List<String> quorumOverrides,
-            List<RunOptions.ReportFile> files,
+            List<ReportFile> files,
             Path directory) {}
 
     private int undo(JournaledRun run, Archive archive, Inputs in) throws InterruptedException {
@@ -200,7 +203,7 @@ public final class UndoCommand implements Callable<Integer> {
                 options.forks.changes(),
                 Operator.name(),
                 in.quorumOverrides(),
-                "%s undo %s".formatted(RunOptions.program(), undone));
+                "%s undo %s".formatted(ProgramName.asTyped(), undone));
         Plan unguarded = fleet.withProgress(
                 selected.size(),
                 () -> removals.describe(
@@ -250,7 +253,8 @@ public final class UndoCommand implements Callable<Integer> {
                         List.of());
         archive.saveConfigChanges(done.configChanges());
         Run result = run.result(
-                options.context(inventory, fleet.hosts(), registry, ""),
+                RunIdentity.context(
+                        inventory, fleet.hosts(), registry, RunIdentity.series(options.seriesName(), inventory, "")),
                 List.of(),
                 nodes(plan, done.outcomes()),
                 List.of());
@@ -359,7 +363,7 @@ public final class UndoCommand implements Callable<Integer> {
         try {
             RecordedRun own =
                     environment.runs().last(started -> started.directory().equals(Optional.of(directory)));
-            return "; for this directory's latest change, run: %s undo %s".formatted(RunOptions.program(), own.id());
+            return "; for this directory's latest change, run: %s undo %s".formatted(ProgramName.asTyped(), own.id());
         } catch (JournalException e) {
             return "";
         }
@@ -367,11 +371,11 @@ public final class UndoCommand implements Callable<Integer> {
 
     /** Another project's hosts can have the same names. */
     private SinceRun since(RecordedRun run, Archive archive) {
-        String series = RunOptions.fullSeriesOf(archive.runs().seriesOf(run.started()));
+        String series = RunIdentity.fullSeriesOf(archive.runs().seriesOf(run.started()));
         List<RecordedRun> later = journals().stream()
                 .dropWhile(other -> !other.id().equals(run.id()))
                 .skip(1)
-                .filter(other -> RunOptions.fullSeriesOf(archive.runs().seriesOf(other.started()))
+                .filter(other -> RunIdentity.fullSeriesOf(archive.runs().seriesOf(other.started()))
                         .equals(series))
                 .toList();
         return new SinceRun(later, archive.runs().releasesIn(run.id()));

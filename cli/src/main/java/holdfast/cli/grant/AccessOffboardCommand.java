@@ -4,6 +4,7 @@ import holdfast.base.problem.Problems;
 import holdfast.base.text.PublicKeyLine;
 import holdfast.base.text.Shell;
 import holdfast.base.yaml.TextFile;
+import holdfast.cli.console.ProgramName;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.RunOptions;
 import holdfast.model.access.Principal;
@@ -106,7 +107,7 @@ public final class AccessOffboardCommand implements Callable<Integer> {
         linuxUsers.forEach(name -> person.append(" --linux-user ").append(Shell.word(name)));
         sshKeys.forEach(key -> person.append(" --ssh-key ").append(Shell.word(key)));
         NextCommands next = new NextCommands(
-                Shell.word(RunOptions.program()),
+                Shell.word(ProgramName.asTyped()),
                 person.toString(),
                 RunOptions.targetOptions(spec, true),
                 RunOptions.targetOptions(spec, false));

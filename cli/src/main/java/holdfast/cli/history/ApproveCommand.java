@@ -16,7 +16,7 @@ import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.DurationConverter;
-import holdfast.cli.options.RunOptions;
+import holdfast.cli.options.RunIdentity;
 import holdfast.cli.options.StoreOptions;
 import holdfast.output.store.Approval;
 import holdfast.output.store.RunFilter;
@@ -176,7 +176,7 @@ public final class ApproveCommand implements Callable<Integer> {
                                 Clean.line(why, 300)));
         until.ifPresent(end -> terminal.out()
                 .println("  access.review fails from %s on".formatted(end.truncatedTo(ChronoUnit.SECONDS))));
-        String fullSeries = RunOptions.fullSeriesOf(run.context().series());
+        String fullSeries = RunIdentity.fullSeriesOf(run.context().series());
         boolean partial = !fullSeries.equals(run.context().series());
         terminal.out().println("  " + Clean.line(run.context().series(), 300));
         terminal.out()

@@ -5,7 +5,7 @@ import holdfast.audit.result.Run;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Operator;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.options.RunOptions;
+import holdfast.cli.options.RunIdentity;
 import holdfast.cli.options.StoreOptions;
 import holdfast.output.store.StoreException;
 import java.util.List;
@@ -20,7 +20,7 @@ public record Baseline(StoreOptions store, Notices notices) {
             return false;
         }
         try (Archive archive = Archive.existing(store, notices)) {
-            return archive.store().approved(RunOptions.seriesOf(sources)).isPresent();
+            return archive.store().approved(RunIdentity.seriesOf(sources)).isPresent();
         } catch (StoreException e) {
             throw new UsageError(e.why());
         }
@@ -32,7 +32,7 @@ public record Baseline(StoreOptions store, Notices notices) {
             return Optional.empty();
         }
         try (Archive archive = Archive.existing(store, notices)) {
-            return archive.runs().lastOf(RunOptions.seriesOf(sources)).map(RunLookup.ReferenceRun::run);
+            return archive.runs().lastOf(RunIdentity.seriesOf(sources)).map(RunLookup.ReferenceRun::run);
         }
     }
 

@@ -4,10 +4,10 @@ import holdfast.audit.result.TrendPoint;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
 import holdfast.cli.console.Environment;
+import holdfast.cli.console.ProgramName;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.FormatOption;
-import holdfast.cli.options.RunOptions;
 import holdfast.cli.options.StoreOptions;
 import holdfast.operation.journal.JournalDirectory;
 import holdfast.operation.journal.JournalException;
@@ -193,7 +193,7 @@ public final class HistoryCommand implements Callable<Integer> {
             terminal.out()
                     .println(
                             "no runs recorded in " + Clean.line(runs.directory().toString()));
-            terminal.out().println("next: %s scan -i INVENTORY".formatted(RunOptions.program()));
+            terminal.out().println("next: %s scan -i INVENTORY".formatted(ProgramName.asTyped()));
         } else {
             HistoryView view = new HistoryView(terminal, store.typed());
             if (opened.isPresent()) {

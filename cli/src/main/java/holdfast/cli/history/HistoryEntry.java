@@ -1,6 +1,6 @@
 package holdfast.cli.history;
 
-import holdfast.cli.options.RunOptions;
+import holdfast.cli.options.RunIdentity;
 import holdfast.operation.journal.RecordedRun;
 import holdfast.operation.maintenance.RecordedMaintenance;
 import holdfast.output.store.StoredRun;
@@ -77,7 +77,7 @@ record HistoryEntry(
     String project() {
         return stored.map(StoredRun::series)
                 .filter(series -> !series.isEmpty())
-                .or(() -> recorded.map(run -> RunOptions.seriesOf(run.started().inventory())))
+                .or(() -> recorded.map(run -> RunIdentity.seriesOf(run.started().inventory())))
                 .map(ProjectRuns::nameOf)
                 .orElse("");
     }

@@ -4,7 +4,7 @@ import holdfast.audit.check.Severity;
 import holdfast.audit.result.Counts;
 import holdfast.audit.result.Finding;
 import holdfast.base.text.Clean;
-import holdfast.cli.options.RunOptions;
+import holdfast.cli.console.ProgramName;
 import holdfast.operation.journal.Entry;
 import holdfast.operation.journal.RecordedRun;
 import holdfast.operation.maintenance.RecordedMaintenance;
@@ -117,7 +117,7 @@ final class HistoryJson {
         strings(json.putArray("checks"), started.checks());
         json.put("undoes", started.undoes().map(HistoryJson::line).orElse(null));
         stored.ifPresent(known -> stored(json.putObject("stored"), known));
-        json.put("undo", run.canBeUndone() ? RunOptions.program() + " undo " + line(run.id()) : null);
+        json.put("undo", run.canBeUndone() ? ProgramName.asTyped() + " undo " + line(run.id()) : null);
         maintenance.ifPresent(known -> maintenance(json, known));
         ArrayNode targets = json.putArray("targets");
         run.targets().forEach(target -> target(targets.addObject(), run, target));

@@ -4,9 +4,9 @@ import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Operator;
+import holdfast.cli.console.ProgramName;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.options.RunOptions;
 import holdfast.cli.options.StoreOptions;
 import holdfast.operation.journal.JournalDirectory;
 import holdfast.operation.journal.JournalException;
@@ -141,7 +141,7 @@ final class HistoryVerifyCommand implements Callable<Integer> {
             found.head()
                     .ifPresent(digest -> println(
                             "next: save the head digest off this machine, and verify it later with: %s history verify --head "
-                                            .formatted(RunOptions.program())
+                                            .formatted(ProgramName.asTyped())
                                     + digest
                                     + options.typed()));
             return INTACT;

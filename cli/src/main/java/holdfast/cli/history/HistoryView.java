@@ -7,9 +7,9 @@ import holdfast.audit.result.TrendPoint;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
+import holdfast.cli.console.ProgramName;
 import holdfast.cli.console.Sparkline;
 import holdfast.cli.console.Terminal;
-import holdfast.cli.options.RunOptions;
 import holdfast.operation.journal.Entry;
 import holdfast.operation.journal.JournalDirectory;
 import holdfast.operation.journal.RecordedRun;
@@ -96,7 +96,7 @@ final class HistoryView {
             }
             println(line.toString().stripTrailing());
         }
-        println("next: %s history ".formatted(RunOptions.program())
+        println("next: %s history ".formatted(ProgramName.asTyped())
                 + clean(runs.getLast().id())
                 + store);
     }
@@ -192,7 +192,7 @@ final class HistoryView {
                         "approved", "%s by %s: %s".formatted(time(approval.at()), approval.who(), approval.why())));
         field("digest", run.digest());
         if (run.counts().isPresent()) {
-            println("report: %s report show ".formatted(RunOptions.program()) + clean(run.id()) + store);
+            println("report: %s report show ".formatted(ProgramName.asTyped()) + clean(run.id()) + store);
         }
     }
 
@@ -271,12 +271,12 @@ final class HistoryView {
         if (open.isPresent()) {
             println("next: %s maintain %s %s"
                     .formatted(
-                            RunOptions.program(), open.get().needsAbort() ? "--abort" : "--resume", clean(run.id())));
+                            ProgramName.asTyped(), open.get().needsAbort() ? "--abort" : "--resume", clean(run.id())));
             return;
         }
         println(
                 run.canBeUndone() && !undone.keySet().containsAll(run.planned().keySet())
-                        ? "next: %s undo %s".formatted(RunOptions.program(), clean(run.id()))
+                        ? "next: %s undo %s".formatted(ProgramName.asTyped(), clean(run.id()))
                         : "nothing to undo");
     }
 

@@ -3,7 +3,7 @@ package holdfast.cli.history;
 import holdfast.audit.result.Run;
 import holdfast.cli.console.Environment;
 import holdfast.cli.options.InventoryOptions;
-import holdfast.cli.options.RunOptions;
+import holdfast.cli.options.RunIdentity;
 import holdfast.cli.settings.Settings;
 import holdfast.output.store.RunFilter;
 import holdfast.output.store.Store;
@@ -32,12 +32,12 @@ public record ProjectRuns(String series, List<String> inventory) {
             return Optional.empty();
         }
         boolean isPart = Settings.limitOf(sources).isPresent();
-        return Optional.of(new ProjectRuns(RunOptions.seriesOf(sources), isPart ? List.of() : sources));
+        return Optional.of(new ProjectRuns(RunIdentity.seriesOf(sources), isPart ? List.of() : sources));
     }
 
     /** Names the project of a run: its series, without the selection of hosts, frameworks and checks. */
     public static String nameOf(String series) {
-        return RunOptions.fullSeriesOf(series).replaceFirst(" --framework .*", "");
+        return RunIdentity.fullSeriesOf(series).replaceFirst(" --framework .*", "");
     }
 
     /**

@@ -4,7 +4,7 @@ import holdfast.audit.result.Run;
 import holdfast.base.text.Clean;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.options.RunOptions;
+import holdfast.cli.options.RunIdentity;
 import holdfast.inventory.Host;
 import holdfast.operation.journal.Entry;
 import holdfast.output.report.json.JsonReader;
@@ -148,10 +148,10 @@ public final class RunLookup {
                     .map(StoredRun::series)
                     .filter(series -> !series.isEmpty())
                     .findFirst()
-                    .orElseGet(() -> RunOptions.seriesOf(started.inventory()));
+                    .orElseGet(() -> RunIdentity.seriesOf(started.inventory()));
         } catch (StoreException e) {
             notices.error(e.why());
-            return RunOptions.seriesOf(started.inventory());
+            return RunIdentity.seriesOf(started.inventory());
         }
     }
 
@@ -175,7 +175,7 @@ public final class RunLookup {
     /** Returns the approval of a series, or else that of the complete scans of the same inventory. */
     public static Optional<Approval> approval(Store store, String series) throws StoreException {
         Optional<Approval> own = store.approved(series);
-        return own.isPresent() ? own : store.approved(RunOptions.fullSeriesOf(series));
+        return own.isPresent() ? own : store.approved(RunIdentity.fullSeriesOf(series));
     }
 
     private Approval approved(String series) throws StoreException {

@@ -2,7 +2,7 @@ package holdfast.cli.history;
 
 import holdfast.audit.scan.ScanCache;
 import holdfast.cli.console.Notices;
-import holdfast.cli.options.RunOptions;
+import holdfast.cli.options.RunIdentity;
 import holdfast.model.proxmox.LinkStatistics;
 import holdfast.output.store.Approval;
 import holdfast.output.store.Store;
@@ -152,7 +152,7 @@ public final class StoredScanCache implements ScanCache {
     }
 
     private String key(Optional<String> cluster, List<String> hosts) {
-        return cluster.orElseGet(() -> ConfigIdentity.withoutCa(RunOptions.fullSeriesOf(series), hosts.getFirst()));
+        return cluster.orElseGet(() -> ConfigIdentity.withoutCa(RunIdentity.fullSeriesOf(series), hosts.getFirst()));
     }
 
     /** Writes the pending results. */

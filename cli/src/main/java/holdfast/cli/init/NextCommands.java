@@ -2,8 +2,8 @@ package holdfast.cli.init;
 
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
+import holdfast.cli.console.ProgramName;
 import holdfast.cli.options.Credentials;
-import holdfast.cli.options.RunOptions;
 import holdfast.cli.options.SshOptionGroup;
 import holdfast.cli.options.StoreOptions;
 import holdfast.cli.settings.Trust;
@@ -64,11 +64,11 @@ public record NextCommands(SshOptionGroup ssh, StoreOptions store, InventoryChoi
         lackingKey.forEach(node -> out.println("  " + copyKey(node)));
         if (!trusted && fleet.isAdopted()) {
             out.println("  %s config --trust    # until then, ansible.cfg and the vault are ignored"
-                    .formatted(RunOptions.program()));
+                    .formatted(ProgramName.asTyped()));
         }
         out.println("  %s %s%s"
                 .formatted(
-                        RunOptions.program(),
+                        ProgramName.asTyped(),
                         fix.stream().map(Shell::word).collect(Collectors.joining(" ")),
                         inventory.extraVars.stream().allMatch(value -> value.startsWith("@"))
                                 ? ""
@@ -81,7 +81,7 @@ public record NextCommands(SshOptionGroup ssh, StoreOptions store, InventoryChoi
         }
         out.println("  %s schedule install%s%s"
                 .formatted(
-                        RunOptions.program(),
+                        ProgramName.asTyped(),
                         ssh.askBecomePassword
                                 ? " --encrypted-credential %s=%s".formatted(Credentials.SUDO_PASSWORD, SUDO_CREDENTIAL)
                                 : "",

@@ -4,10 +4,10 @@ import holdfast.base.problem.ExitCode;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.OutputFile;
+import holdfast.cli.console.ProgramName;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
-import holdfast.cli.options.RunOptions;
 import holdfast.cli.options.ScreenOptions;
 import holdfast.cli.options.SshOptionGroup;
 import holdfast.inventory.discovery.Discovered;
@@ -155,7 +155,7 @@ public final class DiscoverCommand implements Callable<Integer> {
                 words.add("cat %s >> ~/.ssh/known_hosts  &&"
                         .formatted(word(keys.get().file().file())));
             }
-            words.add("%s scan -i %s".formatted(RunOptions.program(), word(output)));
+            words.add("%s scan -i %s".formatted(ProgramName.asTyped(), word(output)));
             ssh.configuration().ifPresent(file -> words.add("-F " + word(file)));
             if (ssh.privateKey != null) {
                 words.add("--private-key " + word(ssh.privateKey));

@@ -2,9 +2,9 @@ package holdfast.cli.inventory;
 
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.cli.console.ProgramName;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
-import holdfast.cli.options.RunOptions;
 import holdfast.inventory.Host;
 import holdfast.inventory.InventoryPlugins;
 import holdfast.inventory.OverrideGap;
@@ -130,7 +130,7 @@ record SyncView(Terminal terminal) {
         if (usesRoot) {
             print("", "-k prompts for root's password; omit it if root accepts your key");
         }
-        terminal.out().println("next: %s fix%s".formatted(RunOptions.program(), usesRoot ? " -k" : ""));
+        terminal.out().println("next: %s fix%s".formatted(ProgramName.asTyped(), usesRoot ? " -k" : ""));
     }
 
     private void print(String prefix, String text) {

@@ -26,6 +26,7 @@ import holdfast.cli.options.CheckSources;
 import holdfast.cli.options.ForksOption;
 import holdfast.cli.options.FormatOption;
 import holdfast.cli.options.InventoryOptions;
+import holdfast.cli.options.RunIdentity;
 import holdfast.cli.options.RunOptions;
 import holdfast.cli.options.ScreenOptions;
 import holdfast.cli.options.SshOptionGroup;
@@ -179,7 +180,7 @@ public final class MaintainCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         Instant started = environment.now();
-        String id = RunOptions.runId(started);
+        String id = RunIdentity.newId(started);
         why.validate();
         if (resume != null && abort != null) {
             throw new UsageError("--resume and --abort cannot be combined");
@@ -314,7 +315,7 @@ public final class MaintainCommand implements Callable<Integer> {
                 return isFinished ? code : ExitCode.NEGATIVE;
             }
             guard.acquire();
-            Run.Context context = new RunOptions().context(inventory, hosts, registry, "");
+            Run.Context context = RunIdentity.context(inventory, hosts, registry);
             try (Archive archive = run.fleet().openArchive()) {
                 MaintainRun work = new MaintainRun(run, state, view.quiet, notifier, context.series());
                 List<NodeOutcome> outcomes = work.execute(scope(state), operations, forks.changes());

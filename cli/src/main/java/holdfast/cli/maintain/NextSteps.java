@@ -1,7 +1,7 @@
 package holdfast.cli.maintain;
 
 import holdfast.base.text.Shell;
-import holdfast.cli.options.RunOptions;
+import holdfast.cli.console.ProgramName;
 import holdfast.operation.maintenance.MaintainedNode;
 import holdfast.operation.maintenance.MaintenanceState;
 import holdfast.operation.maintenance.NodeOutcome;
@@ -20,7 +20,7 @@ final class NextSteps {
     private NextSteps() {}
 
     static String command(String option, String run) {
-        return "%s maintain %s %s".formatted(Shell.word(RunOptions.program()), option, Shell.word(run));
+        return "%s maintain %s %s".formatted(Shell.word(ProgramName.asTyped()), option, Shell.word(run));
     }
 
     /** Whether the operator must resume or abort the run. */
@@ -112,7 +112,7 @@ final class NextSteps {
                 lines.add("to reboot%s  %s maintain --reboot if-needed%s -l %s%s"
                         .formatted(
                                 isAlone ? ", with a shutdown of the guests:" : ":  ",
-                                Shell.word(RunOptions.program()),
+                                Shell.word(ProgramName.asTyped()),
                                 isAlone ? " --unmovable shutdown" : "",
                                 Shell.word(names),
                                 target));

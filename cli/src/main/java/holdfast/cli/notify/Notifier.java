@@ -8,7 +8,7 @@ import holdfast.cli.console.Operator;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.history.Archive;
 import holdfast.cli.history.RunLookup;
-import holdfast.cli.options.RunOptions;
+import holdfast.cli.options.RunIdentity;
 import holdfast.cli.options.StoreOptions;
 import holdfast.output.notify.Channel;
 import holdfast.output.notify.ConfigEvents;
@@ -97,7 +97,7 @@ public final class Notifier {
      */
     public boolean summarize(Archive archive, Run run) throws InterruptedException {
         Instant now = notices.environment().now();
-        String series = RunOptions.fullSeriesOf(run.context().series());
+        String series = RunIdentity.fullSeriesOf(run.context().series());
         boolean all = true;
         for (Channel channel : channels) {
             try {
@@ -123,7 +123,7 @@ public final class Notifier {
 
     private static Optional<Instant> lastDelivery(Store store, Channel channel, String series) throws StoreException {
         return Optional.ofNullable(store.notifications()
-                        .sent(RunOptions.fullSeriesOf(series), channel.id())
+                        .sent(RunIdentity.fullSeriesOf(series), channel.id())
                         .get(DELIVERED))
                 .map(Instant::parse);
     }
@@ -149,7 +149,7 @@ public final class Notifier {
     private void recordDelivery(Store store, Channel channel, String series) throws StoreException {
         Instant now = notices.environment().now();
         store.notifications()
-                .recordSent(RunOptions.fullSeriesOf(series), channel.id(), Map.of(DELIVERED, now.toString()), now);
+                .recordSent(RunIdentity.fullSeriesOf(series), channel.id(), Map.of(DELIVERED, now.toString()), now);
     }
 
     /** An unreadable earlier run must not prevent a notification. */

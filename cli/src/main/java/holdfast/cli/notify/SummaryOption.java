@@ -1,7 +1,7 @@
 package holdfast.cli.notify;
 
 import holdfast.cli.console.UsageError;
-import holdfast.cli.options.RunOptions;
+import holdfast.cli.options.RunIdentity;
 import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
 import picocli.CommandLine.Option;
@@ -25,7 +25,7 @@ public final class SummaryOption {
         return isGiven
                 || Settings.ofProcess()
                         .get(SettingKey.NOTIFY_SUMMARY)
-                        .filter(setting -> setting.isOn() && series.equals(RunOptions.fullSeriesOf(series)))
+                        .filter(setting -> setting.isOn() && series.equals(RunIdentity.fullSeriesOf(series)))
                         .isPresent();
     }
 }

@@ -11,7 +11,7 @@ import holdfast.cli.console.Operator;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
 import holdfast.cli.history.Archive;
-import holdfast.cli.options.RunOptions;
+import holdfast.cli.options.RunIdentity;
 import holdfast.inventory.Inventory;
 import holdfast.operation.journal.Entry;
 import holdfast.operation.journal.Journal;
@@ -62,7 +62,7 @@ public final class JournaledRun implements AutoCloseable {
     }
 
     private JournaledRun(FleetContext fleet, String command, Instant started) {
-        this(fleet, command, started, RunOptions.runId(started));
+        this(fleet, command, started, RunIdentity.newId(started));
     }
 
     /** For a command that needs the ID before it connects. */
@@ -117,7 +117,7 @@ public final class JournaledRun implements AutoCloseable {
                 Operator.machine(),
                 Version.number(),
                 arguments,
-                RunOptions.absolute(fleet.inventory().sources),
+                RunIdentity.absolute(fleet.inventory().sources),
                 fleet.limit(),
                 scope.checks(),
                 scope.nodes(),
@@ -186,12 +186,10 @@ public final class JournaledRun implements AutoCloseable {
         end(code).ifPresent(fleet.notices());
         store(
                 archive,
-                new RunOptions()
-                        .context(
-                                fleet.inventory(),
-                                fleet.hosts(),
-                                fleet.environment().builtInChecks().get(),
-                                ""));
+                RunIdentity.context(
+                        fleet.inventory(),
+                        fleet.hosts(),
+                        fleet.environment().builtInChecks().get()));
         return exitCode(code, archive);
     }
 

@@ -12,6 +12,7 @@ import holdfast.base.text.Shell;
 import holdfast.checks.Library;
 import holdfast.checks.updates.Vulnerabilities;
 import holdfast.cli.console.Environment;
+import holdfast.cli.console.ProgramName;
 import holdfast.cli.console.TypedCommand;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.settings.CheckDirectories;
@@ -214,7 +215,7 @@ public final class CheckSources {
             loaded = List.of();
             notices.accept(
                     "the check files could not be loaded, so their descriptions are omitted; for the errors, run: %s checks%s"
-                            .formatted(RunOptions.program(), typed()));
+                            .formatted(ProgramName.asTyped(), typed()));
             return environment.builtInChecks().get();
         }
     }

@@ -5,6 +5,7 @@ import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
+import holdfast.cli.console.ProgramName;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.settings.Setting;
 import holdfast.cli.settings.SettingKey;
@@ -261,7 +262,7 @@ public final class InventoryOptions {
             if (named.isPresent()
                     && (context.project().isPresent() || !context.ansible().hasNoConnectionSettings())) {
                 notes.add("ignoring %s, because the project is not trusted; to use it: %s config --trust"
-                        .formatted(context.ansible().source(), RunOptions.program()));
+                        .formatted(context.ansible().source(), ProgramName.asTyped()));
             }
             context = context.untrusted();
         }

@@ -34,6 +34,6 @@ public final class SeriesOptions {
                         .map(Setting::sources)
                         .orElse(List.of());
         return Optional.ofNullable(series)
-                .or(() -> Optional.of(inventory).filter(list -> !list.isEmpty()).map(RunOptions::seriesOf));
+                .or(() -> Optional.of(inventory).filter(list -> !list.isEmpty()).map(RunIdentity::seriesOf));
     }
 }

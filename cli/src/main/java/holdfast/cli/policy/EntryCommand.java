@@ -9,9 +9,9 @@ import holdfast.base.yaml.YamlEditor;
 import holdfast.cli.console.EditedFile;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
+import holdfast.cli.console.ProgramName;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.InventoryOptions;
-import holdfast.cli.options.RunOptions;
 import holdfast.cli.options.StoreOptions;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
@@ -120,7 +120,7 @@ abstract class EntryCommand implements Callable<Integer> {
                     .println(
                             isDryRun
                                     ? "dry run: the policy is unchanged"
-                                    : "next: %s fix".formatted(RunOptions.program()));
+                                    : "next: %s fix".formatted(ProgramName.asTyped()));
         }
         return removals.keepsAccess() ? ExitCode.NEGATIVE : ExitCode.OK;
     }

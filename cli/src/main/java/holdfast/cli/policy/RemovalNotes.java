@@ -3,7 +3,7 @@ package holdfast.cli.policy;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
-import holdfast.cli.options.RunOptions;
+import holdfast.cli.console.ProgramName;
 import holdfast.model.policy.Admin;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEditor;
@@ -61,7 +61,7 @@ final class RemovalNotes {
                 notes.add("the account %1$s and its keys stay until you run: %2$s access offboard %1$s@pam%3$s"
                         .formatted(
                                 admin.name(),
-                                RunOptions.program(),
+                                ProgramName.asTyped(),
                                 entry.target().isAll()
                                         ? ""
                                         : " --limit "

@@ -6,7 +6,7 @@ import holdfast.audit.result.Run;
 import holdfast.base.problem.Problems;
 import holdfast.base.text.Clean;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.options.RunOptions;
+import holdfast.cli.options.RunIdentity;
 import holdfast.cli.options.StoreOptions;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
@@ -79,14 +79,14 @@ final class TargetOptions {
 
     /** Returns the newest first. */
     private static Stream<Run> latestScans(StoreOptions store, List<String> sources) {
-        String series = RunOptions.seriesOf(sources);
+        String series = RunIdentity.seriesOf(sources);
         List<Run> runs = new ArrayList<>();
         try (Store history = store.existing().orElse(null)) {
             List<StoredRun> stored = history == null ? List.of() : history.list(RunFilter.ALL.ofCommand("scan"));
             for (StoredRun run : stored.reversed()) {
                 if (history != null
                         && runs.size() < SCANS
-                        && RunOptions.fullSeriesOf(run.series()).equals(series)) {
+                        && RunIdentity.fullSeriesOf(run.series()).equals(series)) {
                     runs.add(history.read(run.id()));
                 }
             }

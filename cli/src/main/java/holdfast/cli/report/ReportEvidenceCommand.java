@@ -7,12 +7,13 @@ import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Operator;
 import holdfast.cli.console.OutputFile;
+import holdfast.cli.console.ProgramName;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
 import holdfast.cli.options.CheckSources;
 import holdfast.cli.options.FrameworkOption;
 import holdfast.cli.options.HeadingOptions;
-import holdfast.cli.options.RunOptions;
+import holdfast.cli.options.RunIdentity;
 import holdfast.cli.options.SeriesOptions;
 import holdfast.cli.options.StoreOptions;
 import holdfast.operation.journal.JournalException;
@@ -160,7 +161,7 @@ final class ReportEvidenceCommand implements Callable<Integer> {
                     "the history failed its verification, and the archive says so%s; for the details: %s history verify%s"
                             .formatted(
                                     signer.isPresent() ? "; --sign was refused" : "",
-                                    RunOptions.program(),
+                                    ProgramName.asTyped(),
                                     options.typed()));
         }
         return verification.intact() ? ExitCode.OK : ExitCode.NEGATIVE;
@@ -194,7 +195,7 @@ final class ReportEvidenceCommand implements Callable<Integer> {
     }
 
     private static String fleetOf(String series) {
-        return RunOptions.fullSeriesOf(series).replaceFirst(" --framework .*", "");
+        return RunIdentity.fullSeriesOf(series).replaceFirst(" --framework .*", "");
     }
 
     private Evidence.Selection select(Chronology history, Period period) {
@@ -207,7 +208,7 @@ final class ReportEvidenceCommand implements Callable<Integer> {
             }
         }
         Evidence.Selection selection = new Evidence.Selection(
-                period, fleet.wanted().map(ReportEvidenceCommand::fleetOf).orElse(latest), RunOptions::fullSeriesOf);
+                period, fleet.wanted().map(ReportEvidenceCommand::fleetOf).orElse(latest), RunIdentity::fullSeriesOf);
         List<StoredRun> scans = Evidence.scans(history, selection);
         if (scans.stream().noneMatch(run -> period.contains(run.startedAt()))) {
             throw new UsageError(

@@ -8,6 +8,7 @@ import holdfast.base.text.Shell;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.OutputFile;
+import holdfast.cli.console.ProgramName;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.TypedCommand;
 import holdfast.cli.console.UsageError;
@@ -17,8 +18,8 @@ import holdfast.cli.history.RunLookup;
 import holdfast.cli.options.CheckSources;
 import holdfast.cli.options.Choice;
 import holdfast.cli.options.HeadingOptions;
+import holdfast.cli.options.ReportFile;
 import holdfast.cli.options.ResultOptions;
-import holdfast.cli.options.RunOptions;
 import holdfast.cli.options.ScreenOptions;
 import holdfast.cli.options.StoreOptions;
 import holdfast.cli.scan.ConsoleView;
@@ -128,7 +129,7 @@ final class ReportShowCommand implements Callable<Integer> {
                                 registry,
                                 verbose,
                                 all,
-                                TypedCommand.of(RunOptions.program(), "report show " + shown + sources.typed()))
+                                TypedCommand.of(ProgramName.asTyped(), "report show " + shown + sources.typed()))
                         .show(run, drift);
                 return ExitCode.OK;
             }
@@ -142,7 +143,7 @@ final class ReportShowCommand implements Callable<Integer> {
     /** Returns the requested format, else the one matching the file extension, else console. */
     static String format(ResultOptions result, String requestedFormat) {
         String extension = result.extension()
-                .flatMap(RunOptions::formatOf)
+                .flatMap(ReportFile::formatOf)
                 .map(ReportFormat::label)
                 .orElse("");
         String format = result.format(requestedFormat.isEmpty() ? extension : requestedFormat, new Formats());

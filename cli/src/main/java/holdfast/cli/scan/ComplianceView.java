@@ -9,9 +9,9 @@ import holdfast.audit.result.Run;
 import holdfast.audit.result.Score;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.cli.console.ProgramName;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
-import holdfast.cli.options.RunOptions;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -96,7 +96,7 @@ final class ComplianceView {
         print(
                 "  ",
                 "%s; to list them: %s checks --framework %s"
-                        .formatted(ControlEvidence.uncovered(framework), RunOptions.program(), framework.name()));
+                        .formatted(ControlEvidence.uncovered(framework), ProgramName.asTyped(), framework.name()));
         print("  ", framework.notice());
         terminal.out().println();
     }

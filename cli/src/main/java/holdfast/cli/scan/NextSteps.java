@@ -7,7 +7,7 @@ import holdfast.audit.result.Run;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
 import holdfast.cli.console.TypedCommand;
-import holdfast.cli.options.RunOptions;
+import holdfast.cli.options.RunIdentity;
 import holdfast.remote.remedy.Advice;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -124,7 +124,7 @@ record NextSteps(TypedCommand typed, boolean verbose) {
                 .filter(finding -> finding.status() == Finding.Status.FAIL)
                 .toList();
         String series = run.context().series();
-        boolean isComplete = run.unread().isEmpty() && series.equals(RunOptions.fullSeriesOf(series));
+        boolean isComplete = run.unread().isEmpty() && series.equals(RunIdentity.fullSeriesOf(series));
         boolean usesUsualHistory = !typed.line().contains("--store");
         return typed.line().matches("\\S+ scan\\b.*")
                 && isComplete

@@ -20,6 +20,7 @@ import holdfast.cli.console.LiveProgress;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.OnInterrupt;
 import holdfast.cli.console.PolicyAdvice;
+import holdfast.cli.console.ProgramName;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.TypedCommand;
 import holdfast.cli.console.UsageError;
@@ -35,6 +36,8 @@ import holdfast.cli.notify.SummaryOption;
 import holdfast.cli.options.CheckSelection;
 import holdfast.cli.options.CheckSources;
 import holdfast.cli.options.InventoryOptions;
+import holdfast.cli.options.ReportFile;
+import holdfast.cli.options.RunIdentity;
 import holdfast.cli.options.RunOptions;
 import holdfast.cli.options.SshOptionGroup;
 import holdfast.cli.options.StoreOptions;
@@ -157,7 +160,7 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
     }
 
     private TypedCommand typed() {
-        return suggestsCommands ? options.typed(spec) : new TypedCommand(RunOptions.program(), "", "");
+        return suggestsCommands ? options.typed(spec) : new TypedCommand(ProgramName.asTyped(), "", "");
     }
 
     @Override
@@ -187,7 +190,7 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
     }
 
     private String series() {
-        return options.series(inventory, selection.words());
+        return RunIdentity.series(options.seriesName(), inventory, selection.words());
     }
 
     private Integer scan(Terminal screen, Notices notices, Notifier notifier) throws InterruptedException {
@@ -200,7 +203,7 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
             throw new UsageError(
                     "notifications report what changed since earlier runs, but --store none disables the history; omit --store none, or scan without --notify and without the notify setting ('holdfast config' shows where it is set)");
         }
-        List<RunOptions.ReportFile> files = options.files();
+        List<ReportFile> files = options.files();
         ssh.validate();
         vulnerabilities.update(notices);
         CheckRegistry available = sources.load(vulnerabilities);
@@ -214,7 +217,7 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
         sources.validate(selected, notices);
         inventory.chosen().forEach(facts);
         loaded.notices(selected).forEach(facts);
-        Run.Context fullContext = options.context(inventory, selected, registry, selection.words());
+        Run.Context fullContext = RunIdentity.context(inventory, selected, registry, series());
         Optional<Shard> shard = shards.shard().map(part -> part.withHosts(selected.size()));
         Run.Context context = shard.map(fullContext::of).orElse(fullContext);
         try (Archive archive = Archive.open(store, since.since != null || notify.isConfigured(), notices)) {
@@ -247,7 +250,7 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
                             .withCheckOptions(typed().checkOptions()));
             if (options.printed().isPresent()) {
                 ReportFormat format = options.printed().get();
-                RunOptions.print(screen, format, reported.apply(format));
+                ReportFile.print(screen, format, reported.apply(format));
             } else {
                 TypedCommand typed = named.asOption(typed(), spec).with(scanned.advice());
                 boolean hasPolicy = !inventory.policyFiles().isEmpty()
@@ -268,7 +271,7 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
                 notifier.failed(store, context.series(), stored.error().get());
             }
             // Write the reports last, so that a write failure suppresses neither the result nor the notifications.
-            RunOptions.write(files, reported);
+            ReportFile.write(files, reported);
             // Without an earlier run to compare with, every failure counts.
             int code = since.threshold().isPresent() && drift.isPresent()
                     ? run.exitCodeByDrift(since.threshold().get().reached(drift.get()))
@@ -321,8 +324,8 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
      * @param ofShard the hosts, if the run is a shard
      */
     private Optional<Drift> sinceLastRun(
-            Archive archive, Run run, List<RunOptions.ReportFile> files, Optional<List<Host>> ofShard) {
-        return Stream.concat(files.stream().map(RunOptions.ReportFile::format), options.printed().stream())
+            Archive archive, Run run, List<ReportFile> files, Optional<List<Host>> ofShard) {
+        return Stream.concat(files.stream().map(ReportFile::format), options.printed().stream())
                         .anyMatch(format -> format != ReportFormat.JSON)
                 ? archive.runs()
                         .lastOf(run.context().series())
@@ -367,7 +370,7 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
             result.expiringLogins().forEach(notices);
             Alias.describe(result.aliases()).ifPresent(notices);
             Run run = new Run(
-                            RunOptions.runId(started),
+                            RunIdentity.newId(started),
                             "scan",
                             started,
                             environment.now(),
@@ -385,7 +388,7 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
                     result.uses(),
                     OmittedMembers.of(result),
                     PolicyAdvice.of(
-                            loaded, result, Shell.word(RunOptions.program()), inventory.policyCommandOptions()));
+                            loaded, result, Shell.word(ProgramName.asTyped()), inventory.policyCommandOptions()));
         }
     }
 }

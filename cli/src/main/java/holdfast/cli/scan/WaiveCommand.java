@@ -28,6 +28,7 @@ import holdfast.cli.options.CheckSources;
 import holdfast.cli.options.ForksOption;
 import holdfast.cli.options.FrameworkOption;
 import holdfast.cli.options.InventoryOptions;
+import holdfast.cli.options.RunIdentity;
 import holdfast.cli.options.RunOptions;
 import holdfast.cli.options.SshOptionGroup;
 import holdfast.cli.options.StoreOptions;
@@ -279,11 +280,11 @@ public final class WaiveCommand implements Callable<Integer> {
             requireTargets("the checks", result);
             List<Found> open = Found.in(result).stream().filter(Found::isOpen).toList();
             Run run = new Run(
-                            RunOptions.runId(started),
+                            RunIdentity.newId(started),
                             "scan",
                             started,
                             environment.now(),
-                            new RunOptions().context(inventory, hosts, registry, ""),
+                            RunIdentity.context(inventory, hosts, registry),
                             checks.stream().map(Check::id).toList(),
                             result.nodes(),
                             result.clusters())
@@ -436,7 +437,7 @@ public final class WaiveCommand implements Callable<Integer> {
     }
 
     private StoredScanCache past(Archive archive) {
-        return archive.past(/* deep= */ true).approvedIn(RunOptions.seriesOf(inventory.sources));
+        return archive.past(/* deep= */ true).approvedIn(RunIdentity.seriesOf(inventory.sources));
     }
 
     private Scan.Result scan(List<Check<?>> checks, Inventory loaded, List<Host> hosts) throws InterruptedException {

@@ -3,7 +3,7 @@ package holdfast.cli.schedule;
 import holdfast.base.text.Shell;
 import holdfast.base.text.UserName;
 import holdfast.cli.console.Environment;
-import holdfast.cli.options.RunOptions;
+import holdfast.cli.console.ProgramName;
 import holdfast.output.schedule.Schedule;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -44,7 +44,7 @@ final class HistoryCheck {
         if (compares && (Files.notExists(history) || runner instanceof Schedule.Runner.Dynamic)) {
             return Optional.of(
                     "--since approved requires an approved run in the service's history (%s); remove that option, or omit the scan arguments to use your own history: %s schedule install"
-                            .formatted(history, RunOptions.program()));
+                            .formatted(history, ProgramName.asTyped()));
         }
         // systemd changes the owner of the files in its state directory only if the directory itself has another owner.
         if (runner instanceof Schedule.Runner.Named(UserName user)

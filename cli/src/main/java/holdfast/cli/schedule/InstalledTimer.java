@@ -1,8 +1,8 @@
 package holdfast.cli.schedule;
 
 import holdfast.base.text.Shell;
+import holdfast.cli.console.ProgramName;
 import holdfast.cli.options.Credentials;
-import holdfast.cli.options.RunOptions;
 import holdfast.cli.settings.SettingKey;
 import holdfast.output.schedule.Schedule;
 import holdfast.output.schedule.TimerSpec;
@@ -57,7 +57,7 @@ record InstalledTimer(String name, boolean userUnit, String service, String time
 
     /** Returns the command that installs this timer again with the current settings. */
     String installCommand() {
-        return RunOptions.program() + " " + installArguments();
+        return ProgramName.asTyped() + " " + installArguments();
     }
 
     String installArguments() {

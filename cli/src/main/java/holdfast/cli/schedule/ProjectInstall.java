@@ -9,12 +9,12 @@ import holdfast.base.text.Plural;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Operator;
+import holdfast.cli.console.ProgramName;
 import holdfast.cli.console.Prompts;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.history.Baseline;
 import holdfast.cli.options.Credentials;
-import holdfast.cli.options.RunOptions;
 import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
 import holdfast.cli.settings.Trust;
@@ -179,7 +179,7 @@ record ProjectInstall(Environment environment, ScheduleOptions options, Options 
         if (!choices.trust && !prompts.confirm(Trust.question(project.get()), false)) {
             throw new UsageError(
                     "a timer cannot use %s, because it is not trusted; review it, then run: %s schedule install --trust"
-                            .formatted(project.get(), RunOptions.program()));
+                            .formatted(project.get(), ProgramName.asTyped()));
         }
         environment.terminal().out().println(Trust.add(project.get()));
     }
@@ -359,6 +359,6 @@ record ProjectInstall(Environment environment, ScheduleOptions options, Options 
                         counts.of(Finding.Status.FAIL),
                         counts.of(Finding.Status.UNKNOWN),
                         counts.of(Finding.Status.WAIVED)));
-        out.println("  %s report show %s".formatted(RunOptions.program(), run.id()));
+        out.println("  %s report show %s".formatted(ProgramName.asTyped(), run.id()));
     }
 }

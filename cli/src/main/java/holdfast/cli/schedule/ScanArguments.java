@@ -16,6 +16,7 @@ import holdfast.cli.options.CheckSelection;
 import holdfast.cli.options.CheckSources;
 import holdfast.cli.options.Credentials;
 import holdfast.cli.options.InventoryOptions;
+import holdfast.cli.options.ReportFile;
 import holdfast.cli.options.RunOptions;
 import holdfast.cli.options.SshOptionGroup;
 import holdfast.cli.options.StoreOptions;
@@ -358,7 +359,7 @@ record ScanArguments(List<ScanArguments.Argument> words) {
                         ? new Argument.Text(value)
                         : file(FileUse.STORE, "", value);
             case "--report" -> {
-                RunOptions.ReportFile report = RunOptions.named(value);
+                ReportFile report = ReportFile.parse(value);
                 yield file(
                         FileUse.REPORT,
                         report.format().label() + "=",

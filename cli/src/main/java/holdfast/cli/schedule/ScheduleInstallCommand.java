@@ -3,9 +3,9 @@ package holdfast.cli.schedule;
 import holdfast.base.problem.ExitCode;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.OutputFile;
+import holdfast.cli.console.ProgramName;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.options.RunOptions;
 import holdfast.output.schedule.Schedule;
 import holdfast.output.schedule.UnitFile;
 import holdfast.output.schedule.Units;
@@ -116,7 +116,7 @@ final class ScheduleInstallCommand implements Callable<Integer> {
                         .formatted(
                                 options.userUnit ? " --user" : "",
                                 schedule.service(),
-                                RunOptions.program(),
+                                ProgramName.asTyped(),
                                 options.userUnit ? " --user-unit" : ""));
         if (options.userUnit) {
             terminal.out().println(LINGER);

@@ -4,9 +4,9 @@ import holdfast.base.process.Subprocess;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Reasons;
 import holdfast.cli.console.OutputFile;
+import holdfast.cli.console.ProgramName;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.options.RunOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -84,7 +84,7 @@ record Systemd(boolean user, Path units, List<String> sudo) {
         }
         throw new UsageError(
                 "a system timer requires root, and %s; nothing was installed. A user timer needs no root: %s schedule install --user-unit"
-                        .formatted(why, RunOptions.program()));
+                        .formatted(why, ProgramName.asTyped()));
     }
 
     /** Runs a program on this process's terminal and returns its exit code. */

@@ -6,7 +6,7 @@ import holdfast.base.problem.ProblemsException;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.cli.console.Environment;
-import holdfast.cli.options.RunOptions;
+import holdfast.cli.console.ProgramName;
 import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
 import holdfast.output.schedule.Schedule;
@@ -225,7 +225,7 @@ public record TimerState(
                                 : !unknown.isEmpty()
                                         ? "unknown results of " + Plural.list(unknown, NAMES)
                                         : "all results are known, so a notification failed or a framework was not assessed",
-                        RunOptions.program(),
+                        ProgramName.asTyped(),
                         run.id());
     }
 }

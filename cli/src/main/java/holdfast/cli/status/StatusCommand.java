@@ -10,10 +10,10 @@ import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
+import holdfast.cli.console.ProgramName;
 import holdfast.cli.console.TypedCommand;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.FormatOption;
-import holdfast.cli.options.RunOptions;
 import holdfast.cli.options.SeriesOptions;
 import holdfast.cli.options.StoreOptions;
 import holdfast.cli.schedule.TimerState;
@@ -185,7 +185,7 @@ public final class StatusCommand implements Callable<Integer> {
     /** Completes the suggested command with the options that select the same fleet. */
     private Optional<String> next(Status status) {
         if (status.series().isEmpty() && status.work().unfinished().isEmpty()) {
-            return Optional.of(RunOptions.program() + " init root@HOST");
+            return Optional.of(ProgramName.asTyped() + " init root@HOST");
         }
         boolean isConfigured = fleet.sources.isEmpty()
                 && Settings.ofProcess().get(SettingKey.INVENTORY).isPresent();
@@ -199,7 +199,7 @@ public final class StatusCommand implements Callable<Integer> {
                 .map(source -> " -i " + Shell.word(Clean.line(source)))
                 .collect(Collectors.joining());
         return status.next()
-                .map(command -> RunOptions.program() + " " + command
+                .map(command -> ProgramName.asTyped() + " " + command
                         + (command.matches("scan|fix|inventory sync") ? options : "")
                         + (command.matches("scan|fix")
                                 ? new TypedCommand("", status.series(), "").frameworkOptions()

@@ -1,7 +1,7 @@
 package holdfast.cli.status;
 
 import holdfast.audit.result.Finding;
-import holdfast.cli.options.RunOptions;
+import holdfast.cli.console.ProgramName;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -100,7 +100,7 @@ final class StatusJson {
                         .forEach(json.put("run", run.run())
                                 .put("command", run.command())
                                 .put("state", run.state().label())
-                                .put("next", RunOptions.program() + " " + run.next())
+                                .put("next", ProgramName.asTyped() + " " + run.next())
                                 .putArray("nodes")::add));
         list(
                 root,

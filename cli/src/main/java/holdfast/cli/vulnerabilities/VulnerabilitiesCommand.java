@@ -4,6 +4,7 @@ import holdfast.audit.scan.NodeReader;
 import holdfast.base.problem.ExitCode;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
+import holdfast.cli.console.ProgramName;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.CheckSources;
@@ -152,7 +153,7 @@ public final class VulnerabilitiesCommand implements Callable<Integer> {
             screen.out().println(ExposureJson.of(fleet));
         } else {
             new ExposureView(screen, fleet, verbose)
-                    .show(RunOptions.program() + " maintain --upgrade "
+                    .show(ProgramName.asTyped() + " maintain --upgrade "
                             + (fleet.needsReboot ? "--reboot if-needed" : "--in-place")
                             + RunOptions.targetOptions(spec, true));
         }

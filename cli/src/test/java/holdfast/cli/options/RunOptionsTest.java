@@ -15,6 +15,6 @@ final class RunOptionsTest {
         "/fleet.yml --framework cis, /fleet.yml --framework cis"
     })
     void fullSeriesKeepsOnlyInventoryAndFrameworks(String series, String full) {
-        assertThat(RunOptions.fullSeriesOf(series)).isEqualTo(full);
+        assertThat(RunIdentity.fullSeriesOf(series)).isEqualTo(full);
     }
 }

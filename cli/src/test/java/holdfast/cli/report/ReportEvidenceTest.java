@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import holdfast.base.text.Digests;
 import holdfast.cli.Invocation;
 import holdfast.cli.Program;
-import holdfast.cli.options.RunOptions;
+import holdfast.cli.options.RunIdentity;
 import holdfast.cli.replay.Replay;
 import holdfast.operation.journal.Entry;
 import holdfast.operation.journal.Journal;
@@ -337,7 +337,7 @@ final class ReportEvidenceTest {
     void undoAfterTheLastScanIsAGapAndHasItsReason() throws IOException, JournalException {
         scan(0);
         Instant at = on(1).clock().instant();
-        String id = RunOptions.runId(at);
+        String id = RunIdentity.newId(at);
         try (Journal journal = on(1).runs().create(id)) {
             journal.add(new Entry.Started(
                     at,
