@@ -8,6 +8,7 @@ import holdfast.audit.result.Finding;
 import holdfast.audit.result.Fingerprint;
 import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Run;
+import holdfast.audit.result.Series;
 import holdfast.checks.Catalogue;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.TypedCommand;
@@ -142,7 +143,7 @@ public final class GoldenTest {
                 "scan",
                 START,
                 START.plusMillis(1234),
-                new Run.Context("0.1.0", "ops", "desk", List.of("fleet.yml"), "0", "", "fleet.yml"),
+                new Run.Context("0.1.0", "ops", "desk", List.of("fleet.yml"), "0", "", Series.parse("fleet.yml")),
                 checks,
                 nodes,
                 clusters);

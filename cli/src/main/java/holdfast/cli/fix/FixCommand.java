@@ -220,7 +220,7 @@ public final class FixCommand implements Callable<Integer> {
                         fleet.notices().progress(),
                         request.templates())
                 .remembering(archive.past(/* deep= */ true)
-                        .approvedIn(RunIdentity.series(options.seriesName(), inventory, selection.words())))
+                        .approvedIn(RunIdentity.series(options.seriesName(), inventory, selection)))
                 .against(request.inventory(), inventory.sources)
                 .forFix();
         InventoryEditor editor =

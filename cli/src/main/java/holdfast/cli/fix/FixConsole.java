@@ -186,7 +186,7 @@ record FixConsole(
                                 fleet.inventory(),
                                 fleet.hosts(),
                                 registry,
-                                RunIdentity.series(options.seriesName(), fleet.inventory(), selection.words())),
+                                RunIdentity.series(options.seriesName(), fleet.inventory(), selection)),
                         scope.checks(),
                         Changes.onNodes(after.nodes(), done.plan(), done.outcomes()),
                         Changes.onClusters(after.clusters(), done.plan(), done.outcomes()))

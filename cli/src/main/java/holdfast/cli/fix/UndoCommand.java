@@ -4,6 +4,7 @@ import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.poll.RecordsPoll;
 import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Run;
+import holdfast.audit.result.Series;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
 import holdfast.cli.console.Environment;
@@ -17,6 +18,7 @@ import holdfast.cli.history.ProjectRuns;
 import holdfast.cli.history.RunLookup;
 import holdfast.cli.operation.FleetContext;
 import holdfast.cli.operation.JournaledRun;
+import holdfast.cli.options.CheckSelection;
 import holdfast.cli.options.InventoryOptions;
 import holdfast.cli.options.ReportFile;
 import holdfast.cli.options.RunIdentity;
@@ -254,7 +256,10 @@ public final class UndoCommand implements Callable<Integer> {
         archive.saveConfigChanges(done.configChanges());
         Run result = run.result(
                 RunIdentity.context(
-                        inventory, fleet.hosts(), registry, RunIdentity.series(options.seriesName(), inventory, "")),
+                        inventory,
+                        fleet.hosts(),
+                        registry,
+                        RunIdentity.series(options.seriesName(), inventory, new CheckSelection())),
                 List.of(),
                 nodes(plan, done.outcomes()),
                 List.of());
@@ -278,12 +283,12 @@ public final class UndoCommand implements Callable<Integer> {
 
     /** Two projects can have the same host names, so a plan alone does not show whose nodes it changes. */
     private Optional<String> ofOtherProject(Entry.Started run, Archive archive) {
-        String series = archive.runs().seriesOf(run);
+        Series series = archive.runs().seriesOf(run);
         return ProjectRuns.here(environment)
                 .filter(project -> !project.includes(series, run.inventory()))
                 .map(project -> "This run belongs to another project, %s%s."
                         .formatted(
-                                Clean.line(ProjectRuns.nameOf(series), 200),
+                                Clean.line(series.fleet(), 200),
                                 run.directory()
                                         .map(directory -> " in " + Clean.line(directory, 200))
                                         .orElse("")));
@@ -371,12 +376,12 @@ public final class UndoCommand implements Callable<Integer> {
 
     /** Another project's hosts can have the same names. */
     private SinceRun since(RecordedRun run, Archive archive) {
-        String series = RunIdentity.fullSeriesOf(archive.runs().seriesOf(run.started()));
+        Series series = archive.runs().seriesOf(run.started()).complete();
         List<RecordedRun> later = journals().stream()
                 .dropWhile(other -> !other.id().equals(run.id()))
                 .skip(1)
-                .filter(other -> RunIdentity.fullSeriesOf(archive.runs().seriesOf(other.started()))
-                        .equals(series))
+                .filter(other ->
+                        archive.runs().seriesOf(other.started()).complete().equals(series))
                 .toList();
         return new SinceRun(later, archive.runs().releasesIn(run.id()));
     }

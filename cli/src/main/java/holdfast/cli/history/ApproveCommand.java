@@ -5,6 +5,7 @@ import holdfast.audit.result.ConfigFindings;
 import holdfast.audit.result.Counts;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.Run;
+import holdfast.audit.result.Series;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
@@ -16,7 +17,6 @@ import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.DurationConverter;
-import holdfast.cli.options.RunIdentity;
 import holdfast.cli.options.StoreOptions;
 import holdfast.output.store.Approval;
 import holdfast.output.store.RunFilter;
@@ -160,7 +160,7 @@ public final class ApproveCommand implements Callable<Integer> {
         if (!latest.id().equals(own.id())) {
             archive.notices()
                     .accept("using this project's latest scan; the later scan %s belongs to %s"
-                            .formatted(latest.id(), Clean.line(ProjectRuns.nameOf(latest.series()), 200)));
+                            .formatted(latest.id(), Clean.line(latest.series().fleet(), 200)));
         }
         return own;
     }
@@ -176,9 +176,8 @@ public final class ApproveCommand implements Callable<Integer> {
                                 Clean.line(why, 300)));
         until.ifPresent(end -> terminal.out()
                 .println("  access.review fails from %s on".formatted(end.truncatedTo(ChronoUnit.SECONDS))));
-        String fullSeries = RunIdentity.fullSeriesOf(run.context().series());
-        boolean partial = !fullSeries.equals(run.context().series());
-        terminal.out().println("  " + Clean.line(run.context().series(), 300));
+        Series series = run.context().series();
+        terminal.out().println("  " + Clean.line(series.text(), 300));
         terminal.out()
                 .println("  %s; %d passed, %d failed, %d unknown, %d waived"
                         .formatted(
@@ -190,14 +189,9 @@ public final class ApproveCommand implements Callable<Integer> {
         ConfigFindings.of(run).forEach(this::showAccepted);
         terminal.out()
                 .println(
-                        partial
+                        !series.isComplete()
                                 ? "  partial scan (%s): only scans with the same selection are compared with it"
-                                        .formatted(Clean.line(
-                                                run.context()
-                                                        .series()
-                                                        .substring(fullSeries.length())
-                                                        .strip(),
-                                                200))
+                                        .formatted(Clean.line(series.selection(), 200))
                                 : "  use --since approved to compare later scans with this run");
     }
 

@@ -1,5 +1,6 @@
 package holdfast.cli.history;
 
+import holdfast.audit.result.Series;
 import holdfast.audit.result.TrendPoint;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
@@ -173,7 +174,7 @@ public final class HistoryCommand implements Callable<Integer> {
                     .mapToLong(one -> one.parts().size() - 1L)
                     .sum();
             RunFilter filter = new RunFilter(
-                    Optional.ofNullable(series),
+                    Optional.ofNullable(series).map(Series::parse),
                     Optional.ofNullable(command),
                     Optional.empty(),
                     Math.clamp(last + hidden, 1, Integer.MAX_VALUE));
@@ -199,7 +200,10 @@ public final class HistoryCommand implements Callable<Integer> {
             if (opened.isPresent()) {
                 view.trends(trends(opened.get(), shown));
             }
-            view.list(shown, ProjectRuns.here(environment).map(ProjectRuns::series));
+            view.list(
+                    shown,
+                    ProjectRuns.here(environment)
+                            .map(project -> project.series().text()));
         }
     }
 
@@ -207,9 +211,9 @@ public final class HistoryCommand implements Callable<Integer> {
         Map<String, List<TrendPoint>> trends = new TreeMap<>();
         for (HistoryEntry entry : shown) {
             Optional<StoredRun> run = entry.stored().filter(one -> one.counts().isPresent());
-            if (run.isPresent() && !trends.containsKey(run.get().series())) {
+            if (run.isPresent() && !trends.containsKey(run.get().series().text())) {
                 trends.put(
-                        run.get().series(),
+                        run.get().series().text(),
                         opened.trend(run.get().series(), Optional.empty(), last).stream()
                                 .filter(point -> point.counts().nodes() > 0)
                                 .toList());

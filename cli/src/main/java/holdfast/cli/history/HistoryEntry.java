@@ -1,5 +1,6 @@
 package holdfast.cli.history;
 
+import holdfast.audit.result.Series;
 import holdfast.cli.options.RunIdentity;
 import holdfast.operation.journal.RecordedRun;
 import holdfast.operation.maintenance.RecordedMaintenance;
@@ -76,9 +77,9 @@ record HistoryEntry(
     /** Names the project; empty for a stored run without a series. */
     String project() {
         return stored.map(StoredRun::series)
-                .filter(series -> !series.isEmpty())
+                .filter(series -> !series.equals(Series.NONE))
                 .or(() -> recorded.map(run -> RunIdentity.seriesOf(run.started().inventory())))
-                .map(ProjectRuns::nameOf)
+                .map(Series::fleet)
                 .orElse("");
     }
 

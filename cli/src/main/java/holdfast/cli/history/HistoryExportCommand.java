@@ -1,5 +1,6 @@
 package holdfast.cli.history;
 
+import holdfast.audit.result.Series;
 import holdfast.base.problem.ExitCode;
 import holdfast.cli.console.OutputFile;
 import holdfast.cli.console.Terminal;
@@ -82,7 +83,7 @@ final class HistoryExportCommand implements Callable<Integer> {
             }
             try (Store store = existing.get()) {
                 List<StoredRun> runs = store.list(new RunFilter(
-                        Optional.ofNullable(series),
+                        Optional.ofNullable(series).map(Series::parse),
                         Optional.ofNullable(command),
                         Optional.empty(),
                         Integer.MAX_VALUE));

@@ -70,7 +70,7 @@ final class HistoryJson {
         json.put("finishedAt", time(run.finishedAt()));
         json.put("controller", line(run.controller()));
         json.put("sequence", run.sequence());
-        json.put("series", line(run.series()));
+        json.put("series", line(run.series().text()));
         json.put("limit", line(run.limit()));
         json.put("digest", line(run.digest()));
         json.put("journal", run.journal().map(HistoryJson::line).orElse(null));

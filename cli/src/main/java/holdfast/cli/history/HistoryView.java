@@ -3,6 +3,7 @@ package holdfast.cli.history;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.result.Counts;
 import holdfast.audit.result.Finding;
+import holdfast.audit.result.Series;
 import holdfast.audit.result.TrendPoint;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
@@ -178,8 +179,8 @@ final class HistoryView {
 
     /** Prints the database record of a run and the command that shows its report. */
     void stored(StoredRun run) {
-        if (!run.series().isEmpty()) {
-            field("series", run.series());
+        if (!run.series().equals(Series.NONE)) {
+            field("series", run.series().text());
         }
         run.counts()
                 .ifPresent(counts -> field(

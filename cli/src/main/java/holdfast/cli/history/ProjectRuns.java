@@ -1,6 +1,7 @@
 package holdfast.cli.history;
 
 import holdfast.audit.result.Run;
+import holdfast.audit.result.Series;
 import holdfast.cli.console.Environment;
 import holdfast.cli.options.InventoryOptions;
 import holdfast.cli.options.RunIdentity;
@@ -20,7 +21,7 @@ import java.util.Set;
  * @param series the series of the project's complete scans
  * @param inventory its sources; empty if a limit makes the project only a part of them
  */
-public record ProjectRuns(String series, List<String> inventory) {
+public record ProjectRuns(Series series, List<String> inventory) {
 
     /** Returns empty outside a project, and in one that names no inventory. */
     public static Optional<ProjectRuns> here(Environment environment) {
@@ -35,35 +36,30 @@ public record ProjectRuns(String series, List<String> inventory) {
         return Optional.of(new ProjectRuns(RunIdentity.seriesOf(sources), isPart ? List.of() : sources));
     }
 
-    /** Names the project of a run: its series, without the selection of hosts, frameworks and checks. */
-    public static String nameOf(String series) {
-        return RunIdentity.fullSeriesOf(series).replaceFirst(" --framework .*", "");
-    }
-
     /**
      * Whether a run belongs to this project. One with its own {@code --series} is recognized by its inventory.
      *
      * @param sources the run's inventory; a relative path can be that of any project
      */
-    public boolean includes(String runSeries, List<String> sources) {
+    public boolean includes(Series runSeries, List<String> sources) {
         boolean hasSameInventory = !inventory.isEmpty()
                 && sources.stream().allMatch(source -> source.startsWith("/"))
                 && Settings.real(sources).equals(Settings.real(inventory));
-        return nameOf(runSeries).equals(series) || hasSameInventory;
+        return runSeries.fleet().equals(series.text()) || hasSameInventory;
     }
 
     /** Returns the project's latest scan, whatever hosts and checks it selected. */
     Optional<Run> lastScan(Store store) throws StoreException {
         Set<String> otherProjects = new HashSet<>();
         for (StoredRun scan : store.list(RunFilter.ALL.ofCommand("scan")).reversed()) {
-            if (otherProjects.contains(nameOf(scan.series()))) {
+            if (otherProjects.contains(scan.series().fleet())) {
                 continue;
             }
             Run run = store.read(scan.id());
             if (includes(scan.series(), run.context().inventory())) {
                 return Optional.of(run);
             }
-            otherProjects.add(nameOf(scan.series()));
+            otherProjects.add(scan.series().fleet());
         }
         return Optional.empty();
     }

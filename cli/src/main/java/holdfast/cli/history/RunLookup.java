@@ -1,6 +1,7 @@
 package holdfast.cli.history;
 
 import holdfast.audit.result.Run;
+import holdfast.audit.result.Series;
 import holdfast.base.text.Clean;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.UsageError;
@@ -59,7 +60,7 @@ public final class RunLookup {
      * @return empty if there is no last run yet
      * @throws UsageError if the run does not exist
      */
-    public Optional<ReferenceRun> reference(String wanted, String series) {
+    public Optional<ReferenceRun> reference(String wanted, Series series) {
         try {
             return switch (wanted) {
                 case LAST -> {
@@ -80,7 +81,7 @@ public final class RunLookup {
     }
 
     /** Returns the last run of the series. A read error is reported but does not fail the scan. */
-    public Optional<ReferenceRun> lastOf(String series) {
+    public Optional<ReferenceRun> lastOf(Series series) {
         try {
             return reference(LAST, series);
         } catch (UsageError e) {
@@ -90,7 +91,7 @@ public final class RunLookup {
     }
 
     /** The last scan of the series. */
-    private Optional<StoredRun> last(String series) {
+    private Optional<StoredRun> last(Series series) {
         try {
             return store.isEmpty()
                     ? Optional.empty()
@@ -141,12 +142,12 @@ public final class RunLookup {
     }
 
     /** Returns the series of a journaled run. For one that is not stored, it is derived from the inventory. */
-    public String seriesOf(Entry.Started started) {
+    public Series seriesOf(Entry.Started started) {
         try {
             List<StoredRun> stored = store.isEmpty() ? List.of() : store.get().findByPrefix(started.run());
             return stored.stream()
                     .map(StoredRun::series)
-                    .filter(series -> !series.isEmpty())
+                    .filter(series -> !series.equals(Series.NONE))
                     .findFirst()
                     .orElseGet(() -> RunIdentity.seriesOf(started.inventory()));
         } catch (StoreException e) {
@@ -173,16 +174,16 @@ public final class RunLookup {
     }
 
     /** Returns the approval of a series, or else that of the complete scans of the same inventory. */
-    public static Optional<Approval> approval(Store store, String series) throws StoreException {
+    public static Optional<Approval> approval(Store store, Series series) throws StoreException {
         Optional<Approval> own = store.approved(series);
-        return own.isPresent() ? own : store.approved(RunIdentity.fullSeriesOf(series));
+        return own.isPresent() ? own : store.approved(series.complete());
     }
 
-    private Approval approved(String series) throws StoreException {
+    private Approval approved(Series series) throws StoreException {
         return approval(archive.store(), series)
                 .orElseThrow(() -> new UsageError(
                         "no approved run in series '%s'; run a scan, then approve it: holdfast approve last --why '…'"
-                                .formatted(Clean.line(series, 300))));
+                                .formatted(Clean.line(series.text(), 300))));
     }
 
     private Run named(String wanted) throws StoreException {

@@ -1,8 +1,8 @@
 package holdfast.cli.history;
 
+import holdfast.audit.result.Series;
 import holdfast.audit.scan.ScanCache;
 import holdfast.cli.console.Notices;
-import holdfast.cli.options.RunIdentity;
 import holdfast.model.proxmox.LinkStatistics;
 import holdfast.output.store.Approval;
 import holdfast.output.store.Store;
@@ -34,7 +34,7 @@ public final class StoredScanCache implements ScanCache {
     private final Map<String, ConfigSnapshot> configs = new HashMap<>();
     private final Map<String, ConfigSnapshot.Accepted> accepted = new HashMap<>();
     private final Map<String, String> keysOfHosts = new HashMap<>();
-    private String series = "";
+    private Series series = Series.NONE;
     private Optional<Approval> approved = Optional.empty();
     private Optional<ApprovedConfigs> approvedConfigs = Optional.empty();
     private long pendingBytes;
@@ -94,7 +94,7 @@ public final class StoredScanCache implements ScanCache {
     }
 
     /** Makes the approval of this series available to the checks. */
-    public synchronized StoredScanCache approvedIn(String series) {
+    public synchronized StoredScanCache approvedIn(Series series) {
         this.series = series;
         try {
             approved = store.isEmpty() ? Optional.empty() : RunLookup.approval(store.get(), series);
@@ -152,7 +152,8 @@ public final class StoredScanCache implements ScanCache {
     }
 
     private String key(Optional<String> cluster, List<String> hosts) {
-        return cluster.orElseGet(() -> ConfigIdentity.withoutCa(RunIdentity.fullSeriesOf(series), hosts.getFirst()));
+        return cluster.orElseGet(
+                () -> ConfigIdentity.withoutCa(series.complete().text(), hosts.getFirst()));
     }
 
     /** Writes the pending results. */

@@ -1,5 +1,6 @@
 package holdfast.cli.maintain;
 
+import holdfast.audit.result.Series;
 import holdfast.base.text.Plural;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Operator;
@@ -32,7 +33,7 @@ final class MaintainNotifier {
         this.notices = notices;
     }
 
-    void stopped(String series, String run, NodeOutcome outcome) {
+    void stopped(Series series, String run, NodeOutcome outcome) {
         send(
                 series,
                 Notification.Change.BEGAN,
@@ -41,7 +42,7 @@ final class MaintainNotifier {
                 "run %s at step %s: %s".formatted(run, outcome.step().label(), outcome.describeStop()));
     }
 
-    void completed(String series, String run, List<NodeOutcome> outcomes) {
+    void completed(Series series, String run, List<NodeOutcome> outcomes) {
         send(
                 series,
                 Notification.Change.ENDED,
@@ -69,7 +70,7 @@ final class MaintainNotifier {
         return failed;
     }
 
-    private void send(String series, Notification.Change change, Condition.Scope subject, Topic topic, String message) {
+    private void send(Series series, Notification.Change change, Condition.Scope subject, Topic topic, String message) {
         if (!topics.contains(topic)) {
             return;
         }

@@ -1,5 +1,6 @@
 package holdfast.cli.maintain;
 
+import holdfast.audit.result.Series;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
 import holdfast.cli.console.LiveProgress;
@@ -31,14 +32,14 @@ final class MaintainRun implements Maintenance.Listener, Pacing {
     private final Notices notices;
     private final boolean quiet;
     private final MaintainNotifier notifier;
-    private final String series;
+    private final Series series;
     private final CountDownLatch interrupted = new CountDownLatch(1);
     private final MaintenanceState state;
     private final String origin;
     private final WaitDisplay waits;
     private final boolean isLive;
 
-    MaintainRun(JournaledRun run, MaintenanceState state, boolean quiet, MaintainNotifier notifier, String series) {
+    MaintainRun(JournaledRun run, MaintenanceState state, boolean quiet, MaintainNotifier notifier, Series series) {
         this.run = run;
         this.notices = run.fleet().notices();
         this.quiet = quiet;

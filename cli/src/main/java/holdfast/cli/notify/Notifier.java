@@ -2,13 +2,13 @@ package holdfast.cli.notify;
 
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.result.Run;
+import holdfast.audit.result.Series;
 import holdfast.base.text.Plural;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Operator;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.history.Archive;
 import holdfast.cli.history.RunLookup;
-import holdfast.cli.options.RunIdentity;
 import holdfast.cli.options.StoreOptions;
 import holdfast.output.notify.Channel;
 import holdfast.output.notify.ConfigEvents;
@@ -97,7 +97,7 @@ public final class Notifier {
      */
     public boolean summarize(Archive archive, Run run) throws InterruptedException {
         Instant now = notices.environment().now();
-        String series = RunIdentity.fullSeriesOf(run.context().series());
+        Series series = run.context().series().complete();
         boolean all = true;
         for (Channel channel : channels) {
             try {
@@ -121,9 +121,9 @@ public final class Notifier {
         return all;
     }
 
-    private static Optional<Instant> lastDelivery(Store store, Channel channel, String series) throws StoreException {
+    private static Optional<Instant> lastDelivery(Store store, Channel channel, Series series) throws StoreException {
         return Optional.ofNullable(store.notifications()
-                        .sent(RunIdentity.fullSeriesOf(series), channel.id())
+                        .sent(series.complete(), channel.id())
                         .get(DELIVERED))
                 .map(Instant::parse);
     }
@@ -146,10 +146,9 @@ public final class Notifier {
         }
     }
 
-    private void recordDelivery(Store store, Channel channel, String series) throws StoreException {
+    private void recordDelivery(Store store, Channel channel, Series series) throws StoreException {
         Instant now = notices.environment().now();
-        store.notifications()
-                .recordSent(RunIdentity.fullSeriesOf(series), channel.id(), Map.of(DELIVERED, now.toString()), now);
+        store.notifications().recordSent(series.complete(), channel.id(), Map.of(DELIVERED, now.toString()), now);
     }
 
     /** An unreadable earlier run must not prevent a notification. */
@@ -162,7 +161,7 @@ public final class Notifier {
     }
 
     /** Reports a run that failed before it started. Errors in doing so are only printed. */
-    public void failed(StoreOptions store, String series, String message) throws InterruptedException {
+    public void failed(StoreOptions store, Series series, String message) throws InterruptedException {
         if (channels.isEmpty()) {
             return;
         }
@@ -178,7 +177,7 @@ public final class Notifier {
         }
     }
 
-    private boolean send(Archive archive, String series, Optional<Run> run, NotificationSource source)
+    private boolean send(Archive archive, Series series, Optional<Run> run, NotificationSource source)
             throws InterruptedException {
         boolean all = true;
         for (Channel channel : channels) {
@@ -210,7 +209,7 @@ public final class Notifier {
             Store store,
             Channel channel,
             String channelKey,
-            String series,
+            Series series,
             Optional<Run> run,
             NotificationSource source)
             throws InterruptedException, StoreException {
@@ -258,7 +257,7 @@ public final class Notifier {
     }
 
     private Dispatch deliver(
-            Channel channel, String series, Optional<Run> run, Notification notification, Map<String, String> backlog)
+            Channel channel, Series series, Optional<Run> run, Notification notification, Map<String, String> backlog)
             throws InterruptedException {
         Dispatch dispatch = new Dispatch(notification, part -> {
             Notice notice = Notice.of(

@@ -1,7 +1,7 @@
 package holdfast.cli.notify;
 
+import holdfast.audit.result.Series;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.options.RunIdentity;
 import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
 import picocli.CommandLine.Option;
@@ -21,11 +21,11 @@ public final class SummaryOption {
     }
 
     /** Whether a scan sends summaries. The setting applies only to scans of all hosts and checks. */
-    public boolean isWanted(String series) {
+    public boolean isWanted(Series series) {
         return isGiven
                 || Settings.ofProcess()
                         .get(SettingKey.NOTIFY_SUMMARY)
-                        .filter(setting -> setting.isOn() && series.equals(RunIdentity.fullSeriesOf(series)))
+                        .filter(setting -> setting.isOn() && series.isComplete())
                         .isPresent();
     }
 }

@@ -77,11 +77,12 @@ public final class CheckSelection {
         return glob.strip().startsWith("!");
     }
 
-    /** Returns the selection as command-line arguments; empty for all checks. */
-    public String words() {
-        return Stream.of(frameworks.words(), words("--checks", ids), words("-t", tags), words("--skip-tags", skipTags))
+    /** Returns the options that select checks, as a series has them; empty for all checks. */
+    Optional<String> asOptions() {
+        String options = Stream.of(words("--checks", ids), words("-t", tags), words("--skip-tags", skipTags))
                 .filter(words -> !words.isEmpty())
                 .collect(Collectors.joining(" "));
+        return Optional.of(options).filter(words -> !words.isEmpty());
     }
 
     private static String words(String option, List<String> values) {

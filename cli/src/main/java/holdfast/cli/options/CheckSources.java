@@ -13,7 +13,6 @@ import holdfast.checks.Library;
 import holdfast.checks.updates.Vulnerabilities;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.ProgramName;
-import holdfast.cli.console.TypedCommand;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.settings.CheckDirectories;
 import holdfast.cli.settings.Setting;
@@ -117,7 +116,7 @@ public final class CheckSources {
 
     /** Returns the options that select the checks of a finished run again. Its series has the selection. */
     public String typedFor(Run run) {
-        return new TypedCommand("", run.context().series(), "").frameworkOptions() + typed();
+        return run.context().series().frameworkOption() + typed();
     }
 
     private static String option(List<Path> directories) {

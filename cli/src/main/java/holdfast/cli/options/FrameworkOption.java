@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import picocli.CommandLine.Option;
@@ -40,11 +41,11 @@ public final class FrameworkOption {
         given = given.isEmpty() ? other.given : given;
     }
 
-    /** Returns the part of a series. A mapping adds no check, so its runs are compared with the others. */
-    String words() {
+    /** Returns the names for a series. A mapping adds no check, so its runs are compared with the others. */
+    Optional<String> addingChecks() {
         Set<String> adding = new TreeSet<>(given);
         adding.removeAll(Library.MAPPINGS);
-        return adding.isEmpty() ? "" : "--framework " + String.join(",", adding);
+        return adding.isEmpty() ? Optional.empty() : Optional.of(String.join(",", adding));
     }
 
     /** Returns the option as arguments. */

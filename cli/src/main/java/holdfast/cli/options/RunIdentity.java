@@ -3,6 +3,7 @@ package holdfast.cli.options;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.framework.Framework;
 import holdfast.audit.result.Run;
+import holdfast.audit.result.Series;
 import holdfast.cli.console.Operator;
 import holdfast.cli.console.Version;
 import holdfast.cli.settings.SettingKey;
@@ -18,8 +19,6 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** What identifies a run in the history: its ID, its series and its context. */
 public final class RunIdentity {
@@ -34,12 +33,12 @@ public final class RunIdentity {
 
     /** Returns the context of a command that has no {@code --series} and selects no checks. */
     public static Run.Context context(InventoryOptions inventory, List<Host> hosts, CheckRegistry registry) {
-        return context(inventory, hosts, registry, series(Optional.empty(), inventory, ""));
+        return context(inventory, hosts, registry, series(Optional.empty(), inventory, new CheckSelection()));
     }
 
     /** Describes who runs the command, from where, and against what. */
     public static Run.Context context(
-            InventoryOptions inventory, List<Host> hosts, CheckRegistry registry, String series) {
+            InventoryOptions inventory, List<Host> hosts, CheckRegistry registry, Series series) {
         return new Run.Context(
                         Version.number(),
                         Operator.name(),
@@ -54,25 +53,25 @@ public final class RunIdentity {
                                 .toList()));
     }
 
-    /** Identifies the inventory, hosts and checks. Only runs that share them form a trend. */
-    public static String series(Optional<String> name, InventoryOptions inventory, String selection) {
-        return Stream.of(
-                        name.orElseGet(() -> seriesOf(inventory.sources)),
-                        inventory.limit == null ? "" : "-l " + inventory.limit,
-                        selection)
-                .filter(part -> !part.isEmpty())
-                .collect(Collectors.joining(" "));
+    /**
+     * Returns the series of a run.
+     *
+     * @param name the value of {@code --series}
+     */
+    public static Series series(Optional<String> name, InventoryOptions inventory, CheckSelection selection) {
+        Series series = new Series(
+                name.orElseGet(() -> seriesOf(inventory.sources).text()),
+                Optional.ofNullable(inventory.limit).filter(limit -> !limit.isEmpty()),
+                selection.frameworks.addingChecks(),
+                selection.asOptions());
+        // A path or a pattern can contain what looks like an option, and the history knows only the text.
+        return Series.parse(series.fleet().isEmpty() ? series.text().stripLeading() : series.text());
     }
 
     /** Returns the series of complete scans of an inventory. */
-    public static String seriesOf(List<String> sources) {
-        return Settings.ofInventory(sources, SettingKey.SERIES).orElseGet(() -> String.join(" ", absolute(sources)));
-    }
-
-    /** Returns the series that covers all hosts and checks of the same inventory and frameworks. */
-    public static String fullSeriesOf(String series) {
-        // The parts are in the order inventory, -l, --framework, other selections.
-        return series.replaceFirst(" -l .*?(?= --framework |$)", "").replaceFirst(" (--checks|-t|--skip-tags) .*", "");
+    public static Series seriesOf(List<String> sources) {
+        return Series.parse(
+                Settings.ofInventory(sources, SettingKey.SERIES).orElseGet(() -> String.join(" ", absolute(sources))));
     }
 
     /** Returns the inventory sources with absolute paths. */

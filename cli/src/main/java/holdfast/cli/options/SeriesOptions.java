@@ -1,5 +1,6 @@
 package holdfast.cli.options;
 
+import holdfast.audit.result.Series;
 import holdfast.cli.settings.Setting;
 import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
@@ -26,7 +27,7 @@ public final class SeriesOptions {
     private @Nullable String series;
 
     /** Returns the series of the options or the settings; empty if neither names one. */
-    public Optional<String> wanted() {
+    public Optional<Series> wanted() {
         List<String> inventory = !sources.isEmpty()
                 ? sources
                 : Settings.ofProcess()
@@ -34,6 +35,7 @@ public final class SeriesOptions {
                         .map(Setting::sources)
                         .orElse(List.of());
         return Optional.ofNullable(series)
+                .map(Series::parse)
                 .or(() -> Optional.of(inventory).filter(list -> !list.isEmpty()).map(RunIdentity::seriesOf));
     }
 }

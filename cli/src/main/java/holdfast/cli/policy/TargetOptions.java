@@ -3,6 +3,7 @@ package holdfast.cli.policy;
 import holdfast.audit.result.ClusterResult;
 import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Run;
+import holdfast.audit.result.Series;
 import holdfast.base.problem.Problems;
 import holdfast.base.text.Clean;
 import holdfast.cli.console.UsageError;
@@ -79,14 +80,14 @@ final class TargetOptions {
 
     /** Returns the newest first. */
     private static Stream<Run> latestScans(StoreOptions store, List<String> sources) {
-        String series = RunIdentity.seriesOf(sources);
+        Series series = RunIdentity.seriesOf(sources);
         List<Run> runs = new ArrayList<>();
         try (Store history = store.existing().orElse(null)) {
             List<StoredRun> stored = history == null ? List.of() : history.list(RunFilter.ALL.ofCommand("scan"));
             for (StoredRun run : stored.reversed()) {
                 if (history != null
                         && runs.size() < SCANS
-                        && RunIdentity.fullSeriesOf(run.series()).equals(series)) {
+                        && run.series().complete().equals(series)) {
                     runs.add(history.read(run.id()));
                 }
             }

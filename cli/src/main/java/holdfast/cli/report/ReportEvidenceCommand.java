@@ -1,6 +1,7 @@
 package holdfast.cli.report;
 
 import holdfast.audit.framework.Framework;
+import holdfast.audit.result.Series;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Plural;
 import holdfast.cli.console.Environment;
@@ -13,7 +14,6 @@ import holdfast.cli.console.Version;
 import holdfast.cli.options.CheckSources;
 import holdfast.cli.options.FrameworkOption;
 import holdfast.cli.options.HeadingOptions;
-import holdfast.cli.options.RunIdentity;
 import holdfast.cli.options.SeriesOptions;
 import holdfast.cli.options.StoreOptions;
 import holdfast.operation.journal.JournalException;
@@ -194,30 +194,26 @@ final class ReportEvidenceCommand implements Callable<Integer> {
         }
     }
 
-    private static String fleetOf(String series) {
-        return RunIdentity.fullSeriesOf(series).replaceFirst(" --framework .*", "");
-    }
-
     private Evidence.Selection select(Chronology history, Period period) {
         Set<String> fleets = new TreeSet<>();
         String latest = "";
         for (StoredRun run : history.runs()) {
             if (run.command().equals("scan")) {
-                latest = fleetOf(run.series());
+                latest = run.series().fleet();
                 fleets.add(latest);
             }
         }
-        Evidence.Selection selection = new Evidence.Selection(
-                period, fleet.wanted().map(ReportEvidenceCommand::fleetOf).orElse(latest), RunIdentity::fullSeriesOf);
+        Evidence.Selection selection =
+                new Evidence.Selection(period, fleet.wanted().map(Series::fleet).orElse(latest));
         List<StoredRun> scans = Evidence.scans(history, selection);
         if (scans.stream().noneMatch(run -> period.contains(run.startedAt()))) {
             throw new UsageError(
                     scans.isEmpty()
                             ? "the history has no scan of series '%s'; run a scan, or select one of these with --series: %s"
-                                    .formatted(selection.series(), fleets.isEmpty() ? "none" : Plural.list(fleets, 10))
+                                    .formatted(selection.fleet(), fleets.isEmpty() ? "none" : Plural.list(fleets, 10))
                             : "series '%s' has no scan in the period %s; its stored scans are from %s, so change --from or --to"
                                     .formatted(
-                                            selection.series(),
+                                            selection.fleet(),
                                             period,
                                             new Period(
                                                     Period.day(scans.getFirst().startedAt()),

@@ -4,10 +4,10 @@ import holdfast.audit.check.Severity;
 import holdfast.audit.result.Causes;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.Run;
+import holdfast.audit.result.Series;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
 import holdfast.cli.console.TypedCommand;
-import holdfast.cli.options.RunIdentity;
 import holdfast.remote.remedy.Advice;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -123,8 +123,8 @@ record NextSteps(TypedCommand typed, boolean verbose) {
         List<Finding> failures = run.findings()
                 .filter(finding -> finding.status() == Finding.Status.FAIL)
                 .toList();
-        String series = run.context().series();
-        boolean isComplete = run.unread().isEmpty() && series.equals(RunIdentity.fullSeriesOf(series));
+        Series series = run.context().series();
+        boolean isComplete = run.unread().isEmpty() && series.isComplete();
         boolean usesUsualHistory = !typed.line().contains("--store");
         return typed.line().matches("\\S+ scan\\b.*")
                 && isComplete

@@ -6,6 +6,7 @@ import holdfast.audit.check.Severity;
 import holdfast.audit.drift.Drift;
 import holdfast.audit.result.Assessment;
 import holdfast.audit.result.Run;
+import holdfast.audit.result.Series;
 import holdfast.audit.result.Shard;
 import holdfast.audit.scan.Alias;
 import holdfast.audit.scan.Candidates;
@@ -189,8 +190,8 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
         }
     }
 
-    private String series() {
-        return RunIdentity.series(options.seriesName(), inventory, selection.words());
+    private Series series() {
+        return RunIdentity.series(options.seriesName(), inventory, selection);
     }
 
     private Integer scan(Terminal screen, Notices notices, Notifier notifier) throws InterruptedException {

@@ -1,6 +1,7 @@
 package holdfast.cli.scan;
 
 import holdfast.audit.check.CheckRegistry;
+import holdfast.audit.result.Series;
 import holdfast.audit.result.Shard;
 import holdfast.audit.result.ShardMerge;
 import holdfast.cli.console.InvalidOptionValueException;
@@ -59,7 +60,7 @@ public final class ShardOptions {
     }
 
     /** Returns the round that this run's shards share. */
-    ShardRound round(Shard part, String series) {
+    ShardRound round(Shard part, Series series) {
         return new ShardRound(series, round == null ? "" : round, part.count());
     }
 

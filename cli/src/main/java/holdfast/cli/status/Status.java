@@ -6,6 +6,7 @@ import holdfast.audit.result.ConfigFindings;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Run;
+import holdfast.audit.result.Series;
 import holdfast.audit.result.TrendPoint;
 import holdfast.audit.result.WaiverReview;
 import holdfast.cli.schedule.TimerState;
@@ -35,7 +36,7 @@ import java.util.stream.Stream;
  */
 record Status(
         Instant now,
-        String series,
+        Series series,
         Optional<Run> run,
         Optional<StoredRun> newer,
         List<TrendPoint> trend,

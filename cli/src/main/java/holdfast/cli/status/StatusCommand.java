@@ -2,6 +2,7 @@ package holdfast.cli.status;
 
 import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Run;
+import holdfast.audit.result.Series;
 import holdfast.audit.result.TrendPoint;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.problem.Problem;
@@ -11,7 +12,6 @@ import holdfast.base.text.Shell;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.ProgramName;
-import holdfast.cli.console.TypedCommand;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.FormatOption;
 import holdfast.cli.options.SeriesOptions;
@@ -86,7 +86,7 @@ public final class StatusCommand implements Callable<Integer> {
             } else {
                 status = new Status(
                         environment.now(),
-                        fleet.wanted().orElse(""),
+                        fleet.wanted().orElse(Series.NONE),
                         Optional.empty(),
                         Optional.empty(),
                         List.of(),
@@ -118,12 +118,12 @@ public final class StatusCommand implements Callable<Integer> {
 
     /** A fix ends with a scan, so its results replace those of an earlier one. */
     private Status read(Store history, List<TimerState> timers) throws StoreException, JournalException {
-        String name = fleet.wanted().orElse("");
-        if (name.isEmpty()) {
+        Series name = fleet.wanted().orElse(Series.NONE);
+        if (name.equals(Series.NONE)) {
             name = history.list(RunFilter.ALL.ofCommand("scan").newest(1)).stream()
                     .map(StoredRun::series)
                     .findFirst()
-                    .orElse("");
+                    .orElse(Series.NONE);
         }
         List<StoredRun> scans = new ArrayList<>();
         for (String command : List.of("scan", "fix")) {
@@ -184,7 +184,7 @@ public final class StatusCommand implements Callable<Integer> {
 
     /** Completes the suggested command with the options that select the same fleet. */
     private Optional<String> next(Status status) {
-        if (status.series().isEmpty() && status.work().unfinished().isEmpty()) {
+        if (status.series().equals(Series.NONE) && status.work().unfinished().isEmpty()) {
             return Optional.of(ProgramName.asTyped() + " init root@HOST");
         }
         boolean isConfigured = fleet.sources.isEmpty()
@@ -201,9 +201,7 @@ public final class StatusCommand implements Callable<Integer> {
         return status.next()
                 .map(command -> ProgramName.asTyped() + " " + command
                         + (command.matches("scan|fix|inventory sync") ? options : "")
-                        + (command.matches("scan|fix")
-                                ? new TypedCommand("", status.series(), "").frameworkOptions()
-                                : "")
+                        + (command.matches("scan|fix") ? status.series().frameworkOption() : "")
                         + (command.matches("scan|fix|report .*") ? store.typed() : ""));
     }
 }

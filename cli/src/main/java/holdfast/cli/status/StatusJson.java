@@ -18,7 +18,7 @@ final class StatusJson {
         ObjectNode root = JsonMapper.shared()
                 .createObjectNode()
                 .put("schema", "holdfast.status/1")
-                .put("series", status.series());
+                .put("series", status.series().text());
         root.putNull("lastScan");
         status.run()
                 .ifPresent(run -> root.putObject("lastScan")
@@ -37,8 +37,9 @@ final class StatusJson {
                                 .putArray("nodes")::add));
         root.putNull("newerScan");
         status.newer()
-                .ifPresent(
-                        run -> root.putObject("newerScan").put("run", run.id()).put("series", run.series()));
+                .ifPresent(run -> root.putObject("newerScan")
+                        .put("run", run.id())
+                        .put("series", run.series().text()));
         list(root, "groups", status.groups(), (json, group) -> {
             json.put("name", group.name())
                     .put("cluster", group.isCluster())

@@ -2,6 +2,7 @@ package holdfast.cli.status;
 
 import holdfast.audit.check.ConfigNotes;
 import holdfast.audit.result.Finding;
+import holdfast.audit.result.Series;
 import holdfast.audit.result.TrendPoint;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
@@ -37,7 +38,8 @@ record StatusView(Terminal terminal, Status status) {
                                         status.isStale() ? " (OUTDATED)" : "",
                                         run.command() + " " + run.id(),
                                         Plural.count(run.nodes().size(), "node")))
-                        .orElse("none" + (status.series().isEmpty() ? "" : " in series " + status.series()))));
+                        .orElse("none"
+                                + (status.series().equals(Series.NONE) ? "" : " in series " + status.series()))));
         rows(
                 "changed",
                 status.changedSince().reversed().stream()
@@ -51,7 +53,7 @@ record StatusView(Terminal terminal, Status status) {
                                 .formatted(
                                         run.id(),
                                         Plural.duration(Duration.between(run.finishedAt(), status.now())),
-                                        Shell.word(Clean.line(run.series()))))
+                                        Shell.word(Clean.line(run.series().text()))))
                         .toList());
         rows(
                 "policy",

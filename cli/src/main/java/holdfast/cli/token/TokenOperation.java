@@ -2,6 +2,7 @@ package holdfast.cli.token;
 
 import holdfast.audit.poll.AccessPoll;
 import holdfast.audit.result.Run;
+import holdfast.audit.result.Series;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
 import holdfast.cli.access.ImpactView;
@@ -123,7 +124,7 @@ final class TokenOperation {
                                 fleet.inventory().sources,
                                 Inventory.policyDigest(fleet.hosts()),
                                 fleet.limit(),
-                                ""));
+                                Series.NONE));
             }
             return code;
         } catch (JournalException e) {

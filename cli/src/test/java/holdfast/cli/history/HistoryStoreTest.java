@@ -7,6 +7,7 @@ import holdfast.audit.result.Finding;
 import holdfast.audit.result.Fingerprint;
 import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Run;
+import holdfast.audit.result.Series;
 import holdfast.cli.GoldenTest;
 import holdfast.cli.Invocation;
 import holdfast.cli.Program;
@@ -81,7 +82,7 @@ final class HistoryStoreTest {
                         List.of("fleet.yml"),
                         "ab".repeat(32),
                         "prod",
-                        SERIES),
+                        Series.parse(SERIES)),
                 List.of("sshd.check-0"),
                 List.of(new NodeResult(
                         "pve1",

@@ -2,6 +2,7 @@ package holdfast.cli.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.audit.result.Series;
 import holdfast.cli.replay.Replay;
 import holdfast.output.store.Store;
 import holdfast.output.store.StoreAddress;
@@ -15,21 +16,25 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class ProjectRunsTest {
 
-    private static final ProjectRuns ACME = new ProjectRuns("acme", List.of("/acme/fleet.yml"));
+    private static final ProjectRuns ACME = new ProjectRuns(Series.parse("acme"), List.of("/acme/fleet.yml"));
 
     @ParameterizedTest
     @ValueSource(strings = {"acme", "acme -l pve1", "acme --checks sshd.*", "acme -l a --framework cis -t sshd"})
     void everySelectionBelongsToTheProject(String series) {
-        assertThat(ACME.includes(series, List.of("fleet.yml"))).isTrue();
+        assertThat(ACME.includes(Series.parse(series), List.of("fleet.yml"))).isTrue();
     }
 
     @Test
     void anotherSeriesBelongsToItOnlyWithTheSameFiles() {
-        assertThat(ACME.includes("weekly", List.of("/acme/fleet.yml"))).isTrue();
-        assertThat(ACME.includes("acme-2", List.of("/other/fleet.yml"))).isFalse();
-        assertThat(new ProjectRuns("acme", List.of("fleet.yml")).includes("other", List.of("fleet.yml")))
+        assertThat(ACME.includes(Series.parse("weekly"), List.of("/acme/fleet.yml")))
+                .isTrue();
+        assertThat(ACME.includes(Series.parse("acme-2"), List.of("/other/fleet.yml")))
                 .isFalse();
-        assertThat(new ProjectRuns("acme", List.of()).includes("other", List.of("/shared/hosts")))
+        assertThat(new ProjectRuns(Series.parse("acme"), List.of("fleet.yml"))
+                        .includes(Series.parse("other"), List.of("fleet.yml")))
+                .isFalse();
+        assertThat(new ProjectRuns(Series.parse("acme"), List.of())
+                        .includes(Series.parse("other"), List.of("/shared/hosts")))
                 .isFalse();
     }
 
@@ -45,7 +50,8 @@ final class ProjectRunsTest {
         assertThat(replay.program().run("history", "--store", store).out()).contains("  acme  ", "  other  ");
         try (Store history = Store.open(StoreAddress.of(store), directory)) {
             assertThat(ACME.lastScan(history).orElseThrow().context().limit()).isEqualTo("pve1");
-            assertThat(new ProjectRuns("new", List.of()).lastScan(history)).isEmpty();
+            assertThat(new ProjectRuns(Series.parse("new"), List.of()).lastScan(history))
+                    .isEmpty();
         }
     }
 }

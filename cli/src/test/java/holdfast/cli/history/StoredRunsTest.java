@@ -3,6 +3,7 @@ package holdfast.cli.history;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.audit.result.Series;
 import holdfast.cli.Invocation;
 import holdfast.cli.Launched;
 import holdfast.cli.Program;
@@ -182,8 +183,9 @@ final class StoredRunsTest {
                 .contains("20270102T122005Z-46b9f3", "guest 101");
         try (Store store =
                 Store.open(StoreAddress.of(directory.resolve("history.db").toString()), directory)) {
-            String run =
-                    store.approved("holdfast-compat-cabed5da").orElseThrow().run();
+            String run = store.approved(Series.parse("holdfast-compat-cabed5da"))
+                    .orElseThrow()
+                    .run();
             String cluster = "3bfc49f39c144007ec6a2abccf914cc491508d2cadf340a2724db7159fd0afba solo1";
 
             assertThat(store.configurations().at(run, cluster).orElseThrow().items())

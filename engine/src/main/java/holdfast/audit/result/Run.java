@@ -91,7 +91,7 @@ public record Run(
             List<String> inventory,
             String policyDigest,
             String limit,
-            String series,
+            Series series,
             Optional<Shard> shard,
             PolicySummary policy) {
 
@@ -102,7 +102,7 @@ public record Run(
                 List<String> inventory,
                 String policyDigest,
                 String limit,
-                String series,
+                Series series,
                 Optional<Shard> shard) {
             this(version, operator, controller, inventory, policyDigest, limit, series, shard, PolicySummary.NONE);
         }
@@ -120,7 +120,7 @@ public record Run(
                 List<String> inventory,
                 String policyDigest,
                 String limit,
-                String series) {
+                Series series) {
             this(version, operator, controller, inventory, policyDigest, limit, series, Optional.empty());
         }
 

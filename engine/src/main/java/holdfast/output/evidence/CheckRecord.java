@@ -3,6 +3,7 @@ package holdfast.output.evidence;
 import holdfast.audit.result.ConfigFindings;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.Run;
+import holdfast.audit.result.Series;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.util.ArrayList;
@@ -44,7 +45,7 @@ final class CheckRecord {
      * @param series the series of complete scans that the run belongs to
      * @param lastLost the time of the latest earlier run that was pruned or is corrupt
      */
-    record Origin(String series, boolean hasAllChecks, Run.Context context, Instant lastLost) {
+    record Origin(Series series, boolean hasAllChecks, Run.Context context, Instant lastLost) {
 
         boolean hasAllHosts() {
             return context.limit().isEmpty();
@@ -54,7 +55,7 @@ final class CheckRecord {
     /** The state of one node or cluster. */
     private static final class Track {
         Observation latest;
-        String series;
+        Series series;
 
         @Nullable
         Instant lastKnown;
@@ -83,7 +84,7 @@ final class CheckRecord {
         /** Whether a skip ended a failure, and no other result followed. */
         boolean isDropped;
 
-        Track(Observation latest, String series) {
+        Track(Observation latest, Series series) {
             this.latest = latest;
             this.series = series;
         }
@@ -225,7 +226,7 @@ final class CheckRecord {
             episode.close(fix.startedAt(), Episode.End.PASSED);
             episodes.add(episode);
             Observation seen = new Observation(subject, fix.startedAt(), fix.id(), failure);
-            count(tracks.computeIfAbsent(subject, key -> new Track(seen, "")), seen.at(), Result.FAILED);
+            count(tracks.computeIfAbsent(subject, key -> new Track(seen, Series.NONE)), seen.at(), Result.FAILED);
         }
     }
 
@@ -240,7 +241,7 @@ final class CheckRecord {
     }
 
     /** Ends the episodes that a complete scan of their series no longer has a finding for. */
-    void closeMissing(String series, String run, Instant at, Predicate<String> mayBeUnread) {
+    void closeMissing(Series series, String run, Instant at, Predicate<String> mayBeUnread) {
         tracks.forEach((subject, track) -> {
             if (!track.series.equals(series) || track.latest.run().equals(run)) {
                 return;

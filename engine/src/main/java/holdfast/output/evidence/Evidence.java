@@ -1,6 +1,7 @@
 package holdfast.output.evidence;
 
 import holdfast.audit.result.Run;
+import holdfast.audit.result.Series;
 import holdfast.audit.result.TrendPoint;
 import holdfast.base.text.Plural;
 import holdfast.operation.journal.Entry;
@@ -23,8 +24,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** What the history and the journals hold about one fleet during a period. */
@@ -47,14 +46,11 @@ public final class Evidence {
     /**
      * The runs to read.
      *
-     * @param series the series of the fleet's complete scans; its runs with a selection or a framework are included
-     * @param completeSeries returns the series of the complete scans that a run's series is a part of
+     * @param fleet the {@link Series#fleet}, whose runs are included whatever hosts and checks they selected
      */
-    public record Selection(Period period, String series, UnaryOperator<String> completeSeries) {
-
-        private boolean includes(String other) {
-            return other.equals(series)
-                    || other.matches(Pattern.quote(series) + " (-l|-t|--framework|--checks|--skip-tags) .*");
+    public record Selection(Period period, String fleet) {
+        private boolean includes(Series series) {
+            return series.fleet().equals(fleet);
         }
     }
 
@@ -116,11 +112,11 @@ public final class Evidence {
                 .map(at -> period.index(Period.day(at)))
                 .orElse(0);
         List<String> corrupt = new ArrayList<>();
-        Map<String, StoredRun> earlier = new LinkedHashMap<>();
+        Map<Series, StoredRun> earlier = new LinkedHashMap<>();
         all.stream()
                 .filter(run -> run.command().equals("scan")
                         && Period.day(run.startedAt()).isBefore(period.from()))
-                .filter(run -> selection.completeSeries().apply(run.series()).equals(run.series()))
+                .filter(run -> run.series().isComplete())
                 .forEach(run -> {
                     earlier.remove(run.series());
                     earlier.put(run.series(), run);
@@ -130,7 +126,7 @@ public final class Evidence {
             if (period.contains(stored.startedAt())) {
                 Optional<Run> run = read(store, stored, corrupt);
                 if (run.isPresent()) {
-                    fleet.add(run.get(), selection.completeSeries().apply(stored.series()));
+                    fleet.add(run.get(), stored.series().complete());
                     policies.add(fleet.scans.getLast(), store.policy(stored.id()));
                 }
                 mark(
@@ -193,7 +189,7 @@ public final class Evidence {
         stored.keySet().removeAll(fleet.idleFixes);
         List<Change> foreign = new ArrayList<>();
         for (StoredRun run : stored.values()) {
-            if (selection.includes(run.series()) || isInventory(run.series().replaceFirst(" -l .*", ""))) {
+            if (selection.includes(run.series()) || isInventory(run.series().fleet())) {
                 foreign.add(Change.of(run));
             } else {
                 others.add(run.id());
@@ -218,8 +214,8 @@ public final class Evidence {
                 .flatMap(scan -> scan.context().inventory().stream())
                 .map(typed -> typed.replaceFirst("^(\\.\\.?/)+", ""))
                 .anyMatch(typed -> absolute.equals(typed)
-                        || (!selection.series().startsWith("/") && absolute.endsWith("/" + typed))
-                        || absolute.equals(selection.series()));
+                        || (!selection.fleet().startsWith("/") && absolute.endsWith("/" + typed))
+                        || absolute.equals(selection.fleet()));
     }
 
     private void notePruned(Chronology history) {

@@ -49,7 +49,7 @@ public final class EvidenceArchive {
         Stream.of(
                         "format: holdfast.evidence/1",
                         "period: " + evidence.period,
-                        "series: " + evidence.selection.series(),
+                        "series: " + evidence.selection.fleet(),
                         "exported: %s by %s".formatted(at.truncatedTo(ChronoUnit.SECONDS), export.by()),
                         "history head: " + export.history().head().orElse("none"),
                         "history verification: " + (export.history().intact() ? "intact" : "FAILED"))

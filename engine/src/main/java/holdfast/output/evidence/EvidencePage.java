@@ -136,7 +136,7 @@ final class EvidencePage {
     private void provenance() {
         Verification history = export.history();
         page.raw("<dl class=\"facts\">");
-        fact("Series", evidence.selection.series());
+        fact("Series", evidence.selection.fleet());
         fact(
                 "Exported",
                 "%s by %s, with holdfast %s"

@@ -6,6 +6,7 @@ import holdfast.audit.result.Counts;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Run;
+import holdfast.audit.result.Series;
 import holdfast.audit.result.WaiverReview;
 import holdfast.model.policy.Waiver;
 import holdfast.model.proxmox.NodeFacts;
@@ -98,7 +99,7 @@ final class FleetRecord {
      *
      * @param series the series of the complete scans with the same frameworks
      */
-    void add(Run run, String series) {
+    void add(Run run, Series series) {
         Instant at = run.startedAt();
         boolean isPartial = !run.context().series().equals(series);
         Set<String> unread = Set.copyOf(run.unread());

@@ -67,7 +67,7 @@ record FleetTables(Evidence evidence) {
                                 scan.context().operator(),
                                 scan.context().controller(),
                                 scan.context().version(),
-                                scan.context().series(),
+                                scan.context().series().text(),
                                 scan.counts().nodes(),
                                 scan.unread(),
                                 scan.counts().of(Finding.Status.PASS),

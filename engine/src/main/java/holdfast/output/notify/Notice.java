@@ -5,6 +5,7 @@ import holdfast.audit.result.ConfigFindings;
 import holdfast.audit.result.Counts;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.Run;
+import holdfast.audit.result.Series;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Digests;
 import holdfast.base.text.Plural;
@@ -38,7 +39,7 @@ import tools.jackson.databind.node.ObjectNode;
 public record Notice(
         String id,
         Instant at,
-        String series,
+        Series series,
         Optional<String> run,
         String controller,
         Optional<Counts> counts,
@@ -75,13 +76,13 @@ public record Notice(
 
     /** Creates the notice for a notification. */
     public static Notice of(
-            String series,
+            Series series,
             Optional<String> run,
             String controller,
             Optional<Counts> counts,
             Notification notification,
             Instant at) {
-        StringBuilder all = new StringBuilder(series);
+        StringBuilder all = new StringBuilder(series.text());
         notification.events().forEach(event -> all.append('\n').append(event));
         notification
                 .conditions()
@@ -149,7 +150,7 @@ public record Notice(
         return new Notice(
                 "notice_" + Digests.sha256("test\n" + controller + "\n" + at).substring(0, 32),
                 at,
-                "",
+                Series.NONE,
                 Optional.empty(),
                 controller,
                 Optional.empty(),
@@ -270,7 +271,7 @@ public record Notice(
 
         text.append("series %s, sent from %s%s\n"
                 .formatted(
-                        Clean.line(series, 300),
+                        Clean.line(series.text(), 300),
                         Clean.line(controller, 80),
                         run.map(id -> ", run " + Clean.line(id, 64)).orElse("")));
         run.ifPresent(id -> text.append("holdfast report show ")
@@ -295,7 +296,7 @@ public record Notice(
         root.put("text", text(textLimit, format));
         root.put("chatText", text(WebhookChannel.MAX_TEXT, TextFormat.CHAT));
         root.put("headline", headline());
-        root.put("series", Clean.line(series, 1000));
+        root.put("series", Clean.line(series.text(), 1000));
         root.put("run", run.orElse(null));
         root.put("controller", Clean.line(controller, 255));
         if (counts.isPresent()) {

@@ -166,7 +166,7 @@ final class OscalReport {
         Counts counts = run.counts();
         ArrayNode props = result.putArray("props");
         property(props, "policy-digest", run.context().policyDigest());
-        property(props, "series", run.context().series());
+        property(props, "series", run.context().series().text());
         ExemptedCheck.notes(run).forEach(note -> property(props, "policy", note));
         for (Finding.Status status : Finding.Status.values()) {
             property(props, "findings-" + status.label(), Integer.toString(counts.of(status)));
@@ -289,7 +289,7 @@ final class OscalReport {
     }
 
     private String uuid(Scope subject) {
-        return Uuids.of("subject", run.context().series(), subject.scope(), subject.label());
+        return Uuids.of("subject", run.context().series().text(), subject.scope(), subject.label());
     }
 
     private void controls(ObjectNode reviewed, Map<String, List<SubjectFinding>> checks) {

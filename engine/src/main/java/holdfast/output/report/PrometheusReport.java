@@ -34,7 +34,7 @@ final class PrometheusReport {
     private final Map<String, String> series;
 
     private PrometheusReport(Run run) {
-        this.series = Map.of("series", run.context().series());
+        this.series = Map.of("series", run.context().series().text());
     }
 
     static String render(ReportModel reported) {

@@ -87,7 +87,8 @@ final class SarifReport {
         invocation(json.putArray("invocations").addObject());
         ObjectNode automation = json.putObject("automationDetails");
         // The part before the last slash is the category, which GitHub uses to replace the previous run's results.
-        automation.put("id", "holdfast/%s/%s".formatted(plain(run.context().series()), plain(run.id())));
+        automation.put(
+                "id", "holdfast/%s/%s".formatted(plain(run.context().series().text()), plain(run.id())));
         automation.put("guid", Uuids.of("run", run.id()));
         reported.drift()
                 .ifPresent(drift ->

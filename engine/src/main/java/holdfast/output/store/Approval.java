@@ -1,5 +1,6 @@
 package holdfast.output.store;
 
+import holdfast.audit.result.Series;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -12,10 +13,10 @@ import java.util.Optional;
  * @param why the reason given
  * @param at the time of approval
  */
-public record Approval(String run, String series, String who, String why, Instant at, Optional<Instant> until) {
+public record Approval(String run, Series series, String who, String why, Instant at, Optional<Instant> until) {
 
     /** Creates an approval without an end. */
-    public Approval(String run, String series, String who, String why, Instant at) {
+    public Approval(String run, Series series, String who, String why, Instant at) {
         this(run, series, who, why, at, Optional.empty());
     }
 }

@@ -1,5 +1,6 @@
 package holdfast.output.store;
 
+import holdfast.audit.result.Series;
 import holdfast.output.report.json.JsonParts;
 import holdfast.output.report.json.JsonReader;
 import holdfast.remote.cached.AccessEvent;
@@ -182,15 +183,15 @@ public final class Configurations {
      * @throws StoreException if the database cannot be written
      */
     public void addResults(
-            String series, Map<String, String> keysOfHosts, Map<String, ConfigSnapshot.Accepted> accepted)
+            Series series, Map<String, String> keysOfHosts, Map<String, ConfigSnapshot.Accepted> accepted)
             throws StoreException {
         transactions.writing("written", () -> {
             long next = nextSeq();
-            Map<String, String> known = items(List.of(HOSTS + series), next);
+            Map<String, String> known = items(List.of(HOSTS + series.text()), next);
             try (PreparedStatement insert = connection.prepareStatement(UPSERT)) {
                 for (Map.Entry<String, String> host : keysOfHosts.entrySet()) {
                     if (!host.getValue().equals(known.get(host.getKey()))) {
-                        put(insert, HOSTS + series, host.getKey(), next, Optional.of(host.getValue()));
+                        put(insert, HOSTS + series.text(), host.getKey(), next, Optional.of(host.getValue()));
                     }
                 }
                 for (Map.Entry<String, ConfigSnapshot.Accepted> work : accepted.entrySet()) {

@@ -2,6 +2,7 @@ package holdfast.output.store;
 
 import holdfast.audit.result.Counts;
 import holdfast.audit.result.Run;
+import holdfast.audit.result.Series;
 import holdfast.base.text.Clean;
 import holdfast.operation.journal.JournalEnd;
 import holdfast.output.report.json.JsonParts;
@@ -44,14 +45,14 @@ final class Entries {
         long seq = last.map(ChainEntry::seq).orElse(0L) + 1;
         RunWriter.Written written;
         try (RunWriter writer =
-                new RunWriter(connection, database, seq, run.context().series())) {
+                new RunWriter(connection, database, seq, run.context().series().text())) {
             written = kind == ChainEntry.Kind.RUN ? writer.write(run, policy) : new RunWriter.Written("", "", 0);
         }
         ChainEntry link = new ChainEntry(
                         seq,
                         kind,
                         run.id(),
-                        run.context().series(),
+                        run.context().series().text(),
                         run.command(),
                         run.startedAt().toEpochMilli(),
                         StoredPolicy.linked(JsonParts.head(run), policy),
@@ -116,7 +117,7 @@ final class Entries {
                 head.finishedAt().truncatedTo(ChronoUnit.MILLIS),
                 head.context().operator(),
                 head.context().controller(),
-                link.series(),
+                Series.parse(link.series()),
                 head.context().limit(),
                 counts,
                 link.digest(),

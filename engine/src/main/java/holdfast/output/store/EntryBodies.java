@@ -1,5 +1,6 @@
 package holdfast.output.store;
 
+import holdfast.audit.result.Series;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +28,7 @@ final class EntryBodies {
         JsonNode json = read(link);
         return new Approval(
                 link.run(),
-                link.series(),
+                Series.parse(link.series()),
                 json.path("who").asString(""),
                 json.path("why").asString(""),
                 Instant.ofEpochMilli(link.at()),

@@ -1,5 +1,6 @@
 package holdfast.output.store;
 
+import holdfast.audit.result.Series;
 import java.util.Optional;
 
 /**
@@ -10,7 +11,7 @@ import java.util.Optional;
  * @param before only runs stored before the run with this id
  * @param limit the maximum number of runs; the newest are returned
  */
-public record RunFilter(Optional<String> series, Optional<String> command, Optional<String> before, int limit) {
+public record RunFilter(Optional<Series> series, Optional<String> command, Optional<String> before, int limit) {
 
     /** Selects all runs. */
     public static final RunFilter ALL =
@@ -28,7 +29,7 @@ public record RunFilter(Optional<String> series, Optional<String> command, Optio
     }
 
     /** Returns a copy limited to one series. */
-    public RunFilter ofSeries(String wanted) {
+    public RunFilter ofSeries(Series wanted) {
         return new RunFilter(Optional.of(wanted), command, before, limit);
     }
 

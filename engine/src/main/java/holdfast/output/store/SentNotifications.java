@@ -1,5 +1,6 @@
 package holdfast.output.store;
 
+import holdfast.audit.result.Series;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -31,13 +32,13 @@ public final class SentNotifications {
      * @return false if another process holds the lock
      * @throws StoreException if the database cannot be written
      */
-    public boolean claim(String series, String channel, Instant at, Duration limit) throws StoreException {
+    public boolean claim(Series series, String channel, Instant at, Duration limit) throws StoreException {
         return transactions.writing("written", () -> {
             List<Long> claims = new ArrayList<>();
             Sql.query(
                     connection,
                     "SELECT at FROM remembered WHERE series = ? AND channel = ? AND name = ?",
-                    List.of(series, channel, CLAIM),
+                    List.of(series.text(), channel, CLAIM),
                     row -> claims.add(row.getLong(1)));
             if (claims.stream()
                     .anyMatch(since -> at.toEpochMilli() - since < limit.toMillis()
@@ -48,7 +49,7 @@ public final class SentNotifications {
             Sql.update(
                     connection,
                     "INSERT INTO remembered (series, channel, name, digest, at) VALUES (?, ?, ?, ?, ?)",
-                    series,
+                    series.text(),
                     channel,
                     CLAIM,
                     "",
@@ -62,18 +63,18 @@ public final class SentNotifications {
      *
      * @throws StoreException if the database cannot be written
      */
-    public void release(String series, String channel) throws StoreException {
+    public void release(Series series, String channel) throws StoreException {
         transactions.writing("written", () -> {
             delete(series, channel, CLAIM);
             return true;
         });
     }
 
-    private void delete(String series, String channel, String name) throws SQLException {
+    private void delete(Series series, String channel, String name) throws SQLException {
         Sql.update(
                 connection,
                 "DELETE FROM remembered WHERE series = ? AND channel = ? AND name = ?",
-                series,
+                series.text(),
                 channel,
                 name);
     }
@@ -84,13 +85,13 @@ public final class SentNotifications {
      * @param channel the channel id
      * @throws StoreException if the database cannot be read
      */
-    public Map<String, String> sent(String series, String channel) throws StoreException {
+    public Map<String, String> sent(Series series, String channel) throws StoreException {
         return transactions.reading("read", () -> {
             Map<String, String> states = new LinkedHashMap<>();
             Sql.query(
                     connection,
                     "SELECT name, digest FROM remembered WHERE series = ? AND channel = ? AND name <> ?",
-                    List.of(series, channel, CLAIM),
+                    List.of(series.text(), channel, CLAIM),
                     row -> states.put(row.getString(1), row.getString(2).intern()));
             return states;
         });
@@ -101,7 +102,7 @@ public final class SentNotifications {
      *
      * @throws StoreException if the database cannot be written
      */
-    public void recordSent(String series, String channel, Map<String, String> states, Instant at)
+    public void recordSent(Series series, String channel, Map<String, String> states, Instant at)
             throws StoreException {
         Map<String, String> before = sent(series, channel);
         transactions.writing("written", () -> {
@@ -115,7 +116,7 @@ public final class SentNotifications {
                     Sql.update(
                             connection,
                             "INSERT INTO remembered (series, channel, name, digest, at) VALUES (?, ?, ?, ?, ?)",
-                            series,
+                            series.text(),
                             channel,
                             one.getKey(),
                             one.getValue(),

@@ -29,7 +29,7 @@ final class ShardParts {
         Sql.query(
                 connection,
                 "SELECT body FROM part WHERE " + OF_ROUND + " AND shard = ? AND at > ?",
-                List.of(round.series(), round.name(), round.shards(), DIVISION, since(round, now)),
+                List.of(round.series().text(), round.name(), round.shards(), DIVISION, since(round, now)),
                 row -> bodies.add(row.getBytes(1)));
         return bodies;
     }
@@ -40,7 +40,7 @@ final class ShardParts {
             Sql.update(
                     connection,
                     "DELETE FROM part WHERE series = ? AND round = '' AND at <= ?",
-                    round.series(),
+                    round.series().text(),
                     since(round, now));
         }
         put(connection, round, DIVISION, body, now);
@@ -52,13 +52,13 @@ final class ShardParts {
         Sql.update(
                 connection,
                 "DELETE FROM part WHERE series = ? AND at < ?",
-                round.series(),
+                round.series().text(),
                 now.minus(RETENTION).toEpochMilli());
         remove(connection, round, shard);
         Sql.update(
                 connection,
                 "INSERT INTO part (series, round, shards, shard, at, body) VALUES (?, ?, ?, ?, ?, ?)",
-                round.series(),
+                round.series().text(),
                 round.name(),
                 round.shards(),
                 shard,
@@ -73,7 +73,7 @@ final class ShardParts {
         Sql.query(
                 connection,
                 "SELECT shard FROM part WHERE " + OF_ROUND + " AND shard <> ? AND at > ?",
-                List.of(round.series(), round.name(), round.shards(), DIVISION, since(round, now)),
+                List.of(round.series().text(), round.name(), round.shards(), DIVISION, since(round, now)),
                 row -> present.add(row.getInt(1)));
         return present;
     }
@@ -83,7 +83,7 @@ final class ShardParts {
         Sql.query(
                 connection,
                 "SELECT body FROM part WHERE " + OF_ROUND + " AND shard <> ? ORDER BY shard",
-                List.of(round.series(), round.name(), round.shards(), DIVISION),
+                List.of(round.series().text(), round.name(), round.shards(), DIVISION),
                 row -> bodies.add(row.getBytes(1)));
         return bodies;
     }
@@ -95,7 +95,7 @@ final class ShardParts {
         Sql.update(
                 connection,
                 "DELETE FROM part WHERE " + OF_ROUND + " AND (shard <> ? OR round = '')",
-                round.series(),
+                round.series().text(),
                 round.name(),
                 round.shards(),
                 DIVISION);
@@ -109,7 +109,13 @@ final class ShardParts {
                 connection,
                 "SELECT round, shards, at FROM part WHERE series = ? AND shard = ? AND NOT (" + OF_ROUND
                         + " AND at > ?) ORDER BY at DESC LIMIT 1",
-                List.of(round.series(), DIVISION, round.series(), round.name(), round.shards(), since(round, now)),
+                List.of(
+                        round.series().text(),
+                        DIVISION,
+                        round.series().text(),
+                        round.name(),
+                        round.shards(),
+                        since(round, now)),
                 row -> last[0] = new IncompleteRound(
                         new ShardRound(round.series(), row.getString(1), row.getInt(2)),
                         Instant.ofEpochMilli(row.getLong(3)),
@@ -122,7 +128,7 @@ final class ShardParts {
         Sql.query(
                 connection,
                 "SELECT shard FROM part WHERE " + OF_ROUND + " AND shard <> ? ORDER BY shard",
-                List.of(before.series(), before.name(), before.shards(), DIVISION),
+                List.of(before.series().text(), before.name(), before.shards(), DIVISION),
                 row -> present.add(row.getInt(1)));
         return present.isEmpty()
                 ? Optional.empty()
@@ -134,7 +140,7 @@ final class ShardParts {
         return Sql.update(
                 connection,
                 "DELETE FROM part WHERE " + OF_ROUND + " AND shard = ?",
-                round.series(),
+                round.series().text(),
                 round.name(),
                 round.shards(),
                 shard);

@@ -1,5 +1,6 @@
 package holdfast.output.store;
 
+import holdfast.audit.result.Series;
 import java.time.Duration;
 
 /**
@@ -9,7 +10,7 @@ import java.time.Duration;
  * @param name a name unique to these shards; empty to group shards by time
  * @param shards the number of shards
  */
-public record ShardRound(String series, String name, int shards) {
+public record ShardRound(Series series, String name, int shards) {
 
     /** How long an unnamed round stays open: longer than the shards of a nightly run take, but much less than a day. */
     private static final Duration UNNAMED_LIFETIME = Duration.ofHours(6);

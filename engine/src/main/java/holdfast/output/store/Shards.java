@@ -56,8 +56,9 @@ public final class Shards {
         }
         List<byte[]> before = transactions.reading("read", () -> ShardParts.division(connection, round, now));
         if (before.isEmpty()) {
-            KnownClusters known =
-                    transactions.reading("read", () -> new ClusterReader(connection).read(round.series()));
+            KnownClusters known = transactions.reading(
+                    "read",
+                    () -> new ClusterReader(connection).read(round.series().text()));
             byte[] assignment = assigner.apply(known).getBytes(StandardCharsets.UTF_8);
             before = transactions.writing("written", () -> {
                 List<byte[]> other = ShardParts.division(connection, round, now);

@@ -1,6 +1,7 @@
 package holdfast.output.store;
 
 import holdfast.audit.result.Run;
+import holdfast.audit.result.Series;
 import holdfast.audit.result.TrendPoint;
 import holdfast.operation.journal.JournalEnd;
 import java.io.IOException;
@@ -227,7 +228,7 @@ public final class Store implements AutoCloseable {
             List<Object> parameters = new ArrayList<>();
             if (filter.series().isPresent()) {
                 where.append(" AND series = ?");
-                parameters.add(filter.series().get());
+                parameters.add(filter.series().get().text());
             }
             if (filter.command().isPresent()) {
                 where.append(" AND command = ?");
@@ -264,10 +265,10 @@ public final class Store implements AutoCloseable {
      * @param before only runs stored before the run with this id
      * @throws StoreException see {@link #list}
      */
-    public Optional<StoredRun> latest(String series, Optional<String> command, Optional<String> before)
+    public Optional<StoredRun> latest(Series series, Optional<String> command, Optional<String> before)
             throws StoreException {
         return transactions.reading("read", () -> {
-            List<Object> parameters = new ArrayList<>(List.of(series));
+            List<Object> parameters = new ArrayList<>(List.of(series.text()));
             StringBuilder where = new StringBuilder("WHERE kind = 'run' AND series = ?");
             if (command.isPresent()) {
                 where.append(" AND command = ?");
@@ -292,14 +293,14 @@ public final class Store implements AutoCloseable {
      * @param count the maximum number of runs, at least 1
      * @throws StoreException see {@link #list}
      */
-    public List<TrendPoint> trend(String series, Optional<String> upTo, int count) throws StoreException {
+    public List<TrendPoint> trend(Series series, Optional<String> upTo, int count) throws StoreException {
         return transactions.reading("read", () -> {
             long last = upTo.isPresent() ? entries.resolved(upTo.get()).seq() : Integer.MAX_VALUE;
             List<TrendPoint> points = new ArrayList<>();
             ChainEntry.each(
                     connection,
                     "WHERE kind = 'run' AND command = 'scan' AND series = ? AND seq <= ? ORDER BY seq DESC LIMIT ?",
-                    List.of(series, last, count),
+                    List.of(series.text(), last, count),
                     link -> points.add(new TrendPoint(
                             link.run(),
                             Instant.ofEpochMilli(link.at()),
@@ -349,10 +350,12 @@ public final class Store implements AutoCloseable {
      *
      * @throws StoreException if the history cannot be read
      */
-    public Optional<Approval> approved(String series) throws StoreException {
+    public Optional<Approval> approved(Series series) throws StoreException {
         return transactions.reading("read", () -> {
             List<ChainEntry> found = ChainEntry.select(
-                    connection, "WHERE kind = 'approval' AND series = ? ORDER BY seq DESC LIMIT 1", List.of(series));
+                    connection,
+                    "WHERE kind = 'approval' AND series = ? ORDER BY seq DESC LIMIT 1",
+                    List.of(series.text()));
             return found.isEmpty() ? Optional.empty() : Optional.of(EntryBodies.approval(found.getFirst()));
         });
     }

@@ -1,6 +1,7 @@
 package holdfast.output.store;
 
 import holdfast.audit.result.Counts;
+import holdfast.audit.result.Series;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -29,7 +30,7 @@ public record StoredRun(
         Instant finishedAt,
         String operator,
         String controller,
-        String series,
+        Series series,
         String limit,
         Optional<Counts> counts,
         String digest,

@@ -14,6 +14,7 @@ import holdfast.audit.result.Finding;
 import holdfast.audit.result.Finding.Status;
 import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Run;
+import holdfast.audit.result.Series;
 import holdfast.audit.scan.Runs;
 import holdfast.output.report.FrameworkSamples;
 import java.util.List;
@@ -217,7 +218,14 @@ class DriftTest {
                 "scan",
                 before.startedAt(),
                 before.finishedAt(),
-                new Run.Context("0.2.0", "ops", "desk", List.of("fleet.yml"), "1".repeat(64), "pve1", "fleet.yml"),
+                new Run.Context(
+                        "0.2.0",
+                        "ops",
+                        "desk",
+                        List.of("fleet.yml"),
+                        "1".repeat(64),
+                        "pve1",
+                        Series.parse("fleet.yml")),
                 before.checks(),
                 before.nodes(),
                 before.clusters());
@@ -286,7 +294,14 @@ class DriftTest {
                 "scan",
                 limited.startedAt(),
                 limited.finishedAt(),
-                new Run.Context("0.1.0", "ops", "desk", List.of("fleet.yml"), "1".repeat(64), "a", "fleet.yml -l a"),
+                new Run.Context(
+                        "0.1.0",
+                        "ops",
+                        "desk",
+                        List.of("fleet.yml"),
+                        "1".repeat(64),
+                        "a",
+                        Series.parse("fleet.yml -l a")),
                 limited.checks(),
                 limited.nodes(),
                 limited.clusters());

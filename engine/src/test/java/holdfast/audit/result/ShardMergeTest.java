@@ -40,7 +40,7 @@ final class ShardMergeTest {
                 "scan",
                 at,
                 at.plusSeconds(60),
-                new Run.Context("1", "ops", "runner-" + number, List.of("fleet.yml"), policy, "", "fleet")
+                new Run.Context("1", "ops", "runner-" + number, List.of("fleet.yml"), policy, "", Series.parse("fleet"))
                         .of(new Shard(number, count, hosts)),
                 List.of("a.b"),
                 nodes.stream()

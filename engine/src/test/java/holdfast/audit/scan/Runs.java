@@ -6,6 +6,7 @@ import holdfast.audit.result.Finding;
 import holdfast.audit.result.Fingerprint;
 import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Run;
+import holdfast.audit.result.Series;
 import holdfast.model.policy.Waiver;
 import holdfast.remote.node.Phase;
 import java.time.Duration;
@@ -137,7 +138,8 @@ public final class Runs {
                 "scan",
                 started,
                 started.plusSeconds(2),
-                new Run.Context("0.1.0", "ops", "desk", List.of("fleet.yml"), "0".repeat(64), "", "fleet.yml"),
+                new Run.Context(
+                        "0.1.0", "ops", "desk", List.of("fleet.yml"), "0".repeat(64), "", Series.parse("fleet.yml")),
                 Stream.concat(
                                 nodes.stream().flatMap(node -> node.findings().stream()),
                                 Stream.of(clusters).flatMap(cluster -> cluster.findings().stream()))

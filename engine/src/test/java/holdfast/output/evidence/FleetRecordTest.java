@@ -11,6 +11,7 @@ import holdfast.audit.result.Finding;
 import holdfast.audit.result.Finding.Status;
 import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Run;
+import holdfast.audit.result.Series;
 import holdfast.output.report.FrameworkSamples;
 import java.time.Duration;
 import java.time.Instant;
@@ -56,7 +57,13 @@ final class FleetRecordTest {
     private static Run run(int day, String limit, List<NodeResult> nodes, List<ClusterResult> clusters) {
         Instant at = START.plusDays(day).atStartOfDay(ZoneOffset.UTC).toInstant();
         Run.Context context = new Run.Context(
-                "1", "ops", "desk", List.of(), "", limit, limit.isEmpty() ? "fleet" : "fleet -l " + limit);
+                "1",
+                "ops",
+                "desk",
+                List.of(),
+                "",
+                limit,
+                Series.parse(limit.isEmpty() ? "fleet" : "fleet -l " + limit));
         return new Run("run" + day + limit, "scan", at, at, context, List.of(CHECK), nodes, clusters);
     }
 
@@ -67,7 +74,7 @@ final class FleetRecordTest {
             if (result != '.') {
                 fleet.add(
                         run(day, "", List.of(result == '-' ? node("other", 'P') : node("pve1", result)), List.of()),
-                        "fleet");
+                        Series.parse("fleet"));
             }
         }
     }
@@ -115,7 +122,7 @@ final class FleetRecordTest {
     void failureKeepsTheFaultThatItHadEarlier() {
         scan("F");
         Finding other = FrameworkSamples.finding(CHECK, Status.FAIL, "another fault");
-        fleet.add(run(1, "", List.of(FrameworkSamples.node("pve1", "13", other)), List.of()), "fleet");
+        fleet.add(run(1, "", List.of(FrameworkSamples.node("pve1", "13", other)), List.of()), Series.parse("fleet"));
         assertThat(fleet.failures())
                 .singleElement()
                 .satisfies(failure -> assertThat(failure.earlier).containsExactly("until 2026-03-01: found"));
@@ -147,7 +154,7 @@ final class FleetRecordTest {
                         after.checks(),
                         after.nodes(),
                         List.of()),
-                "fleet");
+                Series.parse("fleet"));
         assertThat(episodes()).isEqualTo(expected);
         assertThat(fleet.checks.get(CHECK).days(Result.FAILED)).isOne();
     }
@@ -183,9 +190,11 @@ final class FleetRecordTest {
                         "",
                         List.of(node("pve1", 'P'), node("pve2", 'F')),
                         List.of(cluster.apply(List.of("pve1", "pve2")))),
-                "fleet");
-        fleet.add(run(1, "pve1", List.of(node("pve1", 'P')), List.of(cluster.apply(List.of("pve1")))), "fleet");
-        fleet.add(run(2, "", List.of(node("pve1", 'X'), node("pve2", 'X')), List.of()), "fleet");
+                Series.parse("fleet"));
+        fleet.add(
+                run(1, "pve1", List.of(node("pve1", 'P')), List.of(cluster.apply(List.of("pve1")))),
+                Series.parse("fleet"));
+        fleet.add(run(2, "", List.of(node("pve1", 'X'), node("pve2", 'X')), List.of()), Series.parse("fleet"));
         assertThat(episodes()).isEqualTo("failed 0-0 open; failed 0-0 open");
         assertThat(fleet.checks.get(CHECK).limitedDays()).isOne();
     }

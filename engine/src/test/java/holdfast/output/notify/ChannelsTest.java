@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import holdfast.audit.check.Severity;
+import holdfast.audit.result.Series;
 import holdfast.remote.node.Secret;
 import holdfast.testkit.Await;
 import java.io.BufferedReader;
@@ -181,7 +182,7 @@ class ChannelsTest {
                         EnumSet.of(Topic.DRIFT, Topic.CRITICAL),
                         message)),
                 Map.of("a", "b"));
-        return Notice.of("fleet.yml", Optional.of("r1"), "desk", Optional.empty(), notification, NOW);
+        return Notice.of(Series.parse("fleet.yml"), Optional.of("r1"), "desk", Optional.empty(), notification, NOW);
     }
 
     // ------------------------------------------------------------------ webhook

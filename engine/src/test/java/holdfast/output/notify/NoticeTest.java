@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.audit.check.ConfigNotes;
 import holdfast.audit.check.Severity;
+import holdfast.audit.result.Series;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -33,7 +34,7 @@ final class NoticeTest {
                         "a long message"))
                 .toList();
         String text = Notice.of(
-                        "lab",
+                        Series.parse("lab"),
                         Optional.of("r1"),
                         "admin",
                         Optional.empty(),
@@ -75,7 +76,7 @@ final class NoticeTest {
             Notice notice = new Notice(
                     "id",
                     Instant.EPOCH,
-                    "s".repeat(400),
+                    Series.parse("s".repeat(400)),
                     Optional.of("r1"),
                     "desk",
                     Optional.empty(),

@@ -14,6 +14,7 @@ import holdfast.audit.result.Finding;
 import holdfast.audit.result.Finding.Status;
 import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Run;
+import holdfast.audit.result.Series;
 import holdfast.audit.result.WaiverReview;
 import holdfast.audit.scan.Runs;
 import holdfast.model.policy.Waiver;
@@ -268,13 +269,13 @@ class NotificationTest {
         Notification before = first(day(0, node("pve1", root(Status.FAIL), time(Status.PASS))));
         Notification after = next(day(1, node("pve1", root(Status.WAIVED), time(Status.FAIL))), before);
 
-        assertThat(Notice.of("s", Optional.empty(), "desk", Optional.empty(), after, Runs.START)
+        assertThat(Notice.of(Series.parse("s"), Optional.empty(), "desk", Optional.empty(), after, Runs.START)
                         .text())
                 .startsWith("holdfast: MEDIUM newly failing: time.skew on pve1 (also 1 waived)\n\n- MEDIUM pve1");
     }
 
     private static String text(Notification notification) {
-        return Notice.of("s", Optional.empty(), "desk", Optional.empty(), notification, Runs.START)
+        return Notice.of(Series.parse("s"), Optional.empty(), "desk", Optional.empty(), notification, Runs.START)
                 .text();
     }
 

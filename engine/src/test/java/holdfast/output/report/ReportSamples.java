@@ -8,6 +8,7 @@ import holdfast.audit.result.Finding;
 import holdfast.audit.result.Fingerprint;
 import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Run;
+import holdfast.audit.result.Series;
 import holdfast.audit.result.TrendPoint;
 import holdfast.audit.result.WaiverReview;
 import holdfast.model.policy.Waiver;
@@ -358,7 +359,7 @@ public final class ReportSamples {
                         List.of("inventories/lab.yml"),
                         "c0ffee".repeat(10) + "c0ff",
                         "",
-                        "lab"),
+                        Series.parse("lab")),
                 List.copyOf(checks().keySet()),
                 nodes,
                 clusters);
@@ -562,7 +563,13 @@ public final class ReportSamples {
                 at,
                 at.plusSeconds(70),
                 new Run.Context(
-                        "0.1.0", "ops", "admin", List.of("inventories/fleet.yml"), "ab".repeat(32), "", "fleet"),
+                        "0.1.0",
+                        "ops",
+                        "admin",
+                        List.of("inventories/fleet.yml"),
+                        "ab".repeat(32),
+                        "",
+                        Series.parse("fleet")),
                 List.copyOf(pages.keySet()),
                 nodes,
                 clusters);
@@ -684,7 +691,7 @@ public final class ReportSamples {
                 "scan",
                 at,
                 at,
-                new Run.Context(evil, evil, evil, List.of(evil, evil), evil, evil, evil),
+                new Run.Context(evil, evil, evil, List.of(evil, evil), evil, evil, Series.parse(evil)),
                 findings.stream().map(Finding::check).toList(),
                 List.of(node, unreachable),
                 List.of(new ClusterResult(

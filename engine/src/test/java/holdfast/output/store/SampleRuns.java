@@ -7,6 +7,7 @@ import holdfast.audit.result.Finding;
 import holdfast.audit.result.Fingerprint;
 import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Run;
+import holdfast.audit.result.Series;
 import holdfast.audit.result.WaiverReview;
 import holdfast.inventory.discovery.Comparison;
 import holdfast.model.policy.Waiver;
@@ -44,7 +45,8 @@ final class SampleRuns {
                 command,
                 START.plusSeconds(86_400L * number),
                 START.plusSeconds(86_400L * number + 70),
-                new Run.Context("0.1.0", "ops", "desk", List.of("fleet.yml"), "ab".repeat(32), "", series),
+                new Run.Context(
+                        "0.1.0", "ops", "desk", List.of("fleet.yml"), "ab".repeat(32), "", Series.parse(series)),
                 List.of("sshd.root-login", "time.skew"),
                 List.of(),
                 List.of());

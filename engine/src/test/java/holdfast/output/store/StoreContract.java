@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import holdfast.audit.result.ClusterResult;
 import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Run;
+import holdfast.audit.result.Series;
 import holdfast.audit.result.Shard;
 import holdfast.audit.result.ShardMerge;
 import holdfast.audit.result.TrendPoint;
@@ -244,7 +245,7 @@ abstract class StoreContract {
     void runsAreListedAndFoundByIdPrefix() throws StoreException {
         try (Store store = open()) {
             assertThat(store.list(RunFilter.ALL)).isEmpty();
-            assertThat(store.latest("fleet", Optional.empty(), Optional.empty()))
+            assertThat(store.latest(Series.parse("fleet"), Optional.empty(), Optional.empty()))
                     .isEmpty();
             add(
                     store,
@@ -257,17 +258,19 @@ abstract class StoreContract {
             assertThat(store.list(RunFilter.ALL.newest(2)))
                     .extracting(StoredRun::id)
                     .containsExactly(ids(4, 5));
-            assertThat(store.list(
-                            RunFilter.ALL.ofSeries("fleet").ofCommand("scan").before(SampleRuns.id(3))))
+            assertThat(store.list(RunFilter.ALL
+                            .ofSeries(Series.parse("fleet"))
+                            .ofCommand("scan")
+                            .before(SampleRuns.id(3))))
                     .extracting(StoredRun::id)
                     .containsExactly(ids(1));
-            assertThat(store.latest("fleet", Optional.of("scan"), Optional.empty())
+            assertThat(store.latest(Series.parse("fleet"), Optional.of("scan"), Optional.empty())
                             .map(StoredRun::id))
                     .contains(SampleRuns.id(3));
-            assertThat(store.latest("fleet", Optional.of("scan"), Optional.of(SampleRuns.id(3)))
+            assertThat(store.latest(Series.parse("fleet"), Optional.of("scan"), Optional.of(SampleRuns.id(3)))
                             .map(StoredRun::id))
                     .contains(SampleRuns.id(1));
-            assertThat(store.trend("fleet", Optional.of(SampleRuns.id(3)), 5))
+            assertThat(store.trend(Series.parse("fleet"), Optional.of(SampleRuns.id(3)), 5))
                     .extracting(TrendPoint::run)
                     .containsExactly(ids(1, 3));
             StoredRun found =
@@ -367,13 +370,14 @@ abstract class StoreContract {
     void latestApprovalOfSeriesWins() throws StoreException {
         try (Store store = open()) {
             add(store, SampleRuns.fleet(1, 2, 3), SampleRuns.fleet(2, 2, 3), SampleRuns.empty(3, "scan", "other"));
-            assertThat(store.approved("fleet")).isEmpty();
+            assertThat(store.approved(Series.parse("fleet"))).isEmpty();
             store.approve(SampleRuns.id(1), "ann", "as agreed", NOW);
             Approval second = store.approve(SampleRuns.id(2), "bob", "after the move", NOW.plusSeconds(1));
             store.approve(SampleRuns.id(3), "bob", "other fleet", NOW.plusSeconds(2));
-            assertThat(store.approved("fleet")).contains(second);
+            assertThat(store.approved(Series.parse("fleet"))).contains(second);
             assertThat(second)
-                    .isEqualTo(new Approval(SampleRuns.id(2), "fleet", "bob", "after the move", NOW.plusSeconds(1)));
+                    .isEqualTo(new Approval(
+                            SampleRuns.id(2), Series.parse("fleet"), "bob", "after the move", NOW.plusSeconds(1)));
             assertThat(store.find(SampleRuns.id(1)).approval().orElseThrow().who())
                     .isEqualTo("ann");
             assertThat(store.verify(VerificationInputs.NONE).approvals()).isEqualTo(3);
@@ -387,16 +391,18 @@ abstract class StoreContract {
                 Store other = open()) {
             Instant now = Instant.parse("2026-11-22T04:00:00Z");
             Duration limit = Duration.ofMinutes(5);
-            assertThat(store.notifications().claim("s", "mail", now, limit)).isTrue();
-            assertThat(other.notifications().claim("s", "mail", now.plusSeconds(1), limit))
-                    .isFalse();
-            assertThat(other.notifications().claim("s", "webhook", now, limit)).isTrue();
-            store.notifications().recordSent("s", "mail", Map.of("a", "1"), now);
-            assertThat(store.notifications().sent("s", "mail")).isEqualTo(Map.of("a", "1"));
-            store.notifications().release("s", "mail");
-            assertThat(other.notifications().claim("s", "mail", now.plusSeconds(2), limit))
+            assertThat(store.notifications().claim(Series.parse("s"), "mail", now, limit))
                     .isTrue();
-            assertThat(store.notifications().claim("s", "mail", now.plusSeconds(400), limit))
+            assertThat(other.notifications().claim(Series.parse("s"), "mail", now.plusSeconds(1), limit))
+                    .isFalse();
+            assertThat(other.notifications().claim(Series.parse("s"), "webhook", now, limit))
+                    .isTrue();
+            store.notifications().recordSent(Series.parse("s"), "mail", Map.of("a", "1"), now);
+            assertThat(store.notifications().sent(Series.parse("s"), "mail")).isEqualTo(Map.of("a", "1"));
+            store.notifications().release(Series.parse("s"), "mail");
+            assertThat(other.notifications().claim(Series.parse("s"), "mail", now.plusSeconds(2), limit))
+                    .isTrue();
+            assertThat(store.notifications().claim(Series.parse("s"), "mail", now.plusSeconds(400), limit))
                     .isTrue();
         }
     }
@@ -404,13 +410,14 @@ abstract class StoreContract {
     @Test
     void sentNotificationsAreStoredPerChannel() throws Exception {
         try (Store store = open()) {
-            assertThat(store.notifications().sent("s", "mail")).isEmpty();
-            store.notifications().recordSent("s", "mail", Map.of("a", "1", "b", "2"), Instant.EPOCH);
-            store.notifications().recordSent("s", "webhook", Map.of("a", "9"), Instant.EPOCH);
-            store.notifications().recordSent("s", "mail", Map.of("b", "3", "c", "4"), Instant.EPOCH);
-            assertThat(store.notifications().sent("s", "mail")).isEqualTo(Map.of("b", "3", "c", "4"));
-            assertThat(store.notifications().sent("s", "webhook")).isEqualTo(Map.of("a", "9"));
-            assertThat(store.notifications().sent("other", "mail")).isEmpty();
+            assertThat(store.notifications().sent(Series.parse("s"), "mail")).isEmpty();
+            store.notifications().recordSent(Series.parse("s"), "mail", Map.of("a", "1", "b", "2"), Instant.EPOCH);
+            store.notifications().recordSent(Series.parse("s"), "webhook", Map.of("a", "9"), Instant.EPOCH);
+            store.notifications().recordSent(Series.parse("s"), "mail", Map.of("b", "3", "c", "4"), Instant.EPOCH);
+            assertThat(store.notifications().sent(Series.parse("s"), "mail")).isEqualTo(Map.of("b", "3", "c", "4"));
+            assertThat(store.notifications().sent(Series.parse("s"), "webhook")).isEqualTo(Map.of("a", "9"));
+            assertThat(store.notifications().sent(Series.parse("other"), "mail"))
+                    .isEmpty();
         }
     }
 
@@ -782,7 +789,7 @@ abstract class StoreContract {
 
     @Test
     void shardsAreMergedWhenLastOneArrives() throws StoreException {
-        ShardRound round = new ShardRound("fleet", "", 3);
+        ShardRound round = new ShardRound(Series.parse("fleet"), "", 3);
         try (Store store = open()) {
             assertThat(store.shards().addPart(round, 3, part(3, 1), NOW)).containsExactly(1, 2);
             assertThat(store.shards().addPart(round, 1, part(1, 1), NOW)).containsExactly(2);
@@ -820,7 +827,7 @@ abstract class StoreContract {
 
     @Test
     void concurrentShardsProduceOneRun() throws Exception {
-        ShardRound round = new ShardRound("fleet", "4711", 3);
+        ShardRound round = new ShardRound(Series.parse("fleet"), "4711", 3);
         List<Callable<Optional<Shards.Joined>>> shards = new ArrayList<>();
         for (int number = 1; number <= 3; number++) {
             int shard = number;
@@ -847,13 +854,13 @@ abstract class StoreContract {
 
     @Test
     void shardsOfOtherRoundsAreNotMerged() throws StoreException {
-        ShardRound unnamed = new ShardRound("fleet", "", 2);
+        ShardRound unnamed = new ShardRound(Series.parse("fleet"), "", 2);
         Instant tomorrow = NOW.plus(Duration.ofHours(24));
         try (Store store = open()) {
             store.shards().addPart(unnamed, 1, part(1, 1), NOW);
-            assertThat(store.shards().addPart(new ShardRound("fleet", "a", 2), 2, part(2, 1), NOW))
+            assertThat(store.shards().addPart(new ShardRound(Series.parse("fleet"), "a", 2), 2, part(2, 1), NOW))
                     .containsExactly(1);
-            assertThat(store.shards().addPart(new ShardRound("other", "", 2), 2, part(2, 1), NOW))
+            assertThat(store.shards().addPart(new ShardRound(Series.parse("other"), "", 2), 2, part(2, 1), NOW))
                     .containsExactly(1);
             assertThat(store.shards().addPart(unnamed, 2, part(2, 2), tomorrow))
                     .as("yesterday's shard is not part of today's run")
@@ -871,8 +878,8 @@ abstract class StoreContract {
 
     @Test
     void namedRoundIsDividedOnceAndIncompleteRoundIsReported() throws StoreException {
-        ShardRound monday = new ShardRound("fleet", "monday", 3);
-        ShardRound tuesday = new ShardRound("fleet", "tuesday", 3);
+        ShardRound monday = new ShardRound(Series.parse("fleet"), "monday", 3);
+        ShardRound tuesday = new ShardRound(Series.parse("fleet"), "tuesday", 3);
         try (Store store = open()) {
             assertThat(store.shards().unfinished(monday, NOW)).isEmpty();
             store.shards().begin(monday, 1, NOW, known -> "first");
@@ -891,7 +898,7 @@ abstract class StoreContract {
             store.shards().begin(tuesday, 1, NOW.plusSeconds(60), known -> "");
             store.shards().addPart(tuesday, 1, part(1, 2), NOW.plusSeconds(60));
             Instant later = NOW.plus(Duration.ofDays(2));
-            ShardRound unnamed = new ShardRound("fleet", "", 2);
+            ShardRound unnamed = new ShardRound(Series.parse("fleet"), "", 2);
             assertThat(store.shards().unfinished(unnamed, later))
                     .contains(new IncompleteRound(tuesday, NOW.plusSeconds(60), List.of(1)));
             store.shards().begin(unnamed, 1, later, known -> "");
@@ -907,17 +914,22 @@ abstract class StoreContract {
 
     @Test
     void wrongClockDoesNotExpireOtherSeries() throws StoreException {
-        ShardRound round = new ShardRound("fleet", "", 2);
+        ShardRound round = new ShardRound(Series.parse("fleet"), "", 2);
         try (Store store = open()) {
             store.shards().addPart(round, 1, part(1, 1), NOW);
-            store.shards().addPart(new ShardRound("other", "", 2), 1, part(1, 1), NOW.plus(Duration.ofDays(900)));
+            store.shards()
+                    .addPart(
+                            new ShardRound(Series.parse("other"), "", 2),
+                            1,
+                            part(1, 1),
+                            NOW.plus(Duration.ofDays(900)));
             assertThat(store.shards().addPart(round, 2, part(2, 1), NOW)).isEmpty();
         }
     }
 
     @Test
     void runIsReturnedEvenIfHeadCannotBeRecorded() throws StoreException, IOException {
-        ShardRound round = new ShardRound("fleet", "", 1);
+        ShardRound round = new ShardRound(Series.parse("fleet"), "", 1);
         try (Store store = open()) {
             Files.createFile(state.resolve("history-heads"));
             store.shards().addPart(round, 1, part(1, 1), NOW);
@@ -953,7 +965,7 @@ abstract class StoreContract {
                             nodes,
                             List.of(cluster(nodes.get(0).name(), nodes.get(1).name()))),
                     Optional.empty());
-            store.shards().begin(new ShardRound("fleet", "", 2), 1, NOW, known -> {
+            store.shards().begin(new ShardRound(Series.parse("fleet"), "", 2), 1, NOW, known -> {
                 assertThat(known.hosts())
                         .containsExactlyInAnyOrder(
                                 nodes.get(0).name(), nodes.get(1).name());
@@ -962,7 +974,7 @@ abstract class StoreContract {
         }
         tamper("UPDATE content SET body = substr(body, 2)");
         try (Store store = open()) {
-            store.shards().begin(new ShardRound("fleet", "", 3), 1, NOW, known -> {
+            store.shards().begin(new ShardRound(Series.parse("fleet"), "", 3), 1, NOW, known -> {
                 assertThat(known.hosts()).hasSizeLessThan(2);
                 return "";
             });
@@ -978,7 +990,7 @@ abstract class StoreContract {
             Run next = SampleRuns.fleet(2, 3, 2);
             // A member that is unreachable in this run is still a member.
             store.add(next.with(next.nodes(), List.of(cluster(names.get(0)))), Optional.empty());
-            store.shards().begin(new ShardRound("fleet", "", 2), 1, NOW, known -> {
+            store.shards().begin(new ShardRound(Series.parse("fleet"), "", 2), 1, NOW, known -> {
                 assertThat(known.hosts()).containsExactlyInAnyOrderElementsOf(names);
                 assertThat(known.clusterOf()).containsOnlyKeys(names.get(0), names.get(1));
                 assertThat(known.clusterOf().values())
@@ -1036,7 +1048,7 @@ abstract class StoreContract {
             statement.executeUpdate("DELETE FROM holdfast_schema WHERE version > 3");
         }
         try (Store store = open()) {
-            assertThat(store.shards().addPart(new ShardRound("fleet", "", 2), 1, run, NOW))
+            assertThat(store.shards().addPart(new ShardRound(Series.parse("fleet"), "", 2), 1, run, NOW))
                     .containsExactly(2);
             assertThat(JsonReport.render(store.read(run.id()))).isEqualTo(JsonReport.render(run));
             assertThat(store.verify(VerificationInputs.NONE).faults()).isEmpty();

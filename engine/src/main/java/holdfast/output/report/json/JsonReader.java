@@ -12,6 +12,7 @@ import holdfast.audit.result.Fingerprint;
 import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Resolution;
 import holdfast.audit.result.Run;
+import holdfast.audit.result.Series;
 import holdfast.audit.result.Shard;
 import holdfast.audit.result.WaiverReview;
 import holdfast.base.text.Clean;
@@ -224,7 +225,8 @@ public final class JsonReader {
                                 run.texts("inventory"),
                                 run.text("policyDigest"),
                                 run.at("selection").text("limit"),
-                                run.optional("series").map(Value::text).orElse(""),
+                                Series.parse(
+                                        run.optional("series").map(Value::text).orElse("")),
                                 run.at("selection")
                                         .optional("shard")
                                         .flatMap(label -> Shard.of(

@@ -149,7 +149,7 @@ public final class JsonReport {
         if (!run.context().policy().frameworks().isEmpty()) {
             strings(json.putArray("frameworks"), run.context().policy().frameworks());
         }
-        json.put("series", run.context().series());
+        json.put("series", run.context().series().text());
         JsonObject selection = json.putObject("selection");
         selection.put("limit", run.context().limit());
         run.context().shard().ifPresent(shard -> {
