@@ -34,13 +34,21 @@ final class MaintainJson {
                     .put("rebootReason", plan.rebootReason().map(Clean::line).orElse(null));
             ArrayNode guests = json.putArray("guests");
             for (GuestMove move : GuestMove.drainOrder(plan.guests())) {
-                boolean stays = move.action() == GuestMove.Action.SHUTDOWN;
+
                 ObjectNode guest = guests.addObject()
                         .put("guest", Clean.line(move.guest()))
                         .put("action", MaintenanceRequest.label(move.action()))
                         .put("ha", move.managed())
-                        .put("target", stays || move.managed() ? null : Clean.line(move.detail()))
-                        .put("obstacle", stays ? Clean.line(move.detail()) : null);
+                        .put(
+                                "target",
+                                move.managed()
+                                        ? null
+                                        : move.target().map(Clean::line).orElse(null))
+                        .put(
+                                "obstacle",
+                                move.obstacle()
+                                        .map(obstacle -> Clean.line(obstacle.text()))
+                                        .orElse(null));
                 ObjectNode disks = guest.putObject("localDiskBytes");
                 new TreeMap<>(move.disks()).forEach((storage, bytes) -> disks.put(Clean.line(storage), bytes));
             }

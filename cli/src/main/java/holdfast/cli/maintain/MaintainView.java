@@ -141,7 +141,8 @@ final class MaintainView {
     }
 
     private String describe(GuestMove move) {
-        String where = move.managed() ? "a member that HA chooses" : move.detail();
+        String where =
+                move.managed() ? "a member that HA chooses" : move.target().orElse("");
         String startup = move.startup().text().isEmpty() || move.isMovedByHa()
                 ? ""
                 : " (startup: %s)".formatted(move.startup().text());
@@ -166,7 +167,7 @@ final class MaintainView {
                                                         .toSeconds())
                                         : "",
                                 startup,
-                                move.detail());
+                                move.obstacle().orElseThrow().text());
         };
     }
 

@@ -60,54 +60,55 @@ final class Destination {
         return !starts.of(guest.id(), StartObstacle.Mode.MIGRATION).isEmpty();
     }
 
-    static String image(String storage) {
-        return "the ISO image in " + storage;
-    }
-
     /**
      * Returns a requirement of the guest, other than memory and HA's rules, that the member does not meet.
      *
      * @param source the facts of the member that runs the guest
      */
-    Optional<String> lack(GuestConfig guest, MigrationFacts source) {
-        Map<String, Boolean> wants = new LinkedHashMap<>();
+    Optional<GuestNeed> lack(GuestConfig guest, MigrationFacts source) {
+        Map<GuestNeed, Boolean> wants = new LinkedHashMap<>();
         Map<String, Long> copies = copied(guest).stream()
                 .collect(Collectors.groupingBy(Disk::storage, Collectors.summingLong(Disk::bytes)));
         boolean mayCopy = migration.filter(Migration::copiesDisks).isPresent();
         Set<String> storages = new TreeSet<>(guest.storages());
         storages.addAll(copies.keySet());
         storages.forEach(storage -> wants.put(
-                storage.startsWith("/") ? storage : "the disks in " + storage,
+                storage.startsWith("/") ? GuestNeed.other(storage) : GuestNeed.disksIn(storage),
                 copies.containsKey(storage)
                         ? mayCopy && placement.followsReplication(name, guest)
                         : placement.shares(name, storage) || placement.replicates(name, guest, storage)));
         wants.put(
-                Headroom.REPLICA,
+                GuestNeed.REPLICA,
                 storages.stream()
                         .allMatch(storage -> copies.containsKey(storage) || placement.reaches(name, guest, storage)));
-        guest.images().values().forEach(storage -> wants.put(image(storage), placement.shares(name, storage)));
+        guest.images()
+                .values()
+                .forEach(storage -> wants.put(GuestNeed.imageIn(storage), placement.shares(name, storage)));
         new TreeSet<>(guest.bridges())
-                .forEach(bridge -> wants.put("the bridge " + bridge, interfaces.contains(bridge)));
-        new TreeSet<>(guest.devices()).forEach(device -> wants.put("the device " + device, false));
+                .forEach(bridge -> wants.put(GuestNeed.other("the bridge " + bridge), interfaces.contains(bridge)));
+        new TreeSet<>(guest.devices()).forEach(device -> wants.put(GuestNeed.other("the device " + device), false));
         new TreeSet<>(guest.mappings())
-                .forEach(mapping -> wants.put("the mapping " + mapping, placement.hasMapping(name, mapping)));
-        wants.put("the same CPU (cpu: host)", !source.needsOtherCpu(guest.id(), facts));
-        source.missingMounts(guest.id(), facts).forEach(path -> wants.put("the mount " + path, false));
+                .forEach(mapping ->
+                        wants.put(GuestNeed.other("the mapping " + mapping), placement.hasMapping(name, mapping)));
+        wants.put(GuestNeed.other("the same CPU (cpu: host)"), !source.needsOtherCpu(guest.id(), facts));
+        source.missingMounts(guest.id(), facts).forEach(path -> wants.put(GuestNeed.other("the mount " + path), false));
         migration.ifPresent(known -> {
             storages.addAll(guest.images().values());
-            storages.forEach(storage -> wants.put("the active storage " + storage, space.containsKey(storage)));
+            storages.forEach(
+                    storage -> wants.put(GuestNeed.other("the active storage " + storage), space.containsKey(storage)));
             copied(guest)
                     .forEach(disk -> wants.put(
-                            "a replica of %s, which has a snapshot or is a linked clone".formatted(disk.volume()),
+                            GuestNeed.other("a replica of %s, which has a snapshot or is a linked clone"
+                                    .formatted(disk.volume())),
                             disk.copyable()));
             copies.forEach((storage, bytes) -> wants.put(
-                    "space in %s, of which 20 %% must stay free".formatted(storage),
+                    GuestNeed.other("space in %s, of which 20 %% must stay free".formatted(storage)),
                     bytes <= space.getOrDefault(storage, 0L)));
             known.precondition(guest)
                     .map(precondition -> precondition.lacking().get(name))
-                    .ifPresent(lack -> wants.put(lack, false));
+                    .ifPresent(lack -> wants.put(GuestNeed.other(lack), false));
         });
-        starts.againstMigration(guest.id()).ifPresent(obstacle -> wants.put(obstacle.requirement(), false));
+        starts.againstMigration(guest.id()).ifPresent(obstacle -> wants.put(GuestNeed.against(obstacle), false));
         return wants.entrySet().stream()
                 .filter(want -> !want.getValue())
                 .map(Map.Entry::getKey)

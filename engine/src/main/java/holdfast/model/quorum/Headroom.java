@@ -39,7 +39,7 @@ public record Headroom(
         long needed,
         long available,
         Map<String, String> targets,
-        Map<String, String> stranded,
+        Map<String, MoveObstacle> stranded,
         List<String> reasons,
         List<String> steps) {
 
@@ -69,11 +69,7 @@ public record Headroom(
         return doubts;
     }
 
-    /** What a member lacks until the next run of a guest's replication job has succeeded. */
-    public static final String REPLICA = "an up-to-date replica";
-
-    /** Begins the obstacle of a guest that only some of HA's destinations can take. */
-    public static final String HA_CHOICE = "HA may choose";
+    private static final MoveObstacle NO_MEMORY = new MoveObstacle.NoTarget(GuestNeed.MEMORY);
 
     private static final long GIB = 1L << 30;
 
@@ -91,7 +87,7 @@ public record Headroom(
      * @param lost the load of each member that would be lost, by name
      * @param others the load of each remaining member that is present
      * @param excluded the remaining members that accept no guests, each with the reason
-     * @param migration present if the guests are about to be migrated; each obstacle is then a complete statement
+     * @param migration present if the guests are about to be migrated
      * @param starts whether the guests can start on each remaining member, if that was queried
      */
     public static Headroom of(
@@ -140,8 +136,10 @@ public record Headroom(
                                 "%s cannot accept guests: it is %s".formatted(member.getKey(), member.getValue()))
                         .toList();
         if (members.isEmpty() && unknownCapacity.isEmpty() && !exclusions.isEmpty()) {
-            Map<String, String> stranded = new TreeMap<>();
-            String obstacle = migration.isPresent() ? String.join(", ", exclusions) : "an available member";
+            Map<String, MoveObstacle> stranded = new TreeMap<>();
+            MoveObstacle obstacle = migration.isPresent()
+                    ? new MoveObstacle.Stated(String.join(", ", exclusions))
+                    : new MoveObstacle.NoTarget(GuestNeed.other("an available member"));
             guests.keySet().forEach(guest -> stranded.put(guest.id(), obstacle));
             return new Headroom(
                     Decision.NO_GO, List.copyOf(stranded.keySet()), 0, 0, Map.of(), stranded, exclusions, List.of());
@@ -199,10 +197,9 @@ public record Headroom(
 
     private static Headroom of(
             Packing packing, String from, Set<GuestConfig> guests, long available, List<String> exclusions) {
-        Map<String, String> stranded = packing.stranded;
+        Map<String, MoveObstacle> stranded = packing.stranded;
         List<GuestConfig> movable = guests.stream()
-                .filter(guest ->
-                        stranded.getOrDefault(guest.id(), Packing.MEMORY).equals(Packing.MEMORY))
+                .filter(guest -> stranded.getOrDefault(guest.id(), NO_MEMORY).equals(NO_MEMORY))
                 .toList();
         long needed = movable.stream().mapToLong(GuestConfig::memory).sum();
         long least = movable.stream().mapToLong(GuestConfig::leastMemory).sum();
@@ -214,17 +211,20 @@ public record Headroom(
                         Plural.of(movable.size(), "needs", "need"),
                         gibibytes(needed),
                         gibibytes(available));
-        Map<String, List<String>> byObstacle = new LinkedHashMap<>();
+        Map<MoveObstacle, List<String>> byObstacle = new LinkedHashMap<>();
         stranded.forEach((guest, why) ->
                 byObstacle.computeIfAbsent(why, key -> new ArrayList<>()).add(guest));
         byObstacle.forEach((why, ids) -> {
             String names = QuorumAssessment.listed(ids);
-            reasons.add(
-                    why.equals(Packing.MEMORY)
-                            ? "%s: not enough memory for %s".formatted(sum, names)
-                            : "no other member has %s for %s".formatted(why, names));
+            if (why.equals(NO_MEMORY)) {
+                reasons.add("%s: not enough memory for %s".formatted(sum, names));
+            } else if (why instanceof MoveObstacle.NoTarget) {
+                reasons.add("no other member has %s for %s".formatted(why.summary(), names));
+            } else {
+                reasons.add("%s cannot move: %s".formatted(names, why.text()));
+            }
         });
-        if (stranded.containsValue(Packing.MEMORY) && least < needed) {
+        if (stranded.containsValue(NO_MEMORY) && least < needed) {
             reasons.add("with ballooning, the guests need at least %s".formatted(gibibytes(least)));
         }
         reasons.addAll(stranded.isEmpty() ? List.of(sum) : exclusions);
@@ -237,24 +237,21 @@ public record Headroom(
                 stranded,
                 reasons,
                 guests.stream()
-                        .flatMap(guest ->
-                                steps(
-                                        guest,
-                                        List.of(stranded.getOrDefault(guest.id(), "")
-                                                .split(" or ")))
-                                        .stream())
+                        .flatMap(guest -> steps(guest, stranded).stream())
                         .toList());
     }
 
-    private static List<String> steps(GuestConfig guest, List<String> lacking) {
+    private static List<String> steps(GuestConfig guest, Map<String, MoveObstacle> stranded) {
+        MoveObstacle obstacle = stranded.get(guest.id());
+        List<GuestNeed> lacking = obstacle == null ? List.of() : obstacle.lacking();
         List<String> steps = new ArrayList<>();
         guest.images().forEach((drive, storage) -> {
-            if (lacking.contains(Destination.image(storage))) {
+            if (lacking.contains(GuestNeed.imageIn(storage))) {
                 steps.add(
                         "eject the ISO image on the node that hosts %s: %s".formatted(guest.id(), guest.eject(drive)));
             }
         });
-        if (lacking.contains(REPLICA)) {
+        if (lacking.contains(GuestNeed.REPLICA)) {
             steps.add("check the replication jobs on the node that hosts %s: pvesr status".formatted(guest.id()));
         }
         return steps;

@@ -14,18 +14,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /** One attempt to place guests on the remaining members, HA's guests first, and then the largest. */
 final class Packing {
 
-    static final String MEMORY = "memory";
-    private static final String RULES = "a placement that the HA rules allow";
+    private static final GuestNeed RULES = GuestNeed.other("a placement that the HA rules allow");
 
     final Map<String, String> targets = new TreeMap<>();
 
-    /** What the members lack for each guest that was not placed. For a migration, it is a complete statement. */
-    final Map<String, String> stranded = new LinkedHashMap<>();
+    /** The guests that were not placed. */
+    final Map<String, MoveObstacle> stranded = new LinkedHashMap<>();
 
     private final GuestPlacement placement;
     private final List<Destination> members;
@@ -82,10 +80,11 @@ final class Packing {
         return this;
     }
 
-    private void attempt(GuestConfig guest, Supplier<Optional<String>> placing) {
+    private void attempt(GuestConfig guest, Supplier<Optional<MoveObstacle>> placing) {
         migration
                 .flatMap(known -> known.precondition(guest))
                 .flatMap(MigrationPrecondition::obstacle)
+                .<MoveObstacle>map(MoveObstacle.Stated::new)
                 .or(placing)
                 .ifPresent(obstacle -> stranded.put(guest.id(), obstacle));
     }
@@ -103,8 +102,8 @@ final class Packing {
     }
 
     /** Returns the obstacle, if the guest was not placed. */
-    private Optional<String> place(GuestConfig guest, MigrationFacts source) {
-        Map<Destination, String> lacking = new LinkedHashMap<>();
+    private Optional<MoveObstacle> place(GuestConfig guest, MigrationFacts source) {
+        Map<Destination, GuestNeed> lacking = new LinkedHashMap<>();
         members.forEach(member -> member.lack(guest, source)
                 .or(() -> rulesAllow(guest, member) ? Optional.empty() : Optional.of(RULES))
                 .ifPresent(lack -> lacking.put(member, lack)));
@@ -115,17 +114,18 @@ final class Packing {
         if (target.isPresent()) {
             return put(guest, target.get());
         }
-        String lack = lacking.size() < members.size()
-                ? MEMORY
-                : lacking.values().stream().distinct().collect(Collectors.joining(" or "));
-        return Optional.of(migration.isPresent() ? "the other members lack " + lack : lack);
+        boolean oneLacksOnlyMemory = lacking.size() < members.size();
+        List<GuestNeed> needs = oneLacksOnlyMemory
+                ? List.of(GuestNeed.MEMORY)
+                : lacking.values().stream().distinct().toList();
+        return Optional.of(new MoveObstacle.NoTarget(needs));
     }
 
     /**
      * HA considers only its rules and the members' load (pve-ha-manager, Manager.pm), so every member that it may choose
      * must be able to take the guest. The guest is then counted where the default scheduler would put it.
      */
-    private Optional<String> placeAsHa(GuestConfig guest, MigrationFacts source) {
+    private Optional<MoveObstacle> placeAsHa(GuestConfig guest, MigrationFacts source) {
         int highest = members.stream()
                 .mapToInt(member -> placement.priority(member.name, guest.id()))
                 .max()
@@ -134,27 +134,22 @@ final class Packing {
                 .filter(member -> placement.priority(member.name, guest.id()) == highest && rulesAllow(guest, member))
                 .toList();
         if (candidates.isEmpty()) {
-            return Optional.of("the other members lack " + RULES);
+            return Optional.of(new MoveObstacle.NoTarget(RULES));
         }
-        return candidates.stream()
-                .flatMap(member -> member
-                        .lack(guest, source)
-                        .or(() -> leastFree(member) < guest.memory() ? Optional.of(MEMORY) : Optional.empty())
-                        .map(lack -> "%s %s, which lacks %s".formatted(Headroom.HA_CHOICE, member.name, lack))
-                        .stream())
-                .findFirst()
-                .or(() -> {
-                    OlderScheduler chosen = older(
-                            Collections.min(candidates, Comparator.comparingLong(member -> older(member).guests)));
-                    chosen.guests++;
-                    chosen.free -= guest.memory();
-                    return put(
-                            guest,
-                            Collections.min(candidates, Comparator.comparingInt(member -> member.guests.size())));
-                });
+        for (Destination member : candidates) {
+            Optional<GuestNeed> need = member.lack(guest, source);
+            if (need.isPresent() || leastFree(member) < guest.memory()) {
+                return Optional.of(new MoveObstacle.HaChoice(member.name, need.orElse(GuestNeed.MEMORY)));
+            }
+        }
+        OlderScheduler chosen =
+                older(Collections.min(candidates, Comparator.comparingLong(member -> older(member).guests)));
+        chosen.guests++;
+        chosen.free -= guest.memory();
+        return put(guest, Collections.min(candidates, Comparator.comparingInt(member -> member.guests.size())));
     }
 
-    private Optional<String> put(GuestConfig guest, Destination member) {
+    private Optional<MoveObstacle> put(GuestConfig guest, Destination member) {
         member.take(guest);
         targets.put(guest.id(), member.name);
         return Optional.empty();

@@ -155,6 +155,7 @@ record Blockers(
                 || (words.contains(node.member())
                         && guests.moves().stream()
                                 .filter(move -> move.action() != GuestMove.Action.SHUTDOWN)
-                                .anyMatch(move -> move.managed() || words.contains(move.detail())));
+                                .anyMatch(move -> move.managed()
+                                        || move.target().filter(words::contains).isPresent()));
     }
 }

@@ -104,7 +104,8 @@ final class GuestDrain {
                 () -> operations.guests(node, operations.cluster(node).ha(), request));
         StopException.throwIfAny(plan.moves().stream()
                 .filter(move -> move.action() == GuestMove.Action.SHUTDOWN && due.contains(move.guest()))
-                .map(move -> "%s can no longer move: %s".formatted(move.guest(), move.detail()))
+                .map(move -> "%s can no longer move: %s"
+                        .formatted(move.guest(), move.obstacle().orElseThrow().text()))
                 .toList());
     }
 
@@ -112,26 +113,25 @@ final class GuestDrain {
         if (!running().contains(move.guest())) {
             return;
         }
-        if (move.action() == GuestMove.Action.SHUTDOWN) {
+        if (!(move.course() instanceof GuestMove.Moves(var target, var disks))) {
             shutDown(move);
             return;
         }
-        if (!move.disks().isEmpty()) {
+        if (!disks.isEmpty()) {
             List<GuestMove> sameTarget = all.stream()
-                    .filter(other -> other.detail().equals(move.detail()))
+                    .filter(other -> other.target().equals(move.target()))
                     .toList();
-            StopException.throwIfAny(
-                    tracker.retry(() -> new DiskSpace(node, operations).lacking(sameTarget, move.detail())));
+            StopException.throwIfAny(tracker.retry(() -> new DiskSpace(node, operations).lacking(sameTarget, target)));
         }
         String planned = tracker.state().get(Checkpoint.Key.PLANNED).stream()
                 .map(row -> row.split(" ", -1))
-                .filter(row -> row[0].equals(move.guest()) && !row[1].equals(move.detail()))
+                .filter(row -> row[0].equals(move.guest()) && !row[1].equals(target))
                 .map(row -> " instead of %s, because of the members' present load".formatted(row[1]))
                 .findFirst()
                 .orElse("");
         tracker.announce("%s %s to %s%s"
-                .formatted(move.interrupts() ? "restart and move" : "migrate", move.guest(), move.detail(), planned));
-        jobs.finish(node.name(), move.migration(move.detail(), request));
+                .formatted(move.interrupts() ? "restart and move" : "migrate", move.guest(), target, planned));
+        jobs.finish(node.name(), move.migration(target, request));
         if (running().contains(move.guest())) {
             throw new StopException(
                     "%s still runs on this node after its migration; migrate it manually".formatted(move.guest()));

@@ -1,7 +1,8 @@
 package holdfast.operation.maintenance;
 
 import holdfast.model.proxmox.StartupOrder;
-import holdfast.model.quorum.Headroom;
+import holdfast.model.quorum.GuestNeed;
+import holdfast.model.quorum.MoveObstacle;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -17,15 +18,20 @@ import java.util.stream.Collectors;
  *
  * @param guest such as {@code vm:100}
  * @param managed whether HA manages it, and so chooses its destination
- * @param detail the destination, or why it cannot move
- * @param disks the bytes that each migration copies, by local storage
  */
-public record GuestMove(
-        String guest, Action action, boolean managed, String detail, StartupOrder startup, Map<String, Long> disks) {
+public record GuestMove(String guest, boolean managed, StartupOrder startup, Course course) {
+    /** Whether the guest leaves its node. */
+    public sealed interface Course {}
+
+    /** It moves to a member. {@code disks} has the bytes that each migration copies, by local storage. */
+    public record Moves(String member, Map<String, Long> disks) implements Course {}
+
+    /** It cannot move, and is shut down. */
+    public record Stays(MoveObstacle obstacle) implements Course {}
 
     /** As Proxmox VE starts guests. Among equals, those that are shut down leave last and return first. */
     static final Comparator<GuestMove> START_ORDER = Comparator.<GuestMove>comparingLong(move -> move.startup.order())
-            .thenComparing(move -> move.action != Action.SHUTDOWN)
+            .thenComparing(move -> move.action() != Action.SHUTDOWN)
             .thenComparingLong(move -> Job.id(move.guest));
 
     private static final String COPIES = "copies:";
@@ -38,18 +44,38 @@ public record GuestMove(
         SHUTDOWN
     }
 
-    GuestMove to(String target, Map<String, Long> copied) {
-        return new GuestMove(
-                guest, guest.startsWith("ct:") ? Action.RESTART : Action.MIGRATE, managed, target, startup, copied);
+    GuestMove to(String member, Map<String, Long> copied) {
+        return new GuestMove(guest, managed, startup, new Moves(member, copied));
     }
 
-    GuestMove staying(String obstacle) {
-        return new GuestMove(guest, Action.SHUTDOWN, managed, obstacle, startup, Map.of());
+    GuestMove staying(MoveObstacle obstacle) {
+        return new GuestMove(guest, managed, startup, new Stays(obstacle));
+    }
+
+    public Action action() {
+        if (course instanceof Stays) {
+            return Action.SHUTDOWN;
+        }
+        return guest.startsWith("ct:") ? Action.RESTART : Action.MIGRATE;
+    }
+
+    /** Returns the member that it moves to, unless HA chooses another; empty if it stays. */
+    public Optional<String> target() {
+        return course instanceof Moves moves ? Optional.of(moves.member()) : Optional.empty();
+    }
+
+    /** Returns why it cannot move; empty if it moves. */
+    public Optional<MoveObstacle> obstacle() {
+        return course instanceof Stays(var obstacle) ? Optional.of(obstacle) : Optional.empty();
+    }
+
+    public Map<String, Long> disks() {
+        return course instanceof Moves moves ? moves.disks() : Map.of();
     }
 
     /** Whether HA, and not holdfast, takes the guest away and returns it. */
     public boolean isMovedByHa() {
-        return managed && action != Action.SHUTDOWN;
+        return managed && action() != Action.SHUTDOWN;
     }
 
     Job migration(String member, MaintenanceRequest request) {
@@ -57,7 +83,7 @@ public record GuestMove(
     }
 
     String approval() {
-        return MaintenanceRequest.label(action) + " " + guest;
+        return MaintenanceRequest.label(action()) + " " + guest;
     }
 
     /** How long the guest may take to shut down. */
@@ -72,7 +98,7 @@ public record GuestMove(
 
     /** Whether the guest's users will notice. */
     public boolean interrupts() {
-        return action != Action.MIGRATE;
+        return action() != Action.MIGRATE;
     }
 
     /** Whether the guest is powered off if it ignores a shutdown. HA never powers off a container. */
@@ -82,48 +108,53 @@ public record GuestMove(
 
     /** Returns why the request does not permit this move. */
     Optional<String> refusal(MaintenanceRequest request) {
-        if (action == Action.RESTART && !request.restartContainers()) {
+        if (action() == Action.RESTART && !request.restartContainers()) {
             return Optional.of(
                     "%s is a running container, which needs a restart migration; allow that with --restart-containers"
                             .formatted(guest));
         }
-        String alternatives = (detail.startsWith(Headroom.HA_CHOICE) ? "prefer other members in an HA rule, " : "")
-                + (guest.startsWith("vm:") && detail.contains("the disks in ") && !request.localDisks()
-                        ? "add --local-disks, "
-                        : "");
-        if (action == Action.SHUTDOWN
-                && managed
-                && guest.startsWith("vm:")
-                && request.unmovable() != MaintenanceRequest.Unmovable.STOP) {
+        if (!(course instanceof Stays(var obstacle))) {
+            return Optional.empty();
+        }
+        boolean isVm = guest.startsWith("vm:");
+        StringBuilder refusal = new StringBuilder("%s cannot move: %s; ".formatted(guest, obstacle.text()));
+        if (obstacle instanceof MoveObstacle.HaChoice) {
+            refusal.append("prefer other members in an HA rule, ");
+        }
+        if (isVm && obstacle.lacks(GuestNeed.Kind.DISKS) && !request.localDisks()) {
+            refusal.append("add --local-disks, ");
+        }
+        if (managed && isVm && request.unmovable() != MaintenanceRequest.Unmovable.STOP) {
             return Optional.of(
-                    "%s cannot move: %s; %sshut it down, or use --unmovable stop, because HA powers off a VM that does not shut down in time"
-                            .formatted(guest, detail, alternatives));
+                    refusal
+                            + "shut it down, or use --unmovable stop, because HA powers off a VM that does not shut down in time");
         }
-        if (action == Action.SHUTDOWN && request.unmovable() == MaintenanceRequest.Unmovable.REFUSE) {
-            return Optional.of("%s cannot move: %s; %sshut it down, or use --unmovable shutdown"
-                    .formatted(guest, detail, alternatives));
-        }
-        return Optional.empty();
+        return request.unmovable() == MaintenanceRequest.Unmovable.REFUSE
+                ? Optional.of(refusal + "shut it down, or use --unmovable shutdown")
+                : Optional.empty();
     }
 
+    /** Returns the entry of a journal. */
     String text() {
         List<String> options = new ArrayList<>(List.of(managed ? "ha" : "-", startup.text()));
-        new TreeMap<>(disks).forEach((storage, bytes) -> options.add(COPIES + storage + ":" + bytes));
-        return String.join(" ", guest, MaintenanceRequest.label(action), String.join(",", options), detail);
+        new TreeMap<>(disks()).forEach((storage, bytes) -> options.add(COPIES + storage + ":" + bytes));
+        String detail = switch (course) {
+            case Moves moves -> moves.member();
+            case Stays(var obstacle) -> obstacle.text();
+        };
+        return String.join(" ", guest, MaintenanceRequest.label(action()), String.join(",", options), detail);
     }
 
+    /** A journal has only the text of an obstacle. The decisions that depend on its kind are made before it is written. */
     static GuestMove parse(String text) {
         String[] words = text.split(" ", 4);
         List<String> options = List.of(words[2].split(","));
-        return new GuestMove(
-                words[0],
-                MaintenanceRequest.constant(Action.class, words[1]),
-                options.contains("ha"),
-                words[3],
-                StartupOrder.parse(words[2]),
-                options.stream()
-                        .filter(option -> option.startsWith(COPIES))
-                        .map(option -> option.split(":"))
-                        .collect(Collectors.toMap(parts -> parts[1], parts -> Long.parseLong(parts[2]))));
+        Map<String, Long> disks = options.stream()
+                .filter(option -> option.startsWith(COPIES))
+                .map(option -> option.split(":"))
+                .collect(Collectors.toMap(parts -> parts[1], parts -> Long.parseLong(parts[2])));
+        boolean stays = MaintenanceRequest.constant(Action.class, words[1]) == Action.SHUTDOWN;
+        Course course = stays ? new Stays(new MoveObstacle.Stated(words[3])) : new Moves(words[3], disks);
+        return new GuestMove(words[0], options.contains("ha"), StartupOrder.parse(words[2]), course);
     }
 }

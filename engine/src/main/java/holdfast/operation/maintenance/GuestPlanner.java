@@ -13,6 +13,7 @@ import holdfast.model.proxmox.MigrationPrecondition;
 import holdfast.model.proxmox.MigrationPrecondition.Disk;
 import holdfast.model.quorum.Headroom;
 import holdfast.model.quorum.Migration;
+import holdfast.model.quorum.MoveObstacle;
 import holdfast.model.quorum.QuorumDecision;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Phase;
@@ -38,6 +39,8 @@ record GuestPlanner(ClusterReader clusters, NodeShell shell) {
     private static final int QUERIES = 3;
 
     private static final int TIMED_OUT = 124;
+    private static final GuestMove.Course ALONE =
+            new GuestMove.Stays(new MoveObstacle.Stated("there is no other member"));
 
     GuestPlan plan(MaintainedNode node, HighAvailability ha, MaintenanceRequest request)
             throws NodeException, InterruptedException {
@@ -50,13 +53,7 @@ record GuestPlanner(ClusterReader clusters, NodeShell shell) {
         Map<String, String> locks = new TreeMap<>();
         running.forEach(guest -> facts.lock(guest).ifPresent(lock -> locks.put(guest, lock)));
         List<GuestMove> moves = running.stream()
-                .map(guest -> new GuestMove(
-                        guest,
-                        GuestMove.Action.SHUTDOWN,
-                        managed.contains(guest),
-                        "there is no other member",
-                        facts.startup(guest),
-                        Map.of()))
+                .map(guest -> new GuestMove(guest, managed.contains(guest), facts.startup(guest), ALONE))
                 .toList();
         GuestStarts starts = starts(node.name(), running);
         Map<String, GuestStarts> elsewhere = Map.of();
@@ -126,14 +123,15 @@ record GuestPlanner(ClusterReader clusters, NodeShell shell) {
         for (GuestMove move : unplaced) {
             String target = headroom.targets().get(move.guest());
             GuestConfig guest = guests.get(move.guest());
+            MoveObstacle obstacle = headroom.stranded().get(move.guest());
             if (target != null && guest != null) {
                 moves.add(returning(
                         move,
                         target,
                         migration.copied(guest, target, load.placement().orThrow()),
                         home));
-            } else if (headroom.stranded().containsKey(move.guest())) {
-                moves.add(move.staying(String.valueOf(headroom.stranded().get(move.guest()))));
+            } else if (obstacle != null) {
+                moves.add(move.staying(obstacle));
             } else {
                 throw new NodeException(Phase.PROBE, "%s stopped or moved while it was planned", move.guest());
             }
@@ -151,9 +149,9 @@ record GuestPlanner(ClusterReader clusters, NodeShell shell) {
         disks.forEach(disk -> left.merge(disk.storage(), disk.allocated() - disk.bytes(), Long::sum));
         for (Disk disk : disks) {
             if (left.getOrDefault(disk.storage(), 0L) < 0) {
-                return move.staying(
+                return move.staying(new MoveObstacle.Stated(
                         "its disks could not return, because 20 %% of %s on this node must stay free at their full size"
-                                .formatted(disk.storage()));
+                                .formatted(disk.storage())));
             }
         }
         home.putAll(left);

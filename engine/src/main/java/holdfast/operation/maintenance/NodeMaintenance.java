@@ -1,7 +1,7 @@
 package holdfast.operation.maintenance;
 
 import holdfast.base.text.Shell;
-import holdfast.model.quorum.Headroom;
+import holdfast.model.quorum.GuestNeed;
 import holdfast.remote.node.NodeException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -194,8 +194,12 @@ final class NodeMaintenance {
             }
             plans.addFirst(gate.plan(node, simulation, activity -> {}));
             return unapproved(plans.getFirst())
-                    .filter(move -> move.detail().contains(Headroom.REPLICA))
-                    .map(move -> "%s cannot move: %s; see pvesr status".formatted(move.guest(), move.detail()))
+                    .flatMap(move -> move
+                            .obstacle()
+                            .filter(obstacle -> obstacle.lacks(GuestNeed.Kind.REPLICA))
+                            .map(obstacle ->
+                                    "%s cannot move: %s; see pvesr status".formatted(move.guest(), obstacle.text()))
+                            .stream())
                     .toList();
         });
         return plans.getFirst();

@@ -75,7 +75,7 @@ public record NodePlan(
     List<String> destinations() {
         return guests.stream()
                 .filter(move -> !move.managed() && move.action() != GuestMove.Action.SHUTDOWN)
-                .map(move -> move.guest() + " " + move.detail())
+                .map(move -> move.guest() + " " + move.target().orElseThrow())
                 .toList();
     }
 

@@ -3,10 +3,12 @@ package holdfast.operation.maintenance;
 import holdfast.base.text.Plural;
 import holdfast.model.proxmox.GuestStarts;
 import holdfast.model.proxmox.StartObstacle;
+import holdfast.model.quorum.GuestNeed;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Decides which of the things that a guest lacks for a planned start are refusals, and which are warnings. */
 final class StartForecast {
@@ -63,7 +65,7 @@ final class StartForecast {
 
     private void warnOfTargets(GuestMove move, Map<String, GuestStarts> elsewhere) {
         elsewhere.forEach((member, starts) -> {
-            boolean mayBeTarget = move.managed() || member.equals(move.detail());
+            boolean mayBeTarget = move.managed() || move.target().equals(Optional.of(member));
             for (StartObstacle obstacle : starts.of(move.guest(), StartObstacle.Mode.MIGRATION)) {
                 if (mayBeTarget && !obstacle.isCertain()) {
                     warnings.add(obstacle.describe("start on " + member));
@@ -74,9 +76,10 @@ final class StartForecast {
 
     /** The reason why a guest cannot move already names what the members lack. This adds the repair. */
     private void adviseOnTargets(GuestMove move, Map<String, GuestStarts> elsewhere) {
+        List<GuestNeed> lacking = move.obstacle().orElseThrow().lacking();
         Map<StartObstacle, List<String>> members = new LinkedHashMap<>();
         elsewhere.forEach((member, starts) -> starts.againstMigration(move.guest())
-                .filter(obstacle -> move.detail().contains(obstacle.requirement()))
+                .filter(obstacle -> lacking.contains(GuestNeed.against(obstacle)))
                 .ifPresent(obstacle -> members.computeIfAbsent(obstacle, first -> new ArrayList<>())
                         .add(member)));
         members.forEach((obstacle, names) -> warnings.add(obstacle.repairOn(Plural.list(names, 8))));

@@ -123,7 +123,7 @@ public final class QuorumReport {
         headroom.stranded().forEach((guest, why) -> {
             ObjectNode one = stranded.addObject();
             one.put("guest", Clean.line(guest, 100));
-            one.put("lacks", Clean.line(why, 1000));
+            one.put("lacks", Clean.line(why.summary(), 1000));
         });
         strings(json.putArray("reasons"), headroom.reasons());
     }

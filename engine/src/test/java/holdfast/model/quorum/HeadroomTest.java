@@ -37,6 +37,15 @@ final class HeadroomTest {
     private String paths = "";
     private String options = "";
 
+    /** Returns the obstacles as a maintenance states them, or as a quorum report does. */
+    private Map<String, String> obstacles(Headroom headroom) {
+        Map<String, String> texts = new HashMap<>();
+        headroom.stranded()
+                .forEach((guest, obstacle) ->
+                        texts.put(guest, migration.isPresent() ? obstacle.text() : obstacle.summary()));
+        return texts;
+    }
+
     @BeforeEach
     void setUpSharedAndLocalStorage() {
         for (String file : new String[] {"resources", "groups", "rules", "replication", "synced"}) {
@@ -141,7 +150,7 @@ final class HeadroomTest {
                 "vm:3", "hostpci0: 0000:01:00.0\n" + NFS,
                 "vm:4", "hostpci0: mapping=gpu\nscsi0: san:vm-4-disk-0\n",
                 "vm:5", "hostpci0: mapping=tpu\n" + NFS);
-        assertThat(bound.stranded())
+        assertThat(obstacles(bound))
                 .containsOnly(
                         Map.entry("vm:1", "the disks in local-lvm"),
                         Map.entry("vm:2", "the bridge vmbr9"),
@@ -191,7 +200,7 @@ final class HeadroomTest {
         other("pve1", 8192, "vm:7", NFS, "vm:9", NFS);
         Headroom ruled =
                 without("vm:1", NFS, "vm:2", NFS, "vm:3", NFS, "vm:4", NFS, "vm:5", NFS, "vm:6", NFS, "vm:8", NFS);
-        assertThat(ruled.stranded())
+        assertThat(obstacles(ruled))
                 .containsOnlyKeys("vm:1", "vm:3", "vm:6")
                 .containsValue("a placement that the HA rules allow");
         other("pve3", 8192);
@@ -316,7 +325,7 @@ final class HeadroomTest {
         paths = "/dev/net/tun /dev\n/mnt/nas/media /\n";
         other("pve1", 8192);
         paths = "/dev/net/tun /dev\n/mnt/nas/media /mnt/nas\n/srv/data /\n";
-        assertThat(without("ct:1", "", "ct:2", "", "ct:3", "").stranded())
+        assertThat(obstacles(without("ct:1", "", "ct:2", "", "ct:3", "")))
                 .isEqualTo(Map.of("ct:2", "the mount /mnt/nas/media", "ct:3", "the mount /srv/data"));
     }
 
@@ -370,7 +379,7 @@ final class HeadroomTest {
         assertThat(without("vm:1", large).decision()).isEqualTo(Decision.GO);
         migrate(false, Map.of());
         assertThat(without("vm:1", large, "vm:2", large).stranded())
-                .isEqualTo(Map.of("vm:1", "HA may choose pve1, which lacks memory"));
+                .isEqualTo(Map.of("vm:1", new MoveObstacle.HaChoice("pve1", GuestNeed.MEMORY)));
 
         for (String rule : List.of("nodes pve3", "nodes pve1:1,pve2:9,pve3:2", "nodes pve1\n\taffinity negative")) {
             files.put("rules", "node-affinity: a\n\tresources vm:1\n\t" + rule + "\n");
@@ -417,24 +426,33 @@ final class HeadroomTest {
                         none));
         files.put("storages", files.get("storages") + "\nnfs: off\n");
         other("pve1", 8192);
-        assertThat(without(
-                                "vm:1",
-                                NFS,
-                                "vm:2",
-                                NFS,
-                                "vm:3",
-                                NFS,
-                                "vm:4",
-                                "usb0: host=1-1\n",
-                                "vm:5",
-                                "scsi0: off:5/a.raw\n")
-                        .stranded())
+        assertThat(obstacles(without(
+                        "vm:1",
+                        NFS,
+                        "vm:2",
+                        NFS,
+                        "vm:3",
+                        NFS,
+                        "vm:4",
+                        "usb0: host=1-1\n",
+                        "vm:5",
+                        "scsi0: off:5/a.raw\n")))
                 .isEqualTo(Map.of(
-                        "vm:1", "Proxmox VE reports: no such VM",
-                        "vm:2", "the other members lack the storage x",
-                        "vm:3", "the other members lack the disks in local-lvm",
-                        "vm:4", "the other members lack the device usb0",
-                        "vm:5", "the other members lack the active storage off"));
+                        "vm:1",
+                        "Proxmox VE reports: no such VM",
+                        "vm:2",
+                        "the other members lack the storage x",
+                        "vm:3",
+                        "the other members lack the disks in local-lvm",
+                        "vm:4",
+                        "the other members lack the device usb0",
+                        "vm:5",
+                        "the other members lack the active storage off"));
+        assertThat(without("vm:3", "scsi0: local-lvm:vm-3-disk-0\n")
+                        .stranded()
+                        .get("vm:3")
+                        .lacks(GuestNeed.Kind.DISKS))
+                .isTrue();
     }
 
     @Test
@@ -452,8 +470,8 @@ final class HeadroomTest {
         Headroom copied =
                 without("vm:1", local, "vm:2", local, "vm:3", NFS, "vm:4", local, "ct:5", "rootfs: local-lvm:a\n");
         assertThat(copied.targets()).isEqualTo(Map.of("vm:1", "pve1", "vm:2", "pve3"));
-        assertThat(copied.stranded().get("vm:3")).endsWith("space in local-lvm, of which 20 % must stay free");
-        assertThat(copied.stranded().get("vm:4")).contains("has a snapshot");
+        assertThat(copied.stranded().get("vm:3").text()).endsWith("space in local-lvm, of which 20 % must stay free");
+        assertThat(copied.stranded().get("vm:4").text()).contains("has a snapshot");
     }
 
     @Test
@@ -484,6 +502,6 @@ final class HeadroomTest {
                 .contains("pve3: timed out");
 
         starts.put("pve3", lacksHookscript);
-        assertThat(without("vm:101", NFS).stranded().get("vm:101")).contains("local:snippets/hook.sh");
+        assertThat(without("vm:101", NFS).stranded().get("vm:101").text()).contains("local:snippets/hook.sh");
     }
 }

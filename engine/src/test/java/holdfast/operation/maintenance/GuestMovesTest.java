@@ -3,6 +3,8 @@ package holdfast.operation.maintenance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.model.proxmox.StartupOrder;
+import holdfast.model.quorum.GuestNeed;
+import holdfast.model.quorum.MoveObstacle;
 import holdfast.operation.maintenance.MaintenanceRequest.Reboot;
 import holdfast.operation.maintenance.MaintenanceRequest.Unmovable;
 import java.time.Duration;
@@ -23,6 +25,29 @@ class GuestMovesTest extends SimulatedRuns {
         guest.movable = false;
         guest.startup = StartupOrder.parse(startup);
         return guest;
+    }
+
+    private String refusal(String guest, MoveObstacle obstacle) {
+        return new GuestMove(guest, false, StartupOrder.NONE, new GuestMove.Stays(obstacle))
+                .refusal(plain())
+                .orElseThrow();
+    }
+
+    @Test
+    void refusalSuggestsLocalDisksOnlyForVmWhoseDisksAreMissing() {
+        MoveObstacle disks = new MoveObstacle.NoTarget(List.of(GuestNeed.REPLICA, GuestNeed.disksIn("local-lvm")));
+
+        assertThat(refusal("vm:100", disks)).contains("add --local-disks");
+        assertThat(refusal("ct:100", disks)).doesNotContain("--local-disks");
+        assertThat(refusal("vm:100", new MoveObstacle.NoTarget(GuestNeed.REPLICA)))
+                .doesNotContain("--local-disks");
+        assertThat(refusal("vm:100", new MoveObstacle.Stated(disks.text()))).doesNotContain("--local-disks");
+    }
+
+    @Test
+    void refusalSuggestsHaRuleIfHaMayChooseUnsuitableMember() {
+        assertThat(refusal("vm:100", new MoveObstacle.HaChoice("a2", GuestNeed.disksIn("local-lvm"))))
+                .contains("prefer other members in an HA rule, add --local-disks");
     }
 
     @Test
@@ -94,7 +119,7 @@ class GuestMovesTest extends SimulatedRuns {
         SimulatedFleet.Guest guest = fleet.addGuest("vm:100", "a2", false);
         fleet.nodes.get("a1").afterBoot = () -> {
             guest.movable = false;
-            guest.obstacle = "the other members lack an up-to-date replica";
+            guest.obstacle = new MoveObstacle.NoTarget(GuestNeed.REPLICA);
             fleet.after(600, () -> guest.movable = true);
         };
         assertThat(statuses(start(plain()))).containsOnly("DONE");

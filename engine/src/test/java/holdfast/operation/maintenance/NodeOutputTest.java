@@ -143,7 +143,11 @@ class NodeOutputTest {
         Map<String, Long> home = new HashMap<>(Map.of("local-lvm", 100L));
         GuestMove first = GuestPlanner.returning(move, "pve2", thin, home);
         assertThat(GuestMove.parse(first.text()).disks()).isEqualTo(Map.of("local-lvm", 100L));
-        assertThat(GuestPlanner.returning(move, "pve2", thin, home).detail()).contains("could not return");
+        assertThat(GuestPlanner.returning(move, "pve2", thin, home)
+                        .obstacle()
+                        .orElseThrow()
+                        .text())
+                .contains("could not return");
     }
 
     @Test

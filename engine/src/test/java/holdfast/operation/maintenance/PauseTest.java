@@ -3,6 +3,7 @@ package holdfast.operation.maintenance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.model.proxmox.StartupOrder;
+import holdfast.model.quorum.MoveObstacle;
 import holdfast.operation.journal.JournalDirectory;
 import holdfast.operation.maintenance.MaintenanceRequest.Reboot;
 import holdfast.operation.maintenance.MaintenanceRequest.Unmovable;
@@ -11,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -120,10 +120,8 @@ class PauseTest extends SimulatedRuns {
         assertThat(GuestMove.parse("vm:100 shutdown ha the other members lack memory"))
                 .isEqualTo(new GuestMove(
                         "vm:100",
-                        GuestMove.Action.SHUTDOWN,
                         true,
-                        "the other members lack memory",
                         StartupOrder.NONE,
-                        Map.of()));
+                        new GuestMove.Stays(new MoveObstacle.Stated("the other members lack memory"))));
     }
 }

@@ -4,6 +4,8 @@ import holdfast.model.proxmox.GuestStarts;
 import holdfast.model.proxmox.HighAvailability;
 import holdfast.model.proxmox.StartObstacle;
 import holdfast.model.proxmox.StartupOrder;
+import holdfast.model.quorum.GuestNeed;
+import holdfast.model.quorum.MoveObstacle;
 import holdfast.operation.fix.Recorder;
 import holdfast.operation.journal.Entry;
 import holdfast.operation.journal.JournalException;
@@ -127,7 +129,7 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
         boolean ignoresShutdown;
         boolean haError;
         int stops;
-        String obstacle = "the disks in local";
+        MoveObstacle obstacle = new MoveObstacle.NoTarget(GuestNeed.disksIn("local"));
         StartupOrder startup = StartupOrder.NONE;
         Map<String, Long> disks = Map.of();
         String lock;
@@ -474,12 +476,7 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
                 runningOn(node.name())
                         .map(guest -> {
                             GuestMove move = new GuestMove(
-                                    guest.id,
-                                    GuestMove.Action.SHUTDOWN,
-                                    guest.managed,
-                                    guest.obstacle,
-                                    guest.startup,
-                                    Map.of());
+                                    guest.id, guest.managed, guest.startup, new GuestMove.Stays(guest.obstacle));
                             return guest.movable
                                     ? move.to(
                                             prefersLastPeer
