@@ -2,6 +2,7 @@ package holdfast.checks.host;
 
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Severity;
+import holdfast.audit.result.BootFaultKind;
 import holdfast.remote.remedy.Remedy;
 
 /**
@@ -9,4 +10,11 @@ import holdfast.remote.remedy.Remedy;
  *
  * @param message what is wrong, and where
  */
-record BootFault(FaultId id, String message, Severity severity, Remedy remedy) {}
+record BootFault(FaultId id, String message, Severity severity, Remedy remedy) {
+    BootFault {
+        if (BootFaultKind.of(id.key()).isEmpty()) {
+            throw new IllegalArgumentException(
+                    "add %s to BootFaultKind, which says whether it prevents an upgrade".formatted(id.key()));
+        }
+    }
+}

@@ -12,6 +12,8 @@ import holdfast.audit.check.FaultMessage;
 import holdfast.audit.check.Faults;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
+import holdfast.audit.result.BootFaultKind;
+import holdfast.audit.result.FaultEntry;
 import holdfast.base.text.Clean;
 import holdfast.checks.host.Startup.Loader;
 import holdfast.model.policy.Policy;
@@ -51,16 +53,13 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
     /** Precedes the path of a file that corosync lacks. */
     private static final String MISSING = "missing ";
 
-    /** The maintenance only warns of the faults with this key. */
-    private static final String NOT_UPDATED = "boot-loader-not-updated";
-
     private static final String NO_LOADER_FIX = "holdfast does not install boot loaders";
 
     /** By the reason that the probe reports. */
     private static final Map<String, BootFault> STALE_LOADER = Map.of(
             "package",
             new BootFault(
-                    FaultId.of(NOT_UPDATED, "grub-efi-amd64"),
+                    BootFaultKind.BOOT_LOADER_NOT_UPDATED.id("grub-efi-amd64"),
                     "GRUB on the EFI system partition gets no updates, because grub-efi-amd64 is not installed",
                     Severity.LOW,
                     refused(
@@ -68,7 +67,7 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
                             "with /boot/efi mounted, install GRUB for UEFI: apt install grub-efi-amd64")),
             "fallback",
             new BootFault(
-                    FaultId.of(NOT_UPDATED, "BOOTX64.efi"),
+                    BootFaultKind.BOOT_LOADER_NOT_UPDATED.id("BOOTX64.efi"),
                     "the fallback boot loader /boot/efi/EFI/BOOT/BOOTX64.efi gets no updates",
                     Severity.LOW,
                     refused(
@@ -117,7 +116,9 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
 
     @Override
     public boolean fixMayChange(String subject) {
-        return !subject.startsWith(NOT_UPDATED);
+        return !BootFaultKind.BOOT_LOADER_NOT_UPDATED
+                .key()
+                .equals(FaultEntry.ofSubject(subject).key());
     }
 
     @Override
@@ -214,13 +215,13 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
         String detail = state.substring(state.indexOf(' ') + 1);
         if (state.equals("disabled")) {
             return sshd(
-                    FaultId.of("sshd-not-to-be-run"),
+                    BootFaultKind.SSHD_NOT_TO_BE_RUN.id(),
                     "/etc/ssh/sshd_not_to_be_run exists",
                     "remove the file: rm /etc/ssh/sshd_not_to_be_run");
         }
         if (state.startsWith("invalid ")) {
             return sshd(
-                    FaultId.of("sshd-config-invalid"),
+                    BootFaultKind.SSHD_CONFIG_INVALID.id(),
                     Clean.line(detail, 350),
                     detail.contains("SSHD_OPTS")
                             ? "correct SSHD_OPTS in /etc/default/ssh before sshd is restarted"
@@ -233,7 +234,7 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
         return state.startsWith("unbound ")
                         && !units.service(BootUnits.SSH_SOCKET).startsAtBoot()
                 ? sshd(
-                        FaultId.of("sshd-address-missing", List.of(detail.split(" "))),
+                        BootFaultKind.SSHD_ADDRESS_MISSING.id(List.of(detail.split(" "))),
                         "no ListenAddress is an address of this node (%s)".formatted(Clean.line(detail, 200)),
                         "correct ListenAddress before sshd is restarted; to find it: grep -ri ListenAddress /etc/ssh /etc/default/ssh")
                 : Optional.empty();
@@ -255,7 +256,7 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
             return Optional.empty();
         }
         return Optional.of(new BootFault(
-                FaultId.of("sshd-refuses-login"),
+                BootFaultKind.SSHD_REFUSES_LOGIN.id(),
                 String.join("; ", LoadFault.describe(faults)),
                 Severity.HIGH,
                 refused(
@@ -269,7 +270,7 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
                         .filter(any -> units.service(BootUnits.COROSYNC).isActive()))
                 .filter(state -> state.startsWith(MISSING))
                 .map(state -> new BootFault(
-                        FaultId.of("corosync-file-missing", state.substring(MISSING.length())),
+                        BootFaultKind.COROSYNC_FILE_MISSING.id(state.substring(MISSING.length())),
                         "%s is missing or too short, so corosync will not start"
                                 .formatted(Clean.line(state.substring(MISSING.length()), 100)),
                         Severity.HIGH,

@@ -5,6 +5,7 @@ import static holdfast.remote.remedy.Remedy.refused;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.FaultMessage;
 import holdfast.audit.check.Severity;
+import holdfast.audit.result.BootFaultKind;
 import holdfast.base.text.Clean;
 import holdfast.base.text.PackageVersion;
 import holdfast.base.text.Shell;
@@ -74,7 +75,7 @@ record KernelBoot(List<BootFault> obstacles, List<String> unread, String summary
                 : next(startup);
         if (wanted.isEmpty()) {
             return broken(new BootFault(
-                    FaultId.of("no-kernel"),
+                    BootFaultKind.NO_KERNEL.id(),
                     "no%s kernel is installed in /boot".formatted(startup.host().isProxmox() ? " Proxmox VE" : ""),
                     Severity.HIGH,
                     refused(
@@ -89,7 +90,10 @@ record KernelBoot(List<BootFault> obstacles, List<String> unread, String summary
             if (startup.kernels().getOrDefault(file, 0L) == 0) {
                 boolean isPinned = startup.pinned().isPresent();
                 return broken(new BootFault(
-                        FaultId.of(startup.kernels().containsKey(file) ? "boot-file-empty" : "boot-file-missing", file),
+                        (startup.kernels().containsKey(file)
+                                        ? BootFaultKind.BOOT_FILE_EMPTY
+                                        : BootFaultKind.BOOT_FILE_MISSING)
+                                .id(file),
                         "%s is selected for the next boot, but /boot/%s is %s"
                                 .formatted(
                                         name(kernel),
@@ -177,7 +181,7 @@ record KernelBoot(List<BootFault> obstacles, List<String> unread, String summary
         List<BootFault> obstacles = new ArrayList<>();
         if (!stale.isEmpty()) {
             obstacles.add(new BootFault(
-                    FaultId.of("boot-partition-stale", staleIds),
+                    BootFaultKind.BOOT_PARTITION_STALE.id(staleIds),
                     String.join("; ", stale),
                     severity,
                     // A pin takes its menu ID from /boot/grub/grub.cfg. With ZFS, that ID can have outdated device
@@ -189,7 +193,7 @@ record KernelBoot(List<BootFault> obstacles, List<String> unread, String summary
         if (!missing.isEmpty() || all.files().isEmpty()) {
             obstacles.add(
                     new BootFault(
-                            FaultId.of("boot-partition-missing", missing),
+                            BootFaultKind.BOOT_PARTITION_MISSING.id(missing),
                             missing.isEmpty()
                                     ? "/etc/kernel/proxmox-boot-uuids lists no boot partition"
                                     : "boot partition %s is missing".formatted(String.join(", ", missing)),
@@ -324,7 +328,7 @@ record KernelBoot(List<BootFault> obstacles, List<String> unread, String summary
         List<String> kernels = menu.kernels();
         if (!kernels.contains(kernel)) {
             return broken(new BootFault(
-                    FaultId.of("grub-lacks-kernel", kernel, kernels),
+                    BootFaultKind.GRUB_LACKS_KERNEL.id(kernel, kernels),
                     "the GRUB menu does not list %s%s"
                             .formatted(
                                     name(kernel),
@@ -339,7 +343,7 @@ record KernelBoot(List<BootFault> obstacles, List<String> unread, String summary
         GrubMenu.Entry entry = menu.defaultEntry();
         if (isRecovery(entry)) {
             return broken(new BootFault(
-                    FaultId.of("grub-recovery-mode"),
+                    BootFaultKind.GRUB_RECOVERY_MODE.id(),
                     "GRUB boots into recovery mode, without networking",
                     Severity.HIGH,
                     refused(
@@ -353,7 +357,7 @@ record KernelBoot(List<BootFault> obstacles, List<String> unread, String summary
             return entry.hasInitrd()
                     ? new KernelBoot(List.of(), List.of(), "GRUB boots " + name(entry))
                     : broken(new BootFault(
-                            FaultId.of("grub-without-initrd", entry.kernel()),
+                            BootFaultKind.GRUB_WITHOUT_INITRD.id(entry.kernel()),
                             "GRUB boots %s without its initramfs".formatted(name(entry)),
                             severity,
                             Remedy.steps(UPDATE_GRUB)));
@@ -361,7 +365,7 @@ record KernelBoot(List<BootFault> obstacles, List<String> unread, String summary
         String other = "GRUB boots %s instead of %s".formatted(name(entry), name(kernel));
         if (startup.pinned().isPresent()) {
             return broken(new BootFault(
-                    FaultId.of("grub-ignores-pin", kernel, entry.kernel(), entry.id()),
+                    BootFaultKind.GRUB_IGNORES_PIN.id(kernel, entry.kernel(), entry.id()),
                     other + ", which is pinned",
                     severity,
                     refused(
@@ -370,7 +374,7 @@ record KernelBoot(List<BootFault> obstacles, List<String> unread, String summary
         }
         if (entry.kernel().isEmpty()) {
             return broken(new BootFault(
-                    FaultId.of("grub-other-entry", kernel, entry.title()),
+                    BootFaultKind.GRUB_OTHER_ENTRY.id(kernel, entry.title()),
                     other,
                     severity,
                     refused(
@@ -380,7 +384,7 @@ record KernelBoot(List<BootFault> obstacles, List<String> unread, String summary
         return broken(
                 isInstalled && startup.host().isProxmox() && !entry.kernel().endsWith("-pve")
                         ? new BootFault(
-                                FaultId.of("grub-debian-kernel", entry.kernel()),
+                                BootFaultKind.GRUB_DEBIAN_KERNEL.id(entry.kernel()),
                                 "GRUB boots %s, which is not a Proxmox VE kernel".formatted(name(entry)),
                                 severity,
                                 refused(
@@ -389,7 +393,7 @@ record KernelBoot(List<BootFault> obstacles, List<String> unread, String summary
                                                 + Shell.word("linux-image-" + entry.kernel()),
                                         "update-grub"))
                         : new BootFault(
-                                FaultId.of("grub-other-kernel", kernel, entry.kernel()),
+                                BootFaultKind.GRUB_OTHER_KERNEL.id(kernel, entry.kernel()),
                                 other,
                                 severity,
                                 Remedy.steps(UPDATE_GRUB)));

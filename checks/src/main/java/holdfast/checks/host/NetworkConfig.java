@@ -4,6 +4,7 @@ import static holdfast.remote.remedy.Remedy.refused;
 
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Severity;
+import holdfast.audit.result.BootFaultKind;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
 import holdfast.checks.host.HostSetup.NodeName;
@@ -28,8 +29,6 @@ record NetworkConfig(
         Map<String, Map<String, List<String>>> options,
         Map<String, String> links,
         List<String> unrecognized) {
-
-    static final String NO_LINK_ADDRESS = "corosync-address-not-configured";
 
     private static final Pattern IFACE =
             Pattern.compile("iface \\S+(?: inet6?(?: (?:loopback|manual|static|dhcp|auto|ppp|tunnel|v4tunnel))?)?");
@@ -105,10 +104,10 @@ record NetworkConfig(
             stack.stream()
                     .filter(port -> isUsed && !isAvailable(port))
                     .forEach(port -> obstacles.add(obstacle(
-                            FaultId.of(
-                                    links.containsKey(port) ? "interface-without-ports" : "interface-missing",
-                                    name,
-                                    port),
+                            (links.containsKey(port)
+                                            ? BootFaultKind.INTERFACE_WITHOUT_PORTS
+                                            : BootFaultKind.INTERFACE_MISSING)
+                                    .id(name, port),
                             (port.equals(name) ? "" : "%s needs %s, but ".formatted(name, port))
                                     + port
                                     + (links.containsKey(port) ? " has no ports configured" : " does not exist"),
@@ -122,7 +121,7 @@ record NetworkConfig(
                 && started.stream().noneMatch(name -> hasAddress(name, node.addresses()) || mayGetAddress(name, node));
         if (lacksOwnAddress) {
             obstacles.add(obstacle(
-                    FaultId.of("address-not-configured", node.text()),
+                    BootFaultKind.ADDRESS_NOT_CONFIGURED.id(node.text()),
                     "no interface that starts at boot is configured with the address of " + node.text(),
                     // A VPN or routing service may set it.
                     links.keySet().stream().anyMatch(name -> name.matches("(?:wg|tailscale|zt|tun|dummy).*"))
@@ -137,7 +136,7 @@ record NetworkConfig(
                     && started.stream()
                             .noneMatch(name -> hasAddress(name, address) || (name.equals(link) && isDynamic(name)))) {
                 obstacles.add(obstacle(
-                        FaultId.of(NO_LINK_ADDRESS, ring),
+                        BootFaultKind.COROSYNC_ADDRESS_NOT_CONFIGURED.id(ring),
                         "no interface that starts at boot is configured with corosync's address " + ring,
                         rings.size() == 1 ? Severity.HIGH : Severity.MEDIUM));
             }

@@ -1,6 +1,7 @@
 package holdfast.checks.host;
 
 import holdfast.audit.check.Severity;
+import holdfast.audit.result.BootFaultKind;
 import holdfast.model.quorum.HostObstacles;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.remedy.Advice;
@@ -71,6 +72,6 @@ public final class RejoinObstacles {
     }
 
     private static boolean isAboutLink(BootFault fault) {
-        return fault.id().key().equals(NetworkConfig.NO_LINK_ADDRESS);
+        return fault.id().key().equals(BootFaultKind.COROSYNC_ADDRESS_NOT_CONFIGURED.key());
     }
 }

@@ -4,6 +4,7 @@ import static holdfast.remote.remedy.Remedy.refused;
 
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Severity;
+import holdfast.audit.result.BootFaultKind;
 import holdfast.base.text.Shell;
 import holdfast.checks.host.BootUnits.Fault;
 import holdfast.checks.host.BootUnits.Kind;
@@ -96,7 +97,7 @@ record ServiceFaults(BootUnits units, HostSetup host, boolean needsNftables) {
         }
         if (service.isMasked()) {
             return Optional.of(new BootFault(
-                    FaultId.of("service-masked", name),
+                    BootFaultKind.SERVICE_MASKED.id(name),
                     "%s is masked, so it will not start at the next boot".formatted(name),
                     Severity.HIGH,
                     refused(
@@ -113,7 +114,7 @@ record ServiceFaults(BootUnits units, HostSetup host, boolean needsNftables) {
 
     private static BootFault disabled(String name) {
         return new BootFault(
-                FaultId.of("service-disabled", name),
+                BootFaultKind.SERVICE_DISABLED.id(name),
                 "%s is running but disabled, so it will not start at the next boot".formatted(name),
                 Severity.HIGH,
                 Remedy.steps(new Change.Run(
@@ -128,7 +129,7 @@ record ServiceFaults(BootUnits units, HostSetup host, boolean needsNftables) {
     private BootFault notStarted(String name) {
         boolean isUsualTarget = List.of("multi-user.target", "graphical.target").contains(units.target());
         return new BootFault(
-                FaultId.of("service-not-started", name),
+                BootFaultKind.SERVICE_NOT_STARTED.id(name),
                 "a boot into %s does not start %s".formatted(units.target(), name),
                 Severity.HIGH,
                 refused(
@@ -142,9 +143,9 @@ record ServiceFaults(BootUnits units, HostSetup host, boolean needsNftables) {
     private static BootFault failure(Fault fault) {
         // systemd's wording changes between releases, and the other units of a cycle with the installed packages.
         FaultId id = switch (fault.kind()) {
-            case CYCLE -> FaultId.of("unit-ordering-cycle", fault.files());
-            case REJECTED, FAILED -> FaultId.of("unit-cannot-start", fault.unit(), fault.kind());
-            default -> FaultId.of("unit-cannot-start", fault.unit(), fault.kind(), fault.subject());
+            case CYCLE -> BootFaultKind.UNIT_ORDERING_CYCLE.id(fault.files());
+            case REJECTED, FAILED -> BootFaultKind.UNIT_CANNOT_START.id(fault.unit(), fault.kind());
+            default -> BootFaultKind.UNIT_CANNOT_START.id(fault.unit(), fault.kind(), fault.subject());
         };
         return new BootFault(
                 id,
@@ -207,7 +208,7 @@ record ServiceFaults(BootUnits units, HostSetup host, boolean needsNftables) {
     }
 
     private static final BootFault NO_QUORUM_DEVICE = new BootFault(
-            FaultId.of("service-disabled", BootUnits.QUORUM_DEVICE),
+            BootFaultKind.SERVICE_DISABLED.id(BootUnits.QUORUM_DEVICE),
             "corosync.conf has a QDevice, but %s will not start at the next boot".formatted(BootUnits.QUORUM_DEVICE),
             Severity.HIGH,
             refused(
@@ -215,7 +216,7 @@ record ServiceFaults(BootUnits units, HostSetup host, boolean needsNftables) {
                     "install and start the client: apt install corosync-qdevice && systemctl enable --now corosync-qdevice"));
 
     private static final BootFault NETWORKING_FAILED = new BootFault(
-            FaultId.of("service-failed", BootUnits.NETWORKING),
+            BootFaultKind.SERVICE_FAILED.id(BootUnits.NETWORKING),
             "networking.service failed to start, so the network may stay down after a reboot",
             Severity.MEDIUM,
             refused(

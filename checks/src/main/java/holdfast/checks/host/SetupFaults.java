@@ -2,8 +2,8 @@ package holdfast.checks.host;
 
 import static holdfast.remote.remedy.Remedy.refused;
 
-import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Severity;
+import holdfast.audit.result.BootFaultKind;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
@@ -49,7 +49,7 @@ final class SetupFaults {
         String text = Clean.line(name.text(), 64);
         if (name.addresses().stream().allMatch(Cidr::isLoopback)) {
             return Optional.of(new BootFault(
-                    FaultId.of("name-not-routable", text, addresses(name)),
+                    BootFaultKind.NAME_NOT_ROUTABLE.id(text, addresses(name)),
                     "the host name %s resolves to %s, and pmxcfs does not start without a non-loopback address"
                             .formatted(text, name.addresses().isEmpty() ? "no address" : addresses(name)),
                     Severity.HIGH,
@@ -57,7 +57,7 @@ final class SetupFaults {
         }
         if (name.addresses().stream().noneMatch(name.own()::contains)) {
             return Optional.of(new BootFault(
-                    FaultId.of("name-not-local", text, addresses(name)),
+                    BootFaultKind.NAME_NOT_LOCAL.id(text, addresses(name)),
                     "the host name %s resolves to %s, which is not an address of this node: other members would connect to the wrong address"
                             .formatted(text, addresses(name)),
                     Severity.MEDIUM,
@@ -66,7 +66,7 @@ final class SetupFaults {
         return name.resolvesLocally()
                 ? Optional.empty()
                 : Optional.of(new BootFault(
-                        FaultId.of("name-not-in-hosts", text),
+                        BootFaultKind.NAME_NOT_IN_HOSTS.id(text),
                         "the host name %s is not in /etc/hosts, so pmxcfs cannot start while DNS is unavailable"
                                 .formatted(text),
                         Severity.MEDIUM,
@@ -78,7 +78,7 @@ final class SetupFaults {
         return host.nextName().equals(host.name().text())
                 ? Optional.empty()
                 : Optional.of(new BootFault(
-                        FaultId.of("hostname-differs", name, host.nextName()),
+                        BootFaultKind.HOSTNAME_DIFFERS.id(name, host.nextName()),
                         "/etc/hostname contains %s, but the node and its guests are registered as %s"
                                 .formatted(
                                         host.nextName().isEmpty()
@@ -112,7 +112,7 @@ final class SetupFaults {
                     String place = Clean.line(mount.mountPoint(), 80);
                     return mount.isMissing()
                             ? new BootFault(
-                                    FaultId.of("device-missing", mount.device(), mount.mountPoint()),
+                                    BootFaultKind.DEVICE_MISSING.id(mount.device(), mount.mountPoint()),
                                     "/etc/fstab mounts %s at %s, but the device is missing: the next boot will end in emergency mode"
                                             .formatted(Clean.line(mount.device(), 80), place),
                                     Severity.HIGH,
@@ -121,7 +121,7 @@ final class SetupFaults {
                                             "list the existing devices: lsblk -f",
                                             "remove the line from /etc/fstab, or add nofail to its options"))
                             : new BootFault(
-                                    FaultId.of("not-mounted", mount.mountPoint()),
+                                    BootFaultKind.NOT_MOUNTED.id(mount.mountPoint()),
                                     "/etc/fstab lists %s, but it is not mounted: if the mount fails, the next boot will end in emergency mode"
                                             .formatted(place),
                                     Severity.LOW,
@@ -132,7 +132,7 @@ final class SetupFaults {
     }
 
     private static final BootFault NETWORK = new BootFault(
-            FaultId.of("network-pending"),
+            BootFaultKind.NETWORK_PENDING.id(),
             "/etc/network/interfaces.new contains pending network changes, which the next boot will apply untested",
             Severity.MEDIUM,
             refused(

@@ -1,5 +1,6 @@
 package holdfast.cli.scan;
 
+import holdfast.audit.result.FaultEntry;
 import holdfast.audit.result.Finding;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
@@ -32,7 +33,8 @@ final class AccountFindings {
         Map<Account, Finding> accounts = new LinkedHashMap<>();
         for (FindingGroup failure : failures) {
             List<String> ids = failure.finding().basis().open().stream()
-                    .map(fault -> (fault + " ").split(" ", 3)[1])
+                    .map(FaultEntry::ofSubject)
+                    .map(fault -> fault.words().stream().findFirst().orElse(""))
                     .toList();
             if (!failure.finding().check().startsWith("access.")
                     || ids.isEmpty()

@@ -6,6 +6,7 @@ import holdfast.audit.check.Severity;
 import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.Verdict;
 import holdfast.audit.result.DataGap;
+import holdfast.audit.result.FaultEntry;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.Headlines;
 import holdfast.audit.result.NodeResult;
@@ -192,21 +193,22 @@ final class Overview {
                 && finding.fixable()
                 && !faults.isEmpty()
                 && faults.stream()
-                        .allMatch(fault -> fault.startsWith("no-account ") || fault.startsWith("incomplete-account "));
+                        .map(fault -> FaultEntry.ofSubject(fault).key())
+                        .allMatch(Set.of("no-account", "incomplete-account")::contains);
     }
 
     private void pending(FindingGroup group) {
-        List<String> users = group.finding().basis().subjects().stream()
-                .map(fault -> fault.split(" ", 2)[1])
+        List<FaultEntry> faults = group.finding().basis().subjects().stream()
+                .map(FaultEntry::ofSubject)
                 .toList();
+        List<String> users =
+                faults.stream().flatMap(fault -> fault.value().stream()).toList();
+        boolean areAllNew = faults.stream().allMatch(fault -> fault.key().equals("no-account"));
         Text.wrap(
                         "  " + StepPrinter.bullet(terminal),
                         Clean.line("pending: 'holdfast fix' %s the administrator %s %s on %s (%s)"
                                 .formatted(
-                                        group.finding().basis().subjects().stream()
-                                                        .allMatch(fault -> fault.startsWith("no-account "))
-                                                ? "creates"
-                                                : "adds its own sudo rule, which offboarding needs, for",
+                                        areAllNew ? "creates" : "adds its own sudo rule, which offboarding needs, for",
                                         Plural.of(users.size(), "account", "accounts"),
                                         Plural.list(users, NAMES),
                                         group.names(NAMES),

@@ -62,25 +62,30 @@ public final class Causes {
 
     private Causes() {}
 
-    /** Returns the causes of a failure with these {@code key=value} entries. */
-    public static List<String> of(String check, List<String> identity) {
+    /** Returns the causes of a failure with these entries. */
+    public static List<String> of(String check, List<FaultEntry> identity) {
+        List<String> texts = identity.stream().map(FaultEntry::toString).toList();
         List<String> causes = switch (check) {
             case FIREWALL ->
-                identity.stream().map(Causes::key).anyMatch(FIREWALL_OFF::contains) ? UNFILTERED : List.of();
+                identity.stream().map(FaultEntry::key).anyMatch(FIREWALL_OFF::contains) ? UNFILTERED : List.of();
             case "firewall.exposure" -> identity.stream().allMatch(Causes::isDirectPort) ? UNFILTERED : List.of();
             case "network.guest-separation" ->
                 values(identity, "reachable").stream()
                                 .allMatch(path -> path.startsWith("UNFILTERED ") || path.startsWith("LINK_LOCAL "))
                         ? UNFILTERED
                         : List.of();
-            case FILE_SYSTEM -> identity.contains("unmounted") || identity.contains("hung") ? PMXCFS_DOWN : List.of();
-            case "pveproxy.listening" -> identity.equals(PMXCFS_DOWN) ? PMXCFS_DOWN : List.of();
+            case FILE_SYSTEM -> texts.contains("unmounted") || texts.contains("hung") ? PMXCFS_DOWN : List.of();
+            case "pveproxy.listening" -> texts.equals(PMXCFS_DOWN) ? PMXCFS_DOWN : List.of();
             case QUORUM -> members(values(identity, "corosync-stopped"));
             case "cluster.votes" ->
                 values(identity, "no-qdevice-vote").isEmpty() ? members(values(identity, "missing-member")) : List.of();
             case "cluster.margin" -> margin(identity);
-            case "ha.state" -> identity.stream().filter(Causes::isHaState).toList();
-            case "ha.fencing" -> identity.stream().allMatch(Causes::isHaState) ? identity : List.of();
+            case "ha.state" ->
+                identity.stream()
+                        .filter(Causes::isHaState)
+                        .map(FaultEntry::toString)
+                        .toList();
+            case "ha.fencing" -> identity.stream().allMatch(Causes::isHaState) ? texts : List.of();
             default -> check.equals(ROOT_TOKENS) || isCausedBy(check, ROOT_TOKENS) ? rootTokens(identity) : List.of();
         };
         return causes.size() > MAX_CAUSES
@@ -166,17 +171,20 @@ public final class Causes {
                 members(evidence.stream().map(line -> line.split(": ", 2)[0]).toList()));
     }
 
-    private static boolean isHaState(String entry) {
-        return key(entry).equals("disarmed") || key(entry).equals("resource-state");
+    private static boolean isHaState(FaultEntry entry) {
+        return entry.key().equals("disarmed") || entry.key().equals("resource-state");
     }
 
-    private static List<String> rootTokens(List<String> identity) {
+    private static List<String> rootTokens(List<FaultEntry> identity) {
         List<String> tokens = new ArrayList<>();
-        for (String entry : identity) {
-            if (POLICY_KEYS.contains(key(entry))) {
+        for (FaultEntry entry : identity) {
+            if (POLICY_KEYS.contains(entry.key())) {
                 continue;
             }
-            List<String> subjects = values(List.of(value(entry).split("\t", -1)), "subject");
+            List<FaultEntry> attributes = Stream.of(entry.value().orElse("").split("\t", -1))
+                    .map(FaultEntry::parse)
+                    .toList();
+            List<String> subjects = values(attributes, "subject");
             if (subjects.size() != 1 || !subjects.getFirst().startsWith("root@pam!")) {
                 return List.of();
             }
@@ -186,13 +194,13 @@ public final class Causes {
     }
 
     /** Whether an open port is reached without a NAT rule. The fourth part of its id is the redirected port. */
-    private static boolean isDirectPort(String entry) {
-        String[] parts = value(entry).split(" ", -1);
-        return parts.length > 3 && parts[3].isEmpty();
+    private static boolean isDirectPort(FaultEntry entry) {
+        List<String> parts = entry.words();
+        return parts.size() > 3 && parts.get(3).isEmpty();
     }
 
     /** Members without a view explain a low margin if only their votes are missing, and those would be enough. */
-    private static List<String> margin(List<String> identity) {
+    private static List<String> margin(List<FaultEntry> identity) {
         List<String> absent = values(identity, "no-view");
         List<String> wanted = values(identity, "min-margin");
         Set<Integer> missing = new HashSet<>();
@@ -220,19 +228,10 @@ public final class Causes {
         return names.stream().map(name -> "absent-member:" + name).toList();
     }
 
-    private static List<String> values(List<String> entries, String key) {
+    private static List<String> values(List<FaultEntry> entries, String key) {
         return entries.stream()
-                .filter(entry -> key(entry).equals(key))
-                .map(Causes::value)
+                .filter(entry -> entry.key().equals(key))
+                .flatMap(entry -> entry.value().stream())
                 .toList();
-    }
-
-    private static String key(String entry) {
-        int equals = entry.indexOf('=');
-        return equals < 0 ? entry : entry.substring(0, equals);
-    }
-
-    private static String value(String entry) {
-        return entry.substring(entry.indexOf('=') + 1);
     }
 }

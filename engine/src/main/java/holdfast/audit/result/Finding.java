@@ -284,7 +284,7 @@ public record Finding(
      * @param faults the entries of its fingerprint; retained only when a change is planned, and never stored
      * @param refusal why the failure needs a decision; otherwise empty
      */
-    public record Triage(Resolution resolution, List<String> causes, List<String> faults, String refusal) {
+    public record Triage(Resolution resolution, List<String> causes, List<FaultEntry> faults, String refusal) {
         public Triage {
             causes = List.copyOf(causes);
             faults = List.copyOf(faults);

@@ -3,12 +3,12 @@ package holdfast.audit.scan;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckDefinition;
 import holdfast.audit.check.ChecksVersion;
-import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.audit.result.Basis;
 import holdfast.audit.result.Causes;
 import holdfast.audit.result.DataGap;
+import holdfast.audit.result.FaultEntry;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.Fingerprint;
 import holdfast.audit.result.Resolution;
@@ -174,10 +174,10 @@ final class Findings {
                 status == Finding.Status.FAIL
                         ? Optional.of(new Finding.Triage(
                                 Resolution.of(fail),
-                                Causes.of(key.check().id(), FaultId.unqualified(fail.identity())).stream()
+                                Causes.of(key.check().id(), FaultEntry.of(fail)).stream()
                                         .map(cause -> Clean.line(cause, 400))
                                         .toList(),
-                                isForFix ? FaultId.unqualified(fail.identity()) : List.of(),
+                                isForFix ? FaultEntry.of(fail) : List.of(),
                                 fail.remedy().orElse(null) instanceof Remedy.Refused refused
                                         ? Clean.line(refused.why(), 1000)
                                         : ""))

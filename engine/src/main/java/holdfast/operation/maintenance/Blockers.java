@@ -1,5 +1,6 @@
 package holdfast.operation.maintenance;
 
+import holdfast.audit.result.FaultEntry;
 import holdfast.base.text.Shell;
 import holdfast.model.proxmox.HighAvailability;
 import holdfast.model.proxmox.MemberLogins;
@@ -149,9 +150,9 @@ record Blockers(
     }
 
     /** A login through a migration network is needed only to move a guest, or to return it. HA may choose any member. */
-    private boolean needsLogin(String fault) {
-        List<String> words = List.of(fault.split("[= ]"));
-        return !words.getFirst().equals(MemberLogins.NETWORK_FAULT)
+    private boolean needsLogin(FaultEntry fault) {
+        List<String> words = fault.words();
+        return !fault.key().equals(MemberLogins.NETWORK_FAULT)
                 || (words.contains(node.member())
                         && guests.moves().stream()
                                 .filter(move -> move.action() != GuestMove.Action.SHUTDOWN)

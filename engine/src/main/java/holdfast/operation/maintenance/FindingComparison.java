@@ -1,5 +1,6 @@
 package holdfast.operation.maintenance;
 
+import holdfast.audit.result.FaultEntry;
 import holdfast.base.text.Digests;
 import holdfast.base.text.Plural;
 import holdfast.model.proxmox.CephStatus;
@@ -17,6 +18,8 @@ record FindingComparison(MaintainedNode node, MaintenanceRequest request, Operat
 
     /** How long a node may take after its return to pass its checks, such as to synchronize its clock. */
     private static final Duration SETTLING = Duration.ofMinutes(3);
+
+    private static final FaultEntry CHECK_ITSELF = new FaultEntry("", Optional.empty());
 
     /** Scans before the maintenance. A check that is unknown is repeated, because the node is still busy. */
     List<OpenFinding> before() throws StopException, InterruptedException {
@@ -44,19 +47,21 @@ record FindingComparison(MaintainedNode node, MaintenanceRequest request, Operat
                 .with(
                         Checkpoint.Key.FAULTS,
                         findings.stream()
-                                .flatMap(finding -> Stream.concat(Stream.of(""), finding.faults().stream())
+                                .flatMap(finding -> Stream.concat(Stream.of(CHECK_ITSELF), finding.faults().stream())
                                         .map(fault -> digest(finding, withoutPort(fault))))
                                 .toList());
     }
 
     /** Ceph's daemons and NFS choose other ports at each start, so an open port is identified by its program. */
-    private static String withoutPort(String fault) {
-        return fault.replaceFirst("^(open-to-\\w+=\\w+) \\d+ ", "$1 ");
+    private static FaultEntry withoutPort(FaultEntry fault) {
+        return fault.key().startsWith("open-to-")
+                ? new FaultEntry(fault.key(), fault.value().map(socket -> socket.replaceFirst("^(\\w+) \\d+ ", "$1 ")))
+                : fault;
     }
 
     /** A guest's fault names the member that runs it, and is no new fault if the guest has stayed on another one. */
-    private String digest(OpenFinding finding, String fault) {
-        List<String> words = new ArrayList<>(List.of(fault.split("[= ]", -1)));
+    private String digest(OpenFinding finding, FaultEntry fault) {
+        List<String> words = new ArrayList<>(List.of(fault.toString().split("[= ]", -1)));
         if (words.stream().anyMatch(word -> word.matches("(?:vm|ct):\\d+"))) {
             words.removeIf(word -> word.equals(node.member()) || node.members().contains(word));
         }
@@ -78,7 +83,7 @@ record FindingComparison(MaintainedNode node, MaintenanceRequest request, Operat
             }
             List<String> codes = findings.stream()
                     .flatMap(finding -> finding.faults().stream().filter(fault -> isKeyMigration(finding, fault)))
-                    .map(fault -> fault.replaceFirst(".*=", ""))
+                    .flatMap(fault -> fault.value().stream())
                     .distinct()
                     .toList();
             if (!codes.isEmpty()) {
@@ -91,26 +96,33 @@ record FindingComparison(MaintainedNode node, MaintenanceRequest request, Operat
         });
     }
 
-    private static boolean isKeyMigration(OpenFinding finding, String fault) {
+    private static boolean isKeyMigration(OpenFinding finding, FaultEntry fault) {
         return finding.check().startsWith("ceph.")
-                && CephStatus.KEY_MIGRATION.contains(fault.replaceFirst("^health=", ""));
+                && fault.key().equals("health")
+                && fault.value().filter(CephStatus.KEY_MIGRATION::contains).isPresent();
     }
 
     /** A check that can no longer be evaluated has not passed. */
     private Optional<String> worsening(OpenFinding finding) {
         List<String> before = tracker.state().get(Checkpoint.Key.FINDINGS);
         List<String> known = tracker.state().get(Checkpoint.Key.FAULTS);
-        List<String> added = finding.faults().stream()
+        List<FaultEntry> added = finding.faults().stream()
                 // Journals of older versions have the digests with ports.
                 .filter(fault ->
                         !known.contains(digest(finding, withoutPort(fault))) && !known.contains(digest(finding, fault)))
-                .filter(fault -> !isKeyMigration(finding, fault) && !OpenFinding.isStaleLoader(fault))
+                .filter(fault -> !isKeyMigration(finding, fault) && !OpenFinding.isWarning(fault))
                 .toList();
         if (before.contains(finding.check() + " fail")) {
-            return added.isEmpty() || !known.contains(digest(finding, ""))
+            return added.isEmpty() || !known.contains(digest(finding, CHECK_ITSELF))
                     ? Optional.empty()
                     : Optional.of("new fault (%s) in a check that already failed: %s"
-                            .formatted(Plural.list(added, 3), finding.describe()));
+                            .formatted(
+                                    Plural.list(
+                                            added.stream()
+                                                    .map(FaultEntry::toString)
+                                                    .toList(),
+                                            3),
+                                    finding.describe()));
         }
         if (before.contains(finding.key())
                 || (added.isEmpty() && !finding.faults().isEmpty())) {

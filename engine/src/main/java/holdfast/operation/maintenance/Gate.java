@@ -214,8 +214,7 @@ record Gate(Operations operations, MaintenanceRequest request) {
     static List<String> bootObstacles(List<OpenFinding> findings) {
         return findings.stream()
                 .filter(finding -> finding.check().equals(BOOTS))
-                .filter(finding ->
-                        finding.faults().isEmpty() || !finding.faults().stream().allMatch(OpenFinding::isStaleLoader))
+                .filter(finding -> !OpenFinding.areAllWarnings(finding.faults()))
                 .map(OpenFinding::withRepair)
                 .toList();
     }
@@ -239,7 +238,7 @@ record Gate(Operations operations, MaintenanceRequest request) {
     }
 
     static List<String> bootWarnings(List<OpenFinding> findings) {
-        return findings.stream().flatMap(finding -> finding.faults().stream()).anyMatch(OpenFinding::isStaleLoader)
+        return findings.stream().flatMap(finding -> finding.faults().stream()).anyMatch(OpenFinding::isWarning)
                 ? List.of(BOOT_LOADER + "GRUB on the EFI system partition gets no updates; see the check " + BOOTS)
                 : List.of();
     }

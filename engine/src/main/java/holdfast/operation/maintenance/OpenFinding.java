@@ -2,6 +2,8 @@ package holdfast.operation.maintenance;
 
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.SkipReason;
+import holdfast.audit.result.BootFaultKind;
+import holdfast.audit.result.FaultEntry;
 import holdfast.audit.result.Finding;
 import holdfast.model.quorum.Rejoin;
 import java.util.List;
@@ -11,64 +13,83 @@ import java.util.Optional;
  * A check that failed or is unknown, and is not waived.
  *
  * @param severe whether its severity is high or critical
- * @param faults the entries of its fingerprint, such as {@code health=OSD_DOWN}
+ * @param faults the entries of its fingerprint, without the faults that a waiver has removed as an obstacle
  * @param advice the steps of its repair
  */
 public record OpenFinding(
-        String check, boolean failed, boolean severe, String message, List<String> faults, List<String> advice) {
-    OpenFinding(String check, boolean failed, boolean severe, String message, List<String> faults) {
+        String check, boolean failed, boolean severe, String message, List<FaultEntry> faults, List<String> advice) {
+    OpenFinding(String check, boolean failed, boolean severe, String message, List<FaultEntry> faults) {
         this(check, failed, severe, message, faults, List.of());
     }
 
-    /** A waiver or {@code checks_version} accepts a pending reboot in scans, but must not hide it from maintenance. */
+    /** Returns empty for a result that does not concern a maintenance. */
     static Optional<OpenFinding> of(Finding finding) {
-        boolean failed = finding.status() == Finding.Status.FAIL;
-        if (failed || finding.status() == Finding.Status.UNKNOWN) {
-            List<String> open = finding.basis().open();
-            // If the other faults are waived, the boot loader's updates must not bring them back.
-            boolean isWarning = !open.isEmpty() && open.stream().allMatch(OpenFinding::isStaleLoader);
-            boolean isRestartWaived =
-                    finding.check().equals(Gate.BOOTS) && open.stream().noneMatch(OpenFinding::preventsRestart);
-            boolean isLoaderOpen = open.stream().anyMatch(OpenFinding::isStaleLoader);
-            return Optional.of(new OpenFinding(
-                    finding.check(),
-                    failed,
-                    !isWarning && finding.severity().compareTo(Severity.HIGH) >= 0,
-                    finding.message(),
-                    finding.triage().map(Finding.Triage::faults).orElse(List.of()).stream()
-                            .filter(fault -> isStaleLoader(fault) ? isLoaderOpen : !isWarning)
-                            .filter(fault -> !(isRestartWaived && preventsRestart(fault)))
-                            .filter(fault -> !isAboutRejoin(fault)
-                                    || open.contains(
-                                            fault.replaceFirst("=", " ").strip()))
-                            .toList(),
-                    finding.advice()));
+        if (finding.status() == Finding.Status.FAIL || finding.status() == Finding.Status.UNKNOWN) {
+            return Optional.of(ofUnwaived(finding));
         }
-        boolean isHidden = finding.status() == Finding.Status.WAIVED
+        // A waiver or checks_version accepts a pending reboot in scans, but --reboot if-needed must still see it.
+        boolean isAcceptedInScans = finding.status() == Finding.Status.WAIVED
                 || finding.has(SkipReason.NEW_FAILURE)
                 || finding.has(SkipReason.NEW_UNKNOWN);
-        return isHidden && finding.check().equals(Gate.RUNNING)
-                ? Optional.of(new OpenFinding(finding.check(), true, false, finding.message(), List.of()))
-                : Optional.empty();
+        if (isAcceptedInScans && finding.check().equals(Gate.RUNNING)) {
+            return Optional.of(new OpenFinding(
+                    finding.check(), /* failed= */ true, /* severe= */ false, finding.message(), List.of()));
+        }
+        return Optional.empty();
     }
 
-    /** Whether a fault or subject is that of {@code host.boots} for a boot loader that gets no updates. */
-    static boolean isStaleLoader(String fault) {
-        return fault.startsWith("boot-loader-not-updated");
+    /** A check also fails if only some of its faults are waived. Its severity can then be that of a waived fault. */
+    private static OpenFinding ofUnwaived(Finding finding) {
+        List<FaultEntry> unwaived =
+                finding.basis().open().stream().map(FaultEntry::ofSubject).toList();
+        List<FaultEntry> all = finding.triage().map(Finding.Triage::faults).orElse(List.of());
+        boolean isSevere = finding.severity().compareTo(Severity.HIGH) >= 0 && !areAllWarnings(unwaived);
+        return new OpenFinding(
+                finding.check(),
+                finding.status() == Finding.Status.FAIL,
+                isSevere,
+                finding.message(),
+                all.stream().filter(fault -> remains(fault, unwaived)).toList(),
+                finding.advice());
     }
 
-    /** Whether a fault or subject of {@code host.boots} also takes effect when a service is only restarted. */
-    static boolean preventsRestart(String fault) {
-        return fault.startsWith("sshd-") || fault.startsWith("unit-cannot-start");
+    /** A subject can be worded differently from its entry, so most faults are compared only by their impact. */
+    private static boolean remains(FaultEntry fault, List<FaultEntry> unwaived) {
+        if (fault.key().equals(Rejoin.MEMBER_KEY) || fault.key().equals(Rejoin.SHARED_KEY)) {
+            return unwaived.contains(fault);
+        }
+        if (isWarning(fault)) {
+            return unwaived.stream().anyMatch(OpenFinding::isWarning);
+        }
+        if (preventsRestart(fault)) {
+            return unwaived.stream().anyMatch(OpenFinding::preventsRestart);
+        }
+        return !areAllWarnings(unwaived);
     }
 
-    private static boolean isAboutRejoin(String fault) {
-        return fault.startsWith(Rejoin.MEMBER_KEY) || fault.startsWith(Rejoin.SHARED_KEY);
+    /** Whether there are faults, and the node boots in spite of each. */
+    static boolean areAllWarnings(List<FaultEntry> faults) {
+        return !faults.isEmpty() && faults.stream().allMatch(OpenFinding::isWarning);
+    }
+
+    static boolean isWarning(FaultEntry fault) {
+        return hasImpact(fault, BootFaultKind.Impact.WARNING);
+    }
+
+    static boolean preventsRestart(FaultEntry fault) {
+        return hasImpact(fault, BootFaultKind.Impact.RESTART);
+    }
+
+    private static boolean hasImpact(FaultEntry fault, BootFaultKind.Impact impact) {
+        return BootFaultKind.of(fault.key())
+                .filter(kind -> kind.impact() == impact)
+                .isPresent();
     }
 
     /** Whether a fault of {@code cluster.config} would keep this host from rejoining its cluster. */
-    static boolean preventsRejoin(String fault, String host) {
-        return fault.startsWith("%s=%s ".formatted(Rejoin.MEMBER_KEY, host)) || fault.startsWith(Rejoin.SHARED_KEY);
+    static boolean preventsRejoin(FaultEntry fault, String host) {
+        boolean isOwn = fault.key().equals(Rejoin.MEMBER_KEY) && fault.words().indexOf(host) == 0;
+        return isOwn || fault.key().equals(Rejoin.SHARED_KEY);
     }
 
     String key() {

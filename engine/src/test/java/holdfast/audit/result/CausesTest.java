@@ -10,39 +10,41 @@ final class CausesTest {
     @Test
     void tokenOfAnotherUserIsAnotherCause() {
         String root = "long-lived-token=expire=0\tsubject=root@pam!a";
-        assertThat(Causes.of("access.token-expiry", List.of(root, "max-days=90")))
-                .containsExactly("token:root@pam!a");
-        assertThat(Causes.of("access.token-expiry", List.of(root, "long-lived-token=subject=ci@pve!a")))
+        assertThat(causes("access.token-expiry", List.of(root, "max-days=90"))).containsExactly("token:root@pam!a");
+        assertThat(causes("access.token-expiry", List.of(root, "long-lived-token=subject=ci@pve!a")))
                 .isEmpty();
-        assertThat(Causes.of("access.token-expiry", List.of(root, "new-kind"))).isEmpty();
+        assertThat(causes("access.token-expiry", List.of(root, "new-kind"))).isEmpty();
     }
 
     @Test
     void natIsAnotherCauseThanStoppedFirewall() {
         String direct = "open-to-internet=TCP 22 sshd  false";
-        assertThat(Causes.of("firewall.exposure", List.of(direct)))
-                .isEqualTo(Causes.of("firewall.enabled", List.of("node-disabled")))
+        assertThat(causes("firewall.exposure", List.of(direct)))
+                .isEqualTo(causes("firewall.enabled", List.of("node-disabled")))
                 .isNotEmpty();
-        assertThat(Causes.of("firewall.exposure", List.of(direct, "open-to-internet=TCP 22 sshd 2222 false")))
+        assertThat(causes("firewall.exposure", List.of(direct, "open-to-internet=TCP 22 sshd 2222 false")))
                 .isEmpty();
-        assertThat(Causes.of("network.guest-separation", List.of("reachable=UNFILTERED vmbr0  22 sshd ")))
+        assertThat(causes("network.guest-separation", List.of("reachable=UNFILTERED vmbr0  22 sshd ")))
                 .isNotEmpty();
-        assertThat(Causes.of("network.guest-separation", List.of("reachable=NAT vmbr1 pve2 22 sshd rule")))
+        assertThat(causes("network.guest-separation", List.of("reachable=NAT vmbr1 pve2 22 sshd rule")))
                 .isEmpty();
-        assertThat(Causes.of("firewall.enabled", List.of("input-policy=ACCEPT")))
-                .isEmpty();
+        assertThat(causes("firewall.enabled", List.of("input-policy=ACCEPT"))).isEmpty();
     }
 
     @Test
     void marginThatIsTooSmallWithAllMembersIsAnotherCause() {
         String view = "view=pve1 true 2 3 2 false pve1,pve2";
-        assertThat(Causes.of("cluster.margin", List.of("min-margin=1", "no-view=pve3", view)))
+        assertThat(causes("cluster.margin", List.of("min-margin=1", "no-view=pve3", view)))
                 .containsExactly("absent-member:pve3");
-        assertThat(Causes.of("cluster.margin", List.of("min-margin=2", "no-view=pve3", view)))
+        assertThat(causes("cluster.margin", List.of("min-margin=2", "no-view=pve3", view)))
                 .isEmpty();
-        assertThat(Causes.of("cluster.margin", List.of("min-margin=1", view))).containsExactly("absent-votes:1");
-        assertThat(Causes.of("cluster.margin", List.of("min-margin=2", view))).isEmpty();
-        assertThat(Causes.of("cluster.votes", List.of("missing-member=pve3", "no-qdevice-vote=pve1/")))
+        assertThat(causes("cluster.margin", List.of("min-margin=1", view))).containsExactly("absent-votes:1");
+        assertThat(causes("cluster.margin", List.of("min-margin=2", view))).isEmpty();
+        assertThat(causes("cluster.votes", List.of("missing-member=pve3", "no-qdevice-vote=pve1/")))
                 .isEmpty();
+    }
+
+    private static List<String> causes(String check, List<String> entries) {
+        return Causes.of(check, entries.stream().map(FaultEntry::parse).toList());
     }
 }

@@ -208,7 +208,8 @@ class InPlaceTest extends SimulatedRuns {
 
     @Test
     void upgradeIsRefusedIfRestartingSshdWouldEndTheLogin() throws InterruptedException {
-        first.findings.add(new OpenFinding("host.boots", true, true, "Port 2244", List.of("sshd-refuses-login")));
+        first.findings.add(
+                SimulatedFleet.finding("host.boots", true, true, "Port 2244", List.of("sshd-refuses-login")));
 
         assertThat(plan(IN_PLACE).getFirst().refusals()).containsExactly("host.boots fails: Port 2244");
         assertThat(plan(DRAINED).getFirst().refusals()).contains("host.boots fails: Port 2244");
@@ -217,12 +218,12 @@ class InPlaceTest extends SimulatedRuns {
     @Test
     void onlyMemberThatWouldNotRejoinIsRefused() throws InterruptedException {
         String name = plan(IN_PLACE).getFirst().node().name();
-        first.findings.add(
-                new OpenFinding("cluster.config", true, true, "other key", List.of("no-rejoin=" + name + "0 KEY")));
+        first.findings.add(SimulatedFleet.finding(
+                "cluster.config", true, true, "other key", List.of("no-rejoin=" + name + "0 KEY")));
         assertThat(plan(IN_PLACE).getFirst().refusals()).isEmpty();
 
         first.findings.add(
-                new OpenFinding("cluster.config", true, true, "own key", List.of("no-rejoin=" + name + " KEY")));
+                SimulatedFleet.finding("cluster.config", true, true, "own key", List.of("no-rejoin=" + name + " KEY")));
         assertThat(plan(IN_PLACE).getFirst().refusals())
                 .singleElement()
                 .asString()

@@ -284,10 +284,10 @@ class MaintenanceTest extends SimulatedRuns {
     @ValueSource(booleans = {true, false})
     void newSevereFindingStopsRunAndReleasesLock(boolean failed) throws InterruptedException {
         SimulatedFleet.Node first = fleet.nodes.get("a1");
-        first.findings.add(new OpenFinding("sshd.root-login", true, true, "as before", List.of()));
+        first.findings.add(SimulatedFleet.finding("sshd.root-login", true, true, "as before", List.of()));
         first.afterBoot = () -> first.findings.addAll(List.of(
-                new OpenFinding("firewall.enabled", failed, true, "off", List.of()),
-                new OpenFinding("sshd.crypto", true, false, "minor", List.of())));
+                SimulatedFleet.finding("firewall.enabled", failed, true, "off", List.of()),
+                SimulatedFleet.finding("sshd.crypto", true, false, "minor", List.of())));
         List<NodeOutcome> outcomes = start(plain());
         assertThat(statuses(outcomes)).containsExactly("STOPPED SCAN", "NOT_STARTED", "NOT_STARTED");
         assertThat(reasons(outcomes))
@@ -315,7 +315,8 @@ class MaintenanceTest extends SimulatedRuns {
                 List.of("network-login-failed=a1 a2 10.9.0.0/24", "network-login-failed=a3 a1 10.9.0.0/24");
         fleet.nodes
                 .values()
-                .forEach(node -> node.findings.add(new OpenFinding(Gate.MEMBER_LOGIN, true, true, "dropped", faults)));
+                .forEach(node ->
+                        node.findings.add(SimulatedFleet.finding(Gate.MEMBER_LOGIN, true, true, "dropped", faults)));
         assertThat(plan(EVERYTHING)).allMatch(node -> node.refusals().isEmpty());
         fleet.addGuest("vm:101", "a1", false);
         assertThat(plan(EVERYTHING).getFirst().refusals()).containsExactly("cluster.member-login fails: dropped");
@@ -323,7 +324,7 @@ class MaintenanceTest extends SimulatedRuns {
 
     @Test
     void nodeThatMayNotBootIsRefused() throws InterruptedException {
-        fleet.nodes.get("a3").findings.add(new OpenFinding("host.boots", true, true, "no initrd", List.of()));
+        fleet.nodes.get("a3").findings.add(SimulatedFleet.finding("host.boots", true, true, "no initrd", List.of()));
         assertThat(plan(plain()).get(2).refusals()).containsExactly("host.boots fails: no initrd");
         assertThat(plan(request(Reboot.NEVER, null, false, Unmovable.REFUSE))
                         .get(2)

@@ -154,7 +154,7 @@ class NodeComparisonTest extends SimulatedRuns {
     }
 
     private static OpenFinding ceph(String... codes) {
-        return new OpenFinding(
+        return SimulatedFleet.finding(
                 "ceph.health",
                 true,
                 true,
@@ -196,13 +196,13 @@ class NodeComparisonTest extends SimulatedRuns {
     }
 
     private static OpenFinding exposed(String port) {
-        return new OpenFinding(
+        return SimulatedFleet.finding(
                 "firewall.exposure", true, true, "open", List.of("open-to-internet=" + port + "  false "));
     }
 
     @Test
     void findingThatWasUnknownIsNotCalledNew() throws InterruptedException {
-        first.findings.add(new OpenFinding("ceph.health", false, true, "timed out", List.of()));
+        first.findings.add(SimulatedFleet.finding("ceph.health", false, true, "timed out", List.of()));
         first.afterBoot = () -> first.findings.set(0, ceph("OLD"));
         assertThat(reasons(start(EVERYTHING))).contains("was unknown before").doesNotContain("new finding");
     }
@@ -210,7 +210,7 @@ class NodeComparisonTest extends SimulatedRuns {
     @Test
     void gateRepeatsUnknownCheck() throws InterruptedException {
         MaintenanceState state = confirmed(EVERYTHING);
-        first.findings.add(new OpenFinding("ceph.health", false, true, "timed out", List.of()));
+        first.findings.add(SimulatedFleet.finding("ceph.health", false, true, "timed out", List.of()));
         first.afterFullScan = () -> first.findings.set(0, ceph("OLD"));
         assertThat(statuses(run(state))).containsOnly("DONE");
     }
@@ -224,9 +224,10 @@ class NodeComparisonTest extends SimulatedRuns {
 
     @Test
     void oldFaultOfGuestOnAnotherMemberIsNotNew() throws InterruptedException {
-        first.findings.add(new OpenFinding("backup.guests", true, true, "none", List.of("no-backup=vm:100 a1 ")));
+        first.findings.add(
+                SimulatedFleet.finding("backup.guests", true, true, "none", List.of("no-backup=vm:100 a1 ")));
         first.afterBoot = () -> first.findings.set(
-                0, new OpenFinding("backup.guests", true, true, "none", List.of("no-backup=vm:100 a2 ")));
+                0, SimulatedFleet.finding("backup.guests", true, true, "none", List.of("no-backup=vm:100 a2 ")));
         assertThat(statuses(start(EVERYTHING))).containsOnly("DONE");
     }
 }

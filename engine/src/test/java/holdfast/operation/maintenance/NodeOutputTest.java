@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import holdfast.audit.check.Severity;
 import holdfast.audit.result.Basis;
+import holdfast.audit.result.FaultEntry;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.Finding.Status;
 import holdfast.audit.result.Resolution;
@@ -239,7 +240,10 @@ class NodeOutputTest {
                 false,
                 "",
                 Optional.of(new Finding.Triage(
-                        Resolution.DECISION, List.of(), List.of("no-rejoin=pve2 KEY", "no-rejoin=pve3 KEY"), "")),
+                        Resolution.DECISION,
+                        List.of(),
+                        List.of(FaultEntry.parse("no-rejoin=pve2 KEY"), FaultEntry.parse("no-rejoin=pve3 KEY")),
+                        "")),
                 Optional.of(Basis.of(List.of("no-rejoin pve2 KEY", "no-rejoin pve3 KEY"), List.of(), List.of(waiver))));
         List<OpenFinding> open = OpenFinding.of(finding).stream().toList();
 
@@ -260,7 +264,7 @@ class NodeOutputTest {
                                 finding(Gate.BOOTS, Severity.HIGH, Status.WAIVED, "no initrd"))
                         .flatMap(finding -> OpenFinding.of(finding).stream()))
                 .containsExactly(
-                        new OpenFinding(Gate.RUNNING, true, false, "waived", List.of()),
-                        new OpenFinding(Gate.RUNNING, true, false, pinned, List.of()));
+                        SimulatedFleet.finding(Gate.RUNNING, true, false, "waived", List.of()),
+                        SimulatedFleet.finding(Gate.RUNNING, true, false, pinned, List.of()));
     }
 }

@@ -108,7 +108,10 @@ class PauseTest extends SimulatedRuns {
         assertThat(state.request().command()).contains("false");
         fleet = new SimulatedFleet().withCluster("cnode");
         fleet.locks.put(state.nodes().getFirst().cluster(), "own");
-        fleet.nodes.get("cnode2").findings.add(new OpenFinding("firewall.enabled", true, true, "off", List.of("off")));
+        fleet.nodes
+                .get("cnode2")
+                .findings
+                .add(SimulatedFleet.finding("firewall.enabled", true, true, "off", List.of("off")));
 
         assertThat(statuses(run(state.continued(request(Reboot.NEVER, "true", false, Unmovable.REFUSE), abort))))
                 .containsExactly(abort ? "ABORTED" : "DONE");

@@ -1,5 +1,6 @@
 package holdfast.operation.maintenance;
 
+import holdfast.audit.result.FaultEntry;
 import holdfast.model.proxmox.GuestStarts;
 import holdfast.model.proxmox.HighAvailability;
 import holdfast.model.proxmox.StartObstacle;
@@ -603,7 +604,7 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
         return operation(() -> {
             List<OpenFinding> findings = new ArrayList<>(reach(node.name()).findings);
             if (reach(node.name()).upgraded && reach(node.name()).boots == 0) {
-                findings.add(new OpenFinding("updates.running", true, false, "another kernel is selected", List.of()));
+                findings.add(finding("updates.running", true, false, "another kernel is selected", List.of()));
             }
             if (checks.test("any")) {
                 reach(node.name()).afterFullScan.run();
@@ -842,5 +843,15 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
         if (now().isAfter(interruptAt)) {
             throw new InterruptedException();
         }
+    }
+
+    /** Takes the faults as a fingerprint has them. */
+    static OpenFinding finding(String check, boolean failed, boolean severe, String message, List<String> faults) {
+        return new OpenFinding(
+                check,
+                failed,
+                severe,
+                message,
+                faults.stream().map(FaultEntry::parse).toList());
     }
 }

@@ -40,8 +40,8 @@ class UpgraderTest extends SimulatedRuns {
     void bootLoaderWarningsAreShownBeforeRebootAndInSummary() throws InterruptedException {
         SimulatedFleet.Node first = fleet.nodes.get("a1");
         first.bootMessages = List.of("Removable bootloader found");
-        first.findings.add(
-                new OpenFinding("host.boots", true, false, "stale", List.of("boot-loader-not-updated=BOOTX64.efi")));
+        first.findings.add(SimulatedFleet.finding(
+                "host.boots", true, false, "stale", List.of("boot-loader-not-updated=BOOTX64.efi")));
         assertThat(plan(plain()).getFirst().remarks().get(Remark.WARNINGS))
                 .singleElement()
                 .asString()
@@ -59,7 +59,7 @@ class UpgraderTest extends SimulatedRuns {
     @Test
     void otherBootFaultBesideStaleLoaderIsRefused() throws InterruptedException {
         List<String> faults = List.of("boot-loader-not-updated=BOOTX64.efi", "not-mounted=/data");
-        fleet.nodes.get("a1").findings.add(new OpenFinding("host.boots", true, false, "both", faults));
+        fleet.nodes.get("a1").findings.add(SimulatedFleet.finding("host.boots", true, false, "both", faults));
         assertThat(plan(plain()).getFirst().refusals()).containsExactly("host.boots fails: both");
     }
 
