@@ -11,8 +11,7 @@ import org.jspecify.annotations.Nullable;
  * One step of advice. Decisions depend on its {@link #role}, {@link #action} and {@link #loads}, never on its text.
  *
  * <p>A step that decides nothing can be written as a plain string, so methods that take steps accept any {@link
- * CharSequence}. Reports and the history store only the text, so steps are equal if their text is, and a list without duplicates
- * keeps the meaning of the first.
+ * CharSequence}. Steps are equal only if their declarations are too, so removing duplicates never drops one.
  */
 public final class Advice implements CharSequence {
 
@@ -224,7 +223,11 @@ public final class Advice implements CharSequence {
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof Advice step && text.equals(step.text);
+        return other instanceof Advice step
+                && text.equals(step.text)
+                && role == step.role
+                && action.equals(step.action)
+                && loads.equals(step.loads);
     }
 
     @Override

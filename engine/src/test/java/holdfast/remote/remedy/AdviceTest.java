@@ -7,6 +7,7 @@ import holdfast.model.policy.PolicyEntries;
 import holdfast.model.policy.PolicyEntry;
 import holdfast.model.policy.PolicyKeys;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class AdviceTest {
@@ -21,6 +22,16 @@ final class AdviceTest {
                 .containsExactly(
                         "decide", "or waive it", "or ask the owner first", "or manually: edit the file", "reload");
         assertThat(Advice.recommended(steps)).map(Advice::toString).containsExactly("decide", "or ask the owner first");
+    }
+
+    @Test
+    void removingDuplicatesKeepsEveryDeclaration() {
+        Advice plain = Advice.onNode("load it", "systemctl reload ssh");
+        Advice declared = plain.loading(Service.SSHD.reload());
+
+        assertThat(Stream.of(plain, declared, declared).distinct()).containsExactly(plain, declared);
+        assertThat(Advice.of("or waive it")).isNotEqualTo(Advice.or("waive it"));
+        assertThat(Advice.of(plain.toString())).isNotEqualTo(plain);
     }
 
     @Test
