@@ -6,6 +6,7 @@ import holdfast.model.fact.Fact;
 import holdfast.model.fact.FactSchema;
 import holdfast.model.fact.Observation;
 import holdfast.model.fact.Query;
+import holdfast.model.fact.ValueOrigin;
 import holdfast.model.fact.ValueType;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.Perl;
@@ -155,9 +156,9 @@ public final class SshdFact implements Fact<SshdFact.State> {
                             Map.of("value", value, "words", value, "user", caller.user(), "caller", kind(caller)))
                     .in(distinct.size() == 1 ? "" : context(caller, distinct.values()))
                     .from(winner(sshd, keyword, caller)
-                            .map(line -> "set in " + line.place()
-                                    + (line.match().isEmpty() ? "" : " under Match " + line.match()))
-                            .orElse("the default or a command-line option"));
+                            .map(line -> ValueOrigin.setIn(
+                                    line.place() + (line.match().isEmpty() ? "" : " under Match " + line.match())))
+                            .orElse(ValueOrigin.other("the default or a command-line option")));
             found.put(observation, caller);
         });
         return found;

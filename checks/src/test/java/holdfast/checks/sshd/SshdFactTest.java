@@ -92,7 +92,7 @@ final class SshdFactTest {
         SshdNode node = node().clustered().setting("logingracetime", "120").line(MAIN, 7, "logingracetime 2m");
 
         assertThat(known(observe(node, "LoginGraceTime", "value")))
-                .map(one -> one.label() + ", " + one.origin())
+                .map(one -> one.label() + ", " + one.origin().text())
                 .containsExactly("sshd LoginGraceTime, set in /etc/ssh/sshd_config:7");
         assertThat(known(observe(node, "LoginGraceTime", "value", "caller")))
                 .map(one -> known(one.value("caller")))
@@ -109,7 +109,7 @@ final class SshdFactTest {
                 .line(MAIN, 10, "match Address 10.0.0.1")
                 .line(MAIN, 11, "x11forwarding yes");
 
-        assertThat(known(observe(node, "X11Forwarding")).getLast().origin())
+        assertThat(known(observe(node, "X11Forwarding")).getLast().origin().text())
                 .endsWith(":11 under Match Address 10.0.0.1");
     }
 
@@ -145,7 +145,8 @@ final class SshdFactTest {
                 .line(MAIN, 8, "match User root")
                 .line(MAIN, 9, "x11forwarding true");
 
-        assertThat(known(observe(node, "X11Forwarding")).getLast().origin()).endsWith(":9 under Match User root");
+        assertThat(known(observe(node, "X11Forwarding")).getLast().origin().text())
+                .endsWith(":9 under Match User root");
         assertThat(fix(node, "X11Forwarding", "value", Matcher.EQUALS, "no").toString())
                 .contains("Refused", "Match User root");
     }
@@ -217,7 +218,10 @@ final class SshdFactTest {
                 .line(MAIN, 5, "maxstartups 10:30:60")
                 .line(MAIN, 9, "maxstartups 10:30:100");
 
-        assertThat(known(observe(node, "MaxStartups", "value")).getFirst().origin())
+        assertThat(known(observe(node, "MaxStartups", "value"))
+                        .getFirst()
+                        .origin()
+                        .text())
                 .isEqualTo("set in /etc/ssh/sshd_config:9");
         assertThat(((Remedy.Refused) fix(node, "MaxStartups", "value", Matcher.EQUALS, "10:30:60")).why())
                 .contains("/etc/ssh/sshd_config:9", "last value");

@@ -7,6 +7,7 @@ import java.util.function.Consumer;
 
 /** Prints notes to standard error, once each, without disturbing the progress line. */
 public final class Notices implements Consumer<String> {
+    public static final String ERROR_PREFIX = "holdfast: ";
 
     private final Environment environment;
     private final boolean quiet;
@@ -53,7 +54,7 @@ public final class Notices implements Consumer<String> {
 
     /** Prints an error, even in quiet mode. */
     public void error(String what) {
-        progress.interrupt("holdfast: " + Clean.line(what, 1000));
+        progress.interrupt(ERROR_PREFIX + Clean.line(what, 1000));
     }
 
     @Override

@@ -9,6 +9,7 @@ import holdfast.audit.result.DataGap;
 import holdfast.audit.result.FaultEntry;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.Headlines;
+import holdfast.audit.result.MessageParts;
 import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Resolution;
 import holdfast.audit.result.Run;
@@ -431,9 +432,8 @@ final class Overview {
                 .filter(reason -> reason.finding().status() == Finding.Status.UNKNOWN)
                 .forEach(reason -> byCause.computeIfAbsent(
                                 anySubject
-                                        ? reason.finding()
-                                                .message()
-                                                .replaceFirst("^[^:]* could not be read: ([^;]*).*", "$1")
+                                        ? MessageParts.withoutSubject(
+                                                reason.finding().message())
                                         : reason.finding().message(),
                                 cause -> new ArrayList<>())
                         .add(reason));

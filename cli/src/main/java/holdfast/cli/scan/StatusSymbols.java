@@ -8,12 +8,13 @@ import java.util.Locale;
 
 /** Terminal symbols and colors for statuses and severities. */
 record StatusSymbols(Terminal terminal) {
+    static final String UNKNOWN = "?";
 
     String of(Finding.Status status) {
         return switch (status) {
             case PASS -> terminal.paint(terminal.unicode() ? "✓" : "+", "32");
             case FAIL -> terminal.paint(terminal.unicode() ? "✗" : "x", "31;1");
-            case UNKNOWN -> terminal.paint("?", Terminal.WARNING_COLOR);
+            case UNKNOWN -> terminal.paint(UNKNOWN, Terminal.WARNING_COLOR);
             case SKIP -> terminal.paint(terminal.unicode() ? "–" : "-", "2");
             case WAIVED -> terminal.paint("w", "36");
         };

@@ -3,10 +3,10 @@ package holdfast.cli.schedule;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.Run;
 import holdfast.base.problem.ProblemsException;
-import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.ProgramName;
+import holdfast.cli.scan.LoggedProblems;
 import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
 import holdfast.output.schedule.Schedule;
@@ -188,7 +188,7 @@ public record TimerState(
         if (!invocation.matches("\\p{XDigit}{32}")) {
             return Optional.empty();
         }
-        List<String> lines = systemd.asRoot(
+        String output = systemd.asRoot(
                         "",
                         "journalctl",
                         "--no-pager",
@@ -198,14 +198,8 @@ public record TimerState(
                         "-n",
                         "500",
                         "_SYSTEMD_INVOCATION_ID=" + invocation)
-                .output()
-                // A scan wraps long lines, and indents the rest.
-                .replaceAll("\n {4,}", " ")
-                .lines()
-                .map(String::strip)
-                .filter(line -> line.startsWith("? ") || line.startsWith("holdfast: "))
-                .map(line -> Clean.line(line.substring(line.indexOf(' ') + 1), 200))
-                .toList();
+                .output();
+        List<String> lines = LoggedProblems.in(output);
         return lines.isEmpty()
                 ? Optional.empty()
                 : Optional.of(

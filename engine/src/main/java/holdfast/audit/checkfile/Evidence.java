@@ -6,6 +6,7 @@ import holdfast.base.text.Plural;
 import holdfast.model.fact.Attribute;
 import holdfast.model.fact.Condition;
 import holdfast.model.fact.Observation;
+import holdfast.model.fact.ValueOrigin;
 import holdfast.model.fact.ValueType;
 import holdfast.remote.probe.Reading;
 import java.util.ArrayList;
@@ -46,7 +47,8 @@ final class Evidence {
                     .toList();
             List<String> origins = same.getValue().stream()
                     .map(Observation::origin)
-                    .filter(origin -> origin.startsWith("set in ") || origin.equals("the default"))
+                    .filter(origin -> origin.kind() != ValueOrigin.Kind.OTHER)
+                    .map(ValueOrigin::text)
                     .distinct()
                     .toList();
             shown = shown.evidence(

@@ -1,6 +1,7 @@
 package holdfast.audit.checkfile;
 
 import holdfast.audit.check.FaultId;
+import holdfast.audit.result.MessageParts;
 import holdfast.base.text.Clean;
 import holdfast.model.fact.Attribute;
 import holdfast.model.fact.Condition;
@@ -148,7 +149,7 @@ final class Requirement<S> implements Rule {
     public Result evaluate(Observer observer) {
         return switch (selected(observer)) {
             case Reading.Unknown<List<Observation>>(var why) ->
-                Result.of(Result.Status.UNKNOWN, subject() + " could not be read: " + why);
+                Result.of(Result.Status.UNKNOWN, MessageParts.unreadable(subject(), why));
             case Reading.Known<List<Observation>>(var items) ->
                 evaluate(items, observer).showing(pass -> Evidence.add(pass, this, items));
         };

@@ -102,7 +102,7 @@ final class Trace {
                 .collect(Collectors.joining(", "));
         return item.label()
                 + (values.isEmpty() ? "" : ": " + values)
-                + (item.origin().isEmpty() ? "" : " (" + item.origin() + ")");
+                + item.origin().remark();
     }
 
     /** Returns a value for display. The content of a file is shown only as its digest. */

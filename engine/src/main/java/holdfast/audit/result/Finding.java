@@ -50,7 +50,7 @@ public record Finding(
         Optional<Triage> triage,
         Optional<Basis> recorded) {
 
-    private static final Pattern MEASUREMENT = Pattern.compile(" \\([^()]*as of [^)]*\\)|[-+]?\\b\\d[\\d.]*");
+    private static final Pattern MEASUREMENT = Pattern.compile("[-+]?\\b\\d[\\d.]*");
 
     public Finding {
         evidence = List.copyOf(evidence);
@@ -112,7 +112,8 @@ public record Finding(
     public String groupingKey() {
         return failing() && !undetermined()
                 ? fingerprint
-                : fingerprint + MEASUREMENT.matcher(message).replaceAll("");
+                : fingerprint
+                        + MEASUREMENT.matcher(MessageParts.withoutAge(message)).replaceAll("");
     }
 
     /** Returns a copy for a fix that the plan has refused, with the advice that lets it proceed. */

@@ -11,6 +11,7 @@ import holdfast.audit.result.DataGap;
 import holdfast.audit.result.FaultEntry;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.Fingerprint;
+import holdfast.audit.result.MessageParts;
 import holdfast.audit.result.Resolution;
 import holdfast.audit.result.Subjects;
 import holdfast.base.template.Templates;
@@ -26,7 +27,6 @@ import java.time.Clock;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -41,8 +41,6 @@ import java.util.function.Predicate;
  * with identical results share one instance.
  */
 final class Findings {
-
-    private static final DateTimeFormatter AS_OF = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm");
 
     private static final int EVIDENCE = 40;
     private static final int CACHE_SIZE = 2000;
@@ -293,10 +291,7 @@ final class Findings {
                 oldest = given.isBefore(oldest) ? given : oldest;
             }
         }
-        return oldest.equals(Instant.MAX)
-                ? ""
-                : (hasCurrent ? " (includes cached data as of " : " (as of ")
-                        + AS_OF.format(oldest.atOffset(ZoneOffset.UTC)) + " UTC)";
+        return oldest.equals(Instant.MAX) ? "" : MessageParts.age(oldest, hasCurrent);
     }
 
     /** A waiver that names a fault takes precedence over one of the entire check. */

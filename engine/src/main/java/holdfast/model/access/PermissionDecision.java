@@ -86,21 +86,21 @@ public record PermissionDecision(boolean allowed, String because, List<String> r
                 }
             }
             EffectivePermissions has = permissions.at(subject, path);
+            Principal ownUser = Principal.user(subject.owner());
             if (token.isPresent() && token.get().separated()) {
                 reasons.add("the token has privilege separation, so both it and its user need the privilege");
-                boolean itself = grants("the token", has);
+                boolean itself = grants("the token", subject, has);
                 if (subject.owner().equals(UserConfig.ROOT)) {
                     return itself ? allow() : deny(lacks("the token"));
                 }
-                boolean owner =
-                        grants("user " + subject.owner(), permissions.at(Principal.user(subject.owner()), path));
+                boolean owner = grants("user " + subject.owner(), ownUser, permissions.at(ownUser, path));
                 return itself && owner ? allow() : deny(lacks(itself ? "user " + subject.owner() : "the token"));
             }
             if (token.isPresent()) {
                 reasons.add("the token has no privilege separation, so it has all permissions of %s"
                         .formatted(subject.owner()));
             }
-            return grants(subject.owner(), has) ? allow() : deny(lacks(subject.owner()));
+            return grants(subject.owner(), ownUser, has) ? allow() : deny(lacks(subject.owner()));
         }
 
         private PermissionDecision allow() {
@@ -112,7 +112,7 @@ public record PermissionDecision(boolean allowed, String because, List<String> r
         }
 
         /** Whether the roles of the token or of the user grant the privilege, regardless of the other. */
-        private boolean grants(String who, EffectivePermissions effective) {
+        private boolean grants(String who, Principal checked, EffectivePermissions effective) {
             List<HeldRole> granting = effective.roles().values().stream()
                     .filter(held -> config.role(held.role())
                             .filter(role -> role.privileges().contains(privilege))
@@ -134,14 +134,13 @@ public record PermissionDecision(boolean allowed, String because, List<String> r
                                                         effective.roles().values().stream()
                                                                 .map(held -> held.role() + " on " + held.source())
                                                                 .collect(Collectors.joining("; "))));
-                overridden(who).ifPresent(reasons::add);
+                overridden(checked).ifPresent(reasons::add);
             }
             return !granting.isEmpty();
         }
 
         /** Describes an entry that would grant the privilege if it propagated or were not overridden. */
-        private Optional<String> overridden(String who) {
-            Principal checked = who.equals("the token") ? subject : Principal.user(subject.owner());
+        private Optional<String> overridden(Principal checked) {
             List<Principal> identities = new ArrayList<>(List.of(checked));
             if (checked.kind() == Principal.Kind.USER) {
                 config.groupsOf(checked.id()).forEach(group -> identities.add(Principal.group(group.name())));

@@ -41,13 +41,13 @@ public interface Fact<S> {
                         || condition.attribute().type() == ValueType.BOOLEAN
                 ? found.label()
                 : "the %s of %s".formatted(condition.attribute().words(), found.label());
-        if (found.origin().equals(Observation.DEFAULT)) {
+        if (found.origin().equals(ValueOrigin.DEFAULT)) {
             return "%s; %s is the default"
                     .formatted(
                             condition.describe(label, value),
                             Clean.line(condition.attribute().type().show(value), 100));
         }
-        return condition.describe(label, value) + (found.origin().isEmpty() ? "" : " (" + found.origin() + ")");
+        return condition.describe(label, value) + found.origin().remark();
     }
 
     /** Whether an item's content cannot hold a secret, so that messages may quote it. */
@@ -63,7 +63,7 @@ public interface Fact<S> {
     /** Describes an item that must not exist. */
     default String describePresent(Query query, Observation found) {
         return "%s %s exists".formatted(schema().name(), found.label())
-                + (found.origin().isEmpty() ? "" : " (" + found.origin() + ")");
+                + found.origin().remark();
     }
 
     /**

@@ -9,26 +9,27 @@ import java.util.Map;
  *
  * @param name identifies the item across runs and members, so it contains no wording or measurement
  * @param context distinguishes observations of one item, such as "after the next boot"; may be empty
- * @param origin where the value comes from, such as "set in /etc/sysctl.conf:3"; may be empty
+ * @param origin where the value comes from
  * @param values the values by attribute, in the form of {@link ValueType#parse}, or why one could not be read
  */
-public record Observation(String name, String context, String origin, Map<String, Reading<String>> values) {
-
-    /** The origin of a value that no file sets. */
-    public static final String DEFAULT = "the default";
+public record Observation(String name, String context, ValueOrigin origin, Map<String, Reading<String>> values) {
 
     /** Creates an observation. The map must not be modified afterward. */
     public static Observation of(String name, Map<String, String> values) {
         Map<String, Reading<String>> known = new HashMap<>();
         values.forEach((attribute, value) -> known.put(attribute, Reading.known(value)));
-        return new Observation(name, "", "", known);
+        return new Observation(name, "", ValueOrigin.NONE, known);
     }
 
     public Observation in(String otherContext) {
         return new Observation(name, otherContext, origin, values);
     }
 
-    public Observation from(String otherOrigin) {
+    public Observation from(String description) {
+        return from(ValueOrigin.other(description));
+    }
+
+    public Observation from(ValueOrigin otherOrigin) {
         return new Observation(name, context, otherOrigin, values);
     }
 

@@ -2,6 +2,7 @@ package holdfast.output.notify;
 
 import holdfast.audit.result.Causes;
 import holdfast.audit.result.Finding;
+import holdfast.audit.result.MessageParts;
 import holdfast.audit.result.Run;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
@@ -142,7 +143,7 @@ record EventLines(List<Event> events, Map<Event, Event> causes, TextFormat forma
                 event.check(),
                 event.description(),
                 event.severity(),
-                isShort ? "" : event.message().replaceFirst(" \\([^()]*as of [^)]*\\)$", ""));
+                isShort ? "" : MessageParts.withoutAge(event.message()));
     }
 
     private String line(List<Event> same, boolean isShort) {

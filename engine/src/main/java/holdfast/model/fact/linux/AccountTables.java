@@ -2,6 +2,7 @@ package holdfast.model.fact.linux;
 
 import holdfast.model.fact.Observation;
 import holdfast.model.fact.Rows;
+import holdfast.model.fact.ValueOrigin;
 import holdfast.model.fact.ValueType;
 import holdfast.remote.probe.Reading;
 import java.util.ArrayList;
@@ -146,7 +147,7 @@ public final class AccountTables {
         users.found.add(new Observation(
                 "user ".concat(row.get(2)),
                 "",
-                "/etc/passwd:".concat(row.get(1)),
+                ValueOrigin.other("/etc/passwd:".concat(row.get(1))),
                 new ComputedValues(AccountsFact.SCHEMA, attribute -> switch (attribute) {
                     case "uid" -> uid;
                     case "gid" -> gid;
@@ -174,7 +175,7 @@ public final class AccountTables {
         groups.found.add(new Observation(
                 "group ".concat(row.get(2)),
                 "",
-                "/etc/group:".concat(row.get(1)),
+                ValueOrigin.other("/etc/group:".concat(row.get(1))),
                 new ComputedValues(AccountsFact.SCHEMA, attribute -> switch (attribute) {
                     case "gid" -> gid;
                     case "members" -> String.join(" ", members(gid, listed));

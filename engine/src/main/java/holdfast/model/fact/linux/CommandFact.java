@@ -9,6 +9,7 @@ import holdfast.model.fact.FactSchema;
 import holdfast.model.fact.Observation;
 import holdfast.model.fact.Query;
 import holdfast.model.fact.Rows;
+import holdfast.model.fact.ValueOrigin;
 import holdfast.model.fact.ValueType;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.Probe;
@@ -134,7 +135,8 @@ public final class CommandFact implements Fact<Rows> {
     }
 
     private static Observation observation(String name, int exit, Reading<String> output) {
-        return new Observation(name, "", "", Map.of(OUTPUT, output, EXIT_CODE, Reading.known(Integer.toString(exit))));
+        return new Observation(
+                name, "", ValueOrigin.NONE, Map.of(OUTPUT, output, EXIT_CODE, Reading.known(Integer.toString(exit))));
     }
 
     private static String name(Query query) {

@@ -12,6 +12,7 @@ import holdfast.model.fact.FactSchema;
 import holdfast.model.fact.Observation;
 import holdfast.model.fact.Query;
 import holdfast.model.fact.Rows;
+import holdfast.model.fact.ValueOrigin;
 import holdfast.model.fact.ValueType;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.Probe;
@@ -145,7 +146,7 @@ public final class FileFact implements Fact<Rows> {
         return new Observation(
                 row.get(0),
                 "",
-                "",
+                ValueOrigin.NONE,
                 Map.ofEntries(
                         known("path", row.get(0)),
                         known("type", row.get(1)),

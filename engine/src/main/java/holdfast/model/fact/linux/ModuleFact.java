@@ -10,6 +10,7 @@ import holdfast.model.fact.FactSchema;
 import holdfast.model.fact.Observation;
 import holdfast.model.fact.Query;
 import holdfast.model.fact.Rows;
+import holdfast.model.fact.ValueOrigin;
 import holdfast.model.fact.ValueType;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.Probe;
@@ -31,6 +32,7 @@ import java.util.regex.Pattern;
 public final class ModuleFact implements Fact<Rows> {
 
     private static final String LOADED = "loaded";
+    private static final ValueOrigin BUILT_IN = ValueOrigin.other("built into the kernel");
     private static final String LOADABLE = "loadable";
     private static final String BLACKLISTED = "blacklisted";
 
@@ -101,8 +103,8 @@ public final class ModuleFact implements Fact<Rows> {
     @Override
     public String describe(Observation found, Condition condition, String value) {
         boolean explains =
-                condition.attribute().name().equals(LOADABLE) || found.origin().startsWith("built");
-        return Fact.super.describe(explains ? found : found.from(""), condition, value);
+                condition.attribute().name().equals(LOADABLE) || found.origin().equals(BUILT_IN);
+        return Fact.super.describe(explains ? found : found.from(ValueOrigin.NONE), condition, value);
     }
 
     @Override
@@ -155,11 +157,13 @@ public final class ModuleFact implements Fact<Rows> {
                     && !BLOCKS.matcher(steps.getLast()).matches()) {
                 loadable = Reading.unknown("modprobe runs a custom install command");
             }
-            String origin = has("built-in")
-                    ? "built into the kernel"
+            ValueOrigin origin = has("built-in")
+                    ? BUILT_IN
                     : first("install")
-                            .map(row -> (isPresent ? "a softdep line overrides " : "set in ") + place(row))
-                            .orElse(isPresent ? "" : "the kernel has no such module");
+                            .map(row -> isPresent
+                                    ? ValueOrigin.other("a softdep line overrides " + place(row))
+                                    : ValueOrigin.setIn(place(row)))
+                            .orElse(isPresent ? ValueOrigin.NONE : ValueOrigin.other("the kernel has no such module"));
             return Reading.known(List.of(Observation.of(
                             query.subject(),
                             Map.of(

@@ -7,6 +7,7 @@ import holdfast.model.fact.FactSchema;
 import holdfast.model.fact.Observation;
 import holdfast.model.fact.Query;
 import holdfast.model.fact.Rows;
+import holdfast.model.fact.ValueOrigin;
 import holdfast.model.fact.ValueType;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.Probe;
@@ -75,7 +76,7 @@ public final class SessionFact implements Fact<Rows> {
         return Observation.of(
                         "the hard core limit of " + row.getFirst(),
                         Map.of("value", row.get(1), "domain", row.getFirst()))
-                .from("set in " + row.get(2));
+                .from(ValueOrigin.setIn(row.get(2)));
     }
 
     @Override

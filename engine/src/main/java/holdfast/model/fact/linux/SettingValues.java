@@ -2,6 +2,7 @@ package holdfast.model.fact.linux;
 
 import holdfast.base.text.Glob;
 import holdfast.model.fact.Observation;
+import holdfast.model.fact.ValueOrigin;
 import holdfast.model.fact.ValueType;
 import holdfast.model.fact.linux.SettingRow.Kind;
 import holdfast.model.fact.linux.SettingSource.Syntax;
@@ -40,7 +41,7 @@ record SettingValues(SettingSource source, String name, SettingKey key, List<Set
         }
         if (!of(Kind.TAG).isEmpty()) {
             return of(Kind.TAG).stream()
-                    .map(rule -> set(rule).in("for " + rule.value()).from("set in " + rule.place()))
+                    .map(rule -> set(rule).in("for " + rule.value()).from(ValueOrigin.setIn(rule.place())))
                     .toList();
         }
         List<Observation> scoped = scoped();
@@ -102,7 +103,7 @@ record SettingValues(SettingSource source, String name, SettingKey key, List<Set
         return key.preset()
                 .filter(value -> !isUnused)
                 .flatMap(key.form()::parse)
-                .map(value -> observation(Reading.known(value), false, GLOBAL).from(Observation.DEFAULT));
+                .map(value -> observation(Reading.known(value), false, GLOBAL).from(ValueOrigin.DEFAULT));
     }
 
     private Observation section(SettingRow header) {
@@ -138,7 +139,7 @@ record SettingValues(SettingSource source, String name, SettingKey key, List<Set
                 .orElseGet(() ->
                         Reading.unknown("the value '%s' in %s is not valid: correct it", line.value(), line.place()));
         return observation(value, true, line.scope().isEmpty() ? GLOBAL : line.scope())
-                .from("set in " + line.place());
+                .from(ValueOrigin.setIn(line.place()));
     }
 
     private Observation observation(Reading<String> value, boolean isConfigured, String scope) {
@@ -155,6 +156,6 @@ record SettingValues(SettingSource source, String name, SettingKey key, List<Set
                             .map(Reading::known)
                             .orElseGet(() -> Reading.unknown("%s is not set", name))));
         }
-        return new Observation(name + " in " + source.name(), "", "", values);
+        return new Observation(name + " in " + source.name(), "", ValueOrigin.NONE, values);
     }
 }

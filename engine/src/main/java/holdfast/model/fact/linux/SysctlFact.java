@@ -9,6 +9,7 @@ import holdfast.model.fact.FactSchema;
 import holdfast.model.fact.Observation;
 import holdfast.model.fact.Query;
 import holdfast.model.fact.Rows;
+import holdfast.model.fact.ValueOrigin;
 import holdfast.model.fact.ValueType;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.CacheMode;
@@ -192,7 +193,7 @@ public final class SysctlFact implements Fact<SysctlFact.State> {
             Reading<String> value = line.get().isExact()
                     ? Reading.known(line.get().value().orElseThrow())
                     : Reading.unknown("the pattern in %s is not supported", place);
-            return Optional.of(item.with(VALUE, value).from("set in " + place));
+            return Optional.of(item.with(VALUE, value).from(ValueOrigin.setIn(place)));
         }
         boolean isIgnored = files.naming(key).isEmpty()
                 && state.legacy.matches(legacy -> legacy.naming(key).isPresent());
@@ -214,7 +215,7 @@ public final class SysctlFact implements Fact<SysctlFact.State> {
                         .formatted(
                                 found.name(),
                                 condition.expected(),
-                                found.origin().isEmpty() ? "" : " (" + found.origin() + ")")
+                                found.origin().remark())
                 : Fact.super.describe(found, condition, value);
     }
 
