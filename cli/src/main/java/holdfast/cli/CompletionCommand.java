@@ -1,6 +1,7 @@
 package holdfast.cli;
 
 import holdfast.base.problem.ExitCode;
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.options.Choice;
@@ -40,6 +41,7 @@ final class CompletionCommand implements Callable<Integer> {
     }
 
     @Option(names = "--candidates", hidden = true, description = "List the completions for the last of the given words")
+    @NotRepeated
     private boolean candidates;
 
     @Parameters(paramLabel = "SHELL", description = "Shell: bash, zsh or fish", completionCandidates = Shells.class)

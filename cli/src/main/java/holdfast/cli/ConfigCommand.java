@@ -2,6 +2,7 @@ package holdfast.cli;
 
 import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Terminal;
@@ -52,12 +53,14 @@ import tools.jackson.databind.node.ObjectNode;
 final class ConfigCommand implements Callable<Integer> {
 
     @Option(names = "--trust", description = "Add this project to the trust setting in your config.yml")
+    @NotRepeated
     private boolean trust;
 
     @Option(
             names = "--user",
             paramLabel = "USER",
             description = "Set your login name for this project, in holdfast.local.yml")
+    @NotRepeated
     private @Nullable String user;
 
     @Mixin

@@ -1,6 +1,7 @@
 package holdfast.cli;
 
 import holdfast.base.problem.ExitCode;
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.ProgramName;
 import holdfast.cli.console.Terminal;
@@ -31,11 +32,13 @@ import picocli.CommandLine.Option;
 final class DemoCommand implements Callable<Integer> {
 
     @Option(names = "--keep", description = "Only scan, and keep the nodes running until Ctrl-C")
+    @NotRepeated
     private boolean keep;
 
     @Option(
             names = {"-v", "--verbose"},
             description = "Show the evidence for each finding")
+    @NotRepeated
     private boolean verbose;
 
     @Mixin

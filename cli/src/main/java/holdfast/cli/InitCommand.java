@@ -6,6 +6,7 @@ import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
 import holdfast.base.yaml.YamlEditor;
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.EditedFile;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.LoginPrompts;
@@ -110,6 +111,7 @@ final class InitCommand implements Callable<Integer> {
             names = {"-d", "--directory"},
             paramLabel = "DIR",
             description = "Output directory, created if missing (default: current directory)")
+    @NotRepeated
     @Nullable
     private Path directory;
 
@@ -125,6 +127,7 @@ final class InitCommand implements Callable<Integer> {
             negatable = true,
             description =
                     "Add the directory to the trust setting in your config.yml, so that all settings in its holdfast.yml apply")
+    @NotRepeated
     void setTrust(boolean value) {
         trust = value;
     }
@@ -135,20 +138,24 @@ final class InitCommand implements Callable<Integer> {
             names = "--known-hosts",
             paramLabel = "FILE",
             description = "Add the verified host keys to FILE (default: ~/.ssh/known_hosts)")
+    @NotRepeated
     @Nullable
     private Path knownHosts;
 
     @Option(names = "--why", paramLabel = "TEXT", description = "Reason for approving the first run as the baseline")
+    @NotRepeated
     private String why = "initial baseline, created by holdfast init";
 
     @Option(
             names = {"-y", "--yes"},
             description = "Do not prompt; record only the values given as options")
+    @NotRepeated
     private boolean yes;
 
     @Option(
             names = "--force",
             description = "Write the files again, and list the entries that this drops; an existing baseline stays")
+    @NotRepeated
     private boolean force;
 
     @Mixin

@@ -247,7 +247,7 @@ final class ArchitectureTest {
                     "reports, the history and notifications need the results, not the threads and scripts behind them");
 
     private static final String[] SHARED_BY_COMMANDS = {
-        "holdfast.cli.console", "holdfast.cli.options", "holdfast.cli.settings"
+        "holdfast.cli.arguments", "holdfast.cli.console", "holdfast.cli.options", "holdfast.cli.settings"
     };
 
     @ArchTest

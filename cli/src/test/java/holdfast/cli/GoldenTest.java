@@ -10,6 +10,7 @@ import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Run;
 import holdfast.audit.result.Series;
 import holdfast.checks.Catalogue;
+import holdfast.cli.arguments.Arguments;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.TypedCommand;
 import holdfast.cli.scan.ConsoleView;
@@ -165,7 +166,7 @@ public final class GoldenTest {
                         Catalogue.registry(),
                         display.verbose(),
                         display.all(),
-                        TypedCommand.of("holdfast", "scan -i fleet.yml"))
+                        TypedCommand.of(Arguments.plain("scan", "-i", "fleet.yml")))
                 .show(run);
         String text = out.toString(StandardCharsets.UTF_8);
         compare(name, run.exitCode(Severity.LOW), text);

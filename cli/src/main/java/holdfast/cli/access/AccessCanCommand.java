@@ -3,6 +3,7 @@ package holdfast.cli.access;
 import holdfast.audit.poll.AccessRun;
 import holdfast.audit.poll.WhatIf;
 import holdfast.base.problem.ExitCode;
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.FormatOption;
@@ -66,6 +67,7 @@ public final class AccessCanCommand implements Callable<Integer> {
             paramLabel = "COMMAND",
             description =
                     "Evaluate as if this pveum command had run, and show who would gain and lose what; changes nothing (repeatable)")
+    @NotRepeated
     private List<String> assumed = new ArrayList<>();
 
     @Mixin

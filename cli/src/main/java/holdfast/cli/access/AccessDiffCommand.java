@@ -5,6 +5,7 @@ import holdfast.audit.poll.WhatIf;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.problem.Problems;
 import holdfast.base.text.Clean;
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.OutputFile;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
@@ -67,12 +68,14 @@ public final class AccessDiffCommand implements Callable<Integer> {
             description = "Output format (default: from the extension of FILE, or console)",
             converter = Formats.class,
             completionCandidates = Formats.class)
+    @NotRepeated
     private String format = "";
 
     @Option(
             names = "--if",
             paramLabel = "FILE",
             description = "Show who would gain and lose what if each cluster matched the access list in this file")
+    @NotRepeated
     private @Nullable Path assumed;
 
     @Mixin

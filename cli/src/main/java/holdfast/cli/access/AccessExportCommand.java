@@ -7,6 +7,7 @@ import holdfast.base.text.Clean;
 import holdfast.base.yaml.Json;
 import holdfast.base.yaml.Value;
 import holdfast.base.yaml.Yaml;
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.OutputFile;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
@@ -60,6 +61,7 @@ public final class AccessExportCommand implements Callable<Integer> {
             description = "Output format (default: from the extension of FILE, or yaml)",
             converter = Formats.class,
             completionCandidates = Formats.class)
+    @NotRepeated
     private String format = "";
 
     @Mixin

@@ -3,6 +3,7 @@ package holdfast.cli.access;
 import holdfast.audit.poll.FailedLoginsPoll;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Terminal;
@@ -63,6 +64,7 @@ public final class AccessFailuresCommand implements Callable<Integer> {
             defaultValue = "24h",
             converter = DurationConverter.class,
             description = "Period to cover, such as 2h or 7d (default: ${DEFAULT-VALUE})")
+    @NotRepeated
     private Duration since = Duration.ofHours(24);
 
     @Mixin

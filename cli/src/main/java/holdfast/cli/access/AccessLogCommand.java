@@ -4,6 +4,7 @@ import holdfast.audit.poll.AccessPoll;
 import holdfast.audit.poll.ActivityPoll;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Cidr;
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Terminal;
@@ -65,21 +66,26 @@ public final class AccessLogCommand implements Callable<Integer> {
             defaultValue = "24h",
             converter = DurationConverter.class,
             description = "Period to cover, such as 2h or 7d (default: ${DEFAULT-VALUE})")
+    @NotRepeated
     private Duration since = Duration.ofHours(24);
 
     @Option(names = "--by", paramLabel = "USER", description = "Show only this token, or this user and its tokens")
+    @NotRepeated
     private @Nullable String by;
 
     @Option(names = "--from", paramLabel = "ADDRESS", description = "Show only API calls from this IP address")
+    @NotRepeated
     private @Nullable String from;
 
     @Option(
             names = "--path",
             paramLabel = "PATH",
             description = "Show only this ACL path or API path, such as /vms/100 or /cluster/firewall")
+    @NotRepeated
     private @Nullable String path;
 
     @Option(names = "--reads", description = "Include GET calls")
+    @NotRepeated
     private boolean reads;
 
     @Option(
@@ -88,6 +94,7 @@ public final class AccessLogCommand implements Callable<Integer> {
             description = "Output format (default: console)",
             converter = Formats.class,
             completionCandidates = Formats.class)
+    @NotRepeated
     private String format = "";
 
     @Mixin

@@ -2,6 +2,7 @@ package holdfast.cli.access;
 
 import holdfast.audit.poll.AccessRun;
 import holdfast.base.problem.ExitCode;
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.OutputFile;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
@@ -57,6 +58,7 @@ public final class AccessMatrixCommand implements Callable<Integer> {
             paramLabel = "SUBJECT",
             description =
                     "Show only this user or token, a glob such as '*@ldap', or the members of @group (repeatable)")
+    @NotRepeated
     private List<String> subjects = new ArrayList<>();
 
     @Option(
@@ -64,6 +66,7 @@ public final class AccessMatrixCommand implements Callable<Integer> {
             paramLabel = "PATH",
             description = "Show the effective permissions on this path, including inherited ones (repeatable)",
             converter = AclPath.class)
+    @NotRepeated
     private List<String> paths = new ArrayList<>();
 
     @Option(
@@ -72,10 +75,12 @@ public final class AccessMatrixCommand implements Callable<Integer> {
             description = "Show only roles that include this privilege",
             converter = PrivilegeName.class,
             completionCandidates = PrivilegeName.class)
+    @NotRepeated
     @Nullable
     private String privilege;
 
     @Option(names = "--effective", description = "Show the effective permissions on every guest and storage")
+    @NotRepeated
     private boolean effective;
 
     @Option(
@@ -84,6 +89,7 @@ public final class AccessMatrixCommand implements Callable<Integer> {
             description = "Output format (default: from the extension of FILE, or console)",
             converter = Formats.class,
             completionCandidates = Formats.class)
+    @NotRepeated
     private String format = "";
 
     @Mixin

@@ -3,6 +3,7 @@ package holdfast.cli.backup;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.options.ScreenOptions;
@@ -56,6 +57,7 @@ public final class BackupCheckCommand implements Callable<Integer> {
             names = "--identity",
             paramLabel = "FILE",
             description = "Private key for backups encrypted with age (gpg uses its keyring)")
+    @NotRepeated
     private @Nullable Path identity;
 
     @Mixin

@@ -9,6 +9,7 @@ import holdfast.base.text.Reasons;
 import holdfast.base.text.Shell;
 import holdfast.checks.Facts;
 import holdfast.checks.Library;
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.ProgramName;
 import holdfast.cli.console.UsageError;
@@ -60,6 +61,7 @@ final class ChecksNewCommand implements Callable<Integer> {
             paramLabel = "DIR",
             description =
                     "Directory for the file (default: the checks_dir setting, a trusted project's checks.d, or ~/.config/holdfast/checks.d)")
+    @NotRepeated
     private @Nullable Path given;
 
     private final Environment environment;

@@ -17,6 +17,7 @@ import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.checks.Library;
 import holdfast.checks.TemplatesIndex;
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.UsageError;
@@ -72,6 +73,7 @@ final class ChecksTestCommand implements Callable<Integer> {
             split = ",",
             description =
                     "Also show each fact's value and the result on this host or group, or on [USER@]HOST (repeatable)")
+    @NotRepeated
     private List<String> on = new ArrayList<>();
 
     @Mixin

@@ -4,6 +4,7 @@ import holdfast.audit.scan.NodeReader;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
 import holdfast.cli.access.AccessOptions;
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.ProgramName;
@@ -69,6 +70,7 @@ public final class FirewallObserveCommand implements Callable<Integer> {
             paramLabel = "DURATION",
             description = "Duration from 1m to 35d, such as 7d",
             converter = DurationConverter.class)
+    @NotRepeated
     private Duration duration = Duration.ZERO;
 
     @Mixin
@@ -77,6 +79,7 @@ public final class FirewallObserveCommand implements Callable<Integer> {
     @Option(
             names = {"-v", "-D", "--diff"},
             description = "Show the exact commands")
+    @NotRepeated
     private boolean diff;
 
     @Mixin

@@ -3,11 +3,13 @@ package holdfast.cli.fix;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.result.PlanDocument;
 import holdfast.audit.result.Run;
+import holdfast.cli.arguments.Arguments;
 import holdfast.cli.console.PolicyAdvice;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.TypedCommand;
 import holdfast.cli.history.Archive;
 import holdfast.cli.history.ReportData;
+import holdfast.cli.history.RunLookup;
 import holdfast.cli.operation.JournaledRun;
 import holdfast.cli.options.ReportFile;
 import holdfast.cli.options.RunOptions;
@@ -88,8 +90,7 @@ final class ChangeReport {
 
     /** Omits {@code -k} from the next steps, once every node accepts a key. */
     void omitPasswordOption() {
-        String options = typed.targetOptions().replaceFirst(" -k(?= -|$)", "");
-        typed = new TypedCommand(typed.program(), typed.line(), options, typed.lacksProject(), typed.policy());
+        typed = typed.with(typed.arguments(), typed.targets().without("--ask-pass"));
     }
 
     /** Adds the differing files to the console's plan, or to the log if a report takes standard output. */
@@ -184,7 +185,8 @@ final class ChangeReport {
             if (!isReviewed) {
                 outcomes.showResume(run.id(), done.outcomes());
             } else if (!done.isAllApplied()) {
-                screen.out().println("  to try again after you have resolved the cause: " + typed.line());
+                screen.out()
+                        .println("  to try again after you have resolved the cause: " + typed.line(typed.arguments()));
             }
         }
     }
@@ -195,7 +197,9 @@ final class ChangeReport {
         outcomes(new FixView(screen, screen.out(), done.plan().aliases(), scan), done, run, List.of());
         if (journaled.isInterrupted() && !done.isAllApplied()) {
             // The run ID is explicit, because 'last' may now refer to this undo.
-            screen.out().println("to finish:   " + typed.line().replaceFirst(" last(?= |$)", " " + undone));
+            Arguments again = typed.arguments()
+                    .replacing(word -> word.words().equals(List.of(RunLookup.LAST)), word -> List.of(undone));
+            screen.out().println("to finish:   " + typed.line(again));
         }
     }
 

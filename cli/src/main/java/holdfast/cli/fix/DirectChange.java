@@ -1,10 +1,10 @@
 package holdfast.cli.fix;
 
 import holdfast.cli.console.Operator;
+import holdfast.cli.console.TypedCommand;
 import holdfast.cli.operation.Confirmation;
 import holdfast.cli.operation.FleetContext;
 import holdfast.cli.operation.JournaledRun;
-import holdfast.cli.options.RunOptions;
 import holdfast.operation.fix.InventoryLogins;
 import holdfast.operation.fix.Plan;
 import holdfast.operation.fix.Rollout;
@@ -33,7 +33,7 @@ public record DirectChange(Confirmation confirmation, boolean diff, int forks, S
         FleetContext fleet = run.fleet();
         Plan changes = new Plan(targets, List.of(), List.of());
         Duration timer = ChangeOperation.defaultTimer(fleet.sessions().factor());
-        new PlanView(fleet.screen(), fleet.screen().out(), diff, false, timer, new RunOptions().typed(fleet.spec()))
+        new PlanView(fleet.screen(), fleet.screen().out(), diff, false, timer, TypedCommand.of(fleet.spec()))
                 .show(changes, skipped, List.of());
         Rollout.Settings settings = new Rollout.Settings(
                 run.id(),

@@ -6,6 +6,8 @@ import holdfast.audit.scan.Scan;
 import holdfast.base.template.Templates;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
+import holdfast.cli.arguments.NotRepeated;
+import holdfast.cli.arguments.Repeated.Journal;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Operator;
@@ -40,7 +42,6 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -115,18 +116,21 @@ public final class FixCommand implements Callable<Integer> {
             names = "--resume",
             paramLabel = "RUN",
             description = "Resume an unfinished run with its inventory, checks, pace and remaining nodes")
+    @NotRepeated
     private @Nullable String resume;
 
     @Option(
             names = "--revoke",
             description =
                     "Also remove API tokens marked in_use in the policy's access list. Their clients lose access immediately, and the secrets cannot be restored")
+    @NotRepeated
     private boolean revoke;
 
     @Option(
             names = "--restore-key",
             paramLabel = "FINGERPRINT",
             description = "Restore this administrator key although a run has removed it; repeatable")
+    @NotRepeated
     private List<String> restoredKeys = new ArrayList<>();
 
     @Spec
@@ -252,16 +256,6 @@ public final class FixCommand implements Callable<Integer> {
                 fleet.hostNames(),
                 request.checks().stream().map(Check::id).toList(),
                 Optional.empty(),
-                Stream.of(
-                                customTemplates.arguments(),
-                                sources.arguments(),
-                                selection.frameworks.arguments(),
-                                fixing.arguments(),
-                                reconcile.arguments(),
-                                options.forks.arguments(),
-                                review.arguments())
-                        .flatMap(List::stream)
-                        .toList(),
                 recorded.directory());
     }
 
@@ -271,8 +265,7 @@ public final class FixCommand implements Callable<Integer> {
             if (run.started().check() || !run.started().command().equals("fix")) {
                 throw new UsageError("--resume: run %s is a dry run or is not a fix run".formatted(run.id()));
             }
-            RecordedOptions recordedOptions = RecordedOptions.of(run.started());
-            if (recordedOptions.hasSavedPlan()) {
+            if (run.started().options().orElse(List.of()).contains("--plan")) {
                 throw new UsageError(
                         "--resume: run %s applied a saved plan, which a resume would not compare; repeat its command: %s %s"
                                 .formatted(
@@ -286,17 +279,8 @@ public final class FixCommand implements Callable<Integer> {
             if (left.isEmpty()) {
                 throw new UsageError("--resume: run %s is already complete".formatted(run.id()));
             }
-            recordedOptions.applyTo(fixing, options.forks);
-            RecordedOptions.typed(run.started()).applyTo(fixing, options.forks);
-            recordedOptions.applyTo(ssh);
-            recordedOptions.applyTo(inventory);
-            if (inventory.sources.isEmpty()) {
-                inventory.sources = run.started().inventory();
-            }
-            recordedOptions.applyTo(customTemplates);
-            recordedOptions.applyTo(reconcile);
-            recordedOptions.applyTo(sources);
-            recordedOptions.applyTo(selection.frameworks);
+            RecordedOptions recordedOptions = RecordedOptions.restore(run.started(), Journal.RESUME, this, inventory);
+            RecordedOptions.restoreTyped(run.started(), fixing, options.forks);
             if (inventory.limit == null) {
                 inventory.limit = String.join(",", left);
             }

@@ -1,5 +1,8 @@
 package holdfast.cli.fix;
 
+import holdfast.cli.arguments.NotRepeated;
+import holdfast.cli.arguments.Repeated;
+import holdfast.cli.arguments.Repeated.Journal;
 import holdfast.cli.console.Operator;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
@@ -16,7 +19,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -30,16 +32,19 @@ final class FixOptions {
     @Option(
             names = {"-C", "--check"},
             description = "Dry run: show the plan without changing anything")
+    @NotRepeated
     private boolean check;
 
     @Option(
             names = {"-D", "--diff"},
             description = "Show a diff for each file, and the exact commands")
+    @NotRepeated
     boolean diff;
 
     @Option(
             names = {"-y", "--yes"},
             description = "Skip the confirmation prompt")
+    @NotRepeated
     private boolean yes;
 
     @Mixin
@@ -50,12 +55,14 @@ final class FixOptions {
             paramLabel = "N|N%|LIST",
             description =
                     "Nodes or clusters per batch, such as 1,5,20%% (default: all; the first node always runs alone, and members of a cluster run one at a time)")
+    @Repeated(journal = Journal.RESUME)
     private String serial = "";
 
     @Option(
             names = "--max-fail",
             paramLabel = "N|N%",
             description = "Stop when more than this many nodes have failed (default: 0)")
+    @Repeated(journal = Journal.RESUME)
     private @Nullable String maxFail;
 
     @Option(
@@ -63,6 +70,7 @@ final class FixOptions {
             paramLabel = "SECONDS",
             description =
                     "Roll back a change that is not verified within this many seconds, 15 to 3600 (default: 60, multiplied by --time-factor up to 300; 300 for your own new login when holdfast runs on a node)")
+    @NotRepeated
     @Nullable
     Integer confirmTimeout;
 
@@ -73,12 +81,14 @@ final class FixOptions {
             fallbackValue = PROMPT_FOR_NAME,
             description =
                     "Change members of CLUSTER even if it has no quorum or would lose it without one node; prompts for the name if omitted (repeatable)")
+    @NotRepeated
     private List<String> ignoreQuorum = new ArrayList<>();
 
     @Option(
             names = "--console-only",
             description =
                     "When holdfast runs on a node: allow changes that end your SSH or web access from outside the cluster, and do not wait for your new login")
+    @NotRepeated
     boolean isConsoleOnly;
 
     /** Validates the options before any node is contacted. */
@@ -90,19 +100,6 @@ final class FixOptions {
         batches();
         allowed();
         confirmation().requireTerminal(terminal, "apply the changes");
-    }
-
-    /** Returns the options that set the pace, for the journal. */
-    List<String> arguments() {
-        return Stream.concat(
-                        serial.isEmpty() ? Stream.empty() : Stream.of("--serial", serial),
-                        maxFail == null ? Stream.empty() : Stream.of("--max-fail", maxFail))
-                .toList();
-    }
-
-    void unlessGiven(FixOptions recorded) {
-        serial = serial.isEmpty() ? recorded.serial : serial;
-        maxFail = maxFail == null ? recorded.maxFail : maxFail;
     }
 
     Confirmation confirmation() {

@@ -14,6 +14,10 @@ import holdfast.base.text.Plural;
 import holdfast.base.text.Reasons;
 import holdfast.base.yaml.Json;
 import holdfast.base.yaml.TextFile;
+import holdfast.cli.arguments.NotRepeated;
+import holdfast.cli.arguments.Repeated;
+import holdfast.cli.arguments.Repeated.Journal;
+import holdfast.cli.arguments.ValueKind;
 import holdfast.cli.console.OutputFile;
 import holdfast.cli.console.UsageError;
 import holdfast.inventory.Host;
@@ -44,18 +48,21 @@ final class PlanOptions {
     private static final String SAVE = "to save a new one: holdfast fix --check --out FILE";
 
     @Option(names = "--out", paramLabel = "FILE", description = "Save the plan of a dry run, for --plan")
+    @NotRepeated
     private @Nullable Path out;
 
     @Option(
             names = "--plan",
             paramLabel = "FILE",
             description = "Plan again, and change nothing if the result differs from this saved plan")
+    @Repeated(value = ValueKind.FILE, journal = Journal.RECORD)
     private @Nullable Path plan;
 
     @Option(
             names = "--detailed-exitcode",
             description =
                     "Let the exit code describe only the changes: 0 none or all applied, 6 pending, 1 refused; 3, 4 and 5 as below")
+    @NotRepeated
     boolean isDetailed;
 
     private Optional<PlanDocument> saved = Optional.empty();
@@ -146,13 +153,6 @@ final class PlanOptions {
             throw new UsageError("--plan: %s is not a valid plan: %s; %s"
                     .formatted(file, Clean.line(String.valueOf(e.getMessage()), 200), SAVE));
         }
-    }
-
-    /** Returns the option for the journal. */
-    List<String> arguments() {
-        return plan == null
-                ? List.of()
-                : List.of("--plan", plan.toAbsolutePath().toString());
     }
 
     boolean hasSavedPlan() {

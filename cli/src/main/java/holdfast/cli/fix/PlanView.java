@@ -334,7 +334,7 @@ public final class PlanView {
 
     /** Redesigning permissions takes many steps, which a fix of everything would repeat on each run. */
     private List<Advice> shownSteps(Refusal refusal) {
-        if (exact || !typed.line().matches("\\S+ fix\\b.*")) {
+        if (exact || !typed.is("fix")) {
             return refusal.instead();
         }
         return refusal.check().startsWith("access.") && refusal.instead().size() > 1 && !typed.selectsChecks()

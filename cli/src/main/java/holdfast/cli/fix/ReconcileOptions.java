@@ -3,6 +3,8 @@ package holdfast.cli.fix;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.cli.arguments.Repeated;
+import holdfast.cli.arguments.Repeated.Journal;
 import holdfast.cli.console.UsageError;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
@@ -19,12 +21,14 @@ final class ReconcileOptions {
             names = "--reconcile",
             description =
                     "Also update holdfast's own files where they differ from the policy or the custom templates; this can loosen settings and stop backups")
+    @Repeated(journal = Journal.RESUME)
     private boolean isEnabled;
 
     @Option(
             names = "--overwrite",
             paramLabel = "FILE",
             description = "Let --reconcile discard the manual edits of this file on the nodes; repeatable")
+    @Repeated(journal = Journal.RESUME)
     private List<String> overwritten = new ArrayList<>();
 
     boolean isEnabled() {
@@ -49,18 +53,6 @@ final class ReconcileOptions {
                     "--reconcile needs your policy, but no policy file sets a key for %s; run it in the project's directory, or add --policy FILE, which must set at least 'profile'"
                             .formatted(Clean.line(Plural.list(withoutPolicy, 5), 300)));
         }
-    }
-
-    /** Returns the options for the journal. */
-    List<String> arguments() {
-        List<String> arguments = new ArrayList<>(isEnabled ? List.of("--reconcile") : List.of());
-        overwritten.forEach(file -> arguments.addAll(List.of("--overwrite", file)));
-        return arguments;
-    }
-
-    void unlessGiven(ReconcileOptions recorded) {
-        isEnabled |= recorded.isEnabled;
-        overwritten = overwritten.isEmpty() ? recorded.overwritten : overwritten;
     }
 
     /** Returns the exit code of a run, which is not a success if a reconciliation left a file as it was. */

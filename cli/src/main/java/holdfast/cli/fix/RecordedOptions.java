@@ -1,95 +1,81 @@
 package holdfast.cli.fix;
 
+import holdfast.cli.arguments.JournalOptions;
+import holdfast.cli.arguments.Repeated.Journal;
 import holdfast.cli.console.Commands;
 import holdfast.cli.console.Environment;
-import holdfast.cli.options.CheckSources;
-import holdfast.cli.options.ForksOption;
-import holdfast.cli.options.FrameworkOption;
 import holdfast.cli.options.InventoryOptions;
-import holdfast.cli.options.SshOptionGroup;
-import holdfast.cli.options.TemplatesOption;
 import holdfast.cli.token.TokenCommand;
 import holdfast.operation.journal.Entry;
 import holdfast.remote.node.Target;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.ParseResult;
 
 /**
- * The options of a recorded run. Its connection and policy options also apply to its undo, from any working directory.
+ * Restores the options of a recorded run for its undo or its resume, from any working directory.
+ *
+ * @param directory the base directory for relative paths in the inventory
  */
-public final class RecordedOptions {
-
+public record RecordedOptions(Path directory) {
     /** No recorded run. */
-    public static final RecordedOptions NONE = new RecordedOptions();
+    public static final RecordedOptions NONE = new RecordedOptions(Path.of("").toAbsolutePath());
 
     /** The commands that change nodes and can be undone. */
     private static final List<Class<?>> CHANGING = List.of(FixCommand.class, UndoCommand.class, TokenCommand.class);
 
-    private final List<Object> groups = new ArrayList<>();
-    private Path directory = Path.of("").toAbsolutePath();
-
-    private RecordedOptions() {}
-
-    /** Reads the recorded options. If the command line can no longer be parsed, none are used. */
-    public static RecordedOptions of(Entry.Started started) {
-        RecordedOptions options = new RecordedOptions();
-        if (started.options().isPresent()) {
-            List<String> words = new ArrayList<>(List.of("fix"));
-            words.addAll(started.options().get());
-            options.parse(words);
-            started.directory().map(Path::of).ifPresent(directory -> options.directory = directory);
-        } else {
-            // Older versions recorded only the arguments, so infer the working directory from the inventory.
-            options.parse(started.arguments());
-            options.group(InventoryOptions.class)
-                    .flatMap(inventory -> directory(inventory.sources, started.inventory()))
-                    .ifPresent(options::startedIn);
+    /**
+     * Sets the inventory and those options of a command that its own command line leaves open. If the recorded options
+     * can no longer be parsed, none are used.
+     */
+    public static RecordedOptions restore(
+            Entry.Started run, Journal scope, Object command, InventoryOptions inventory) {
+        // fix accepts every option that a journal records. Older versions recorded only the typed arguments.
+        Optional<CommandSpec> recorded = parse(run.options()
+                .map(options ->
+                        Stream.concat(Stream.of("fix"), options.stream()).toList())
+                .orElse(run.arguments()));
+        Path directory = run.directory()
+                .map(Path::of)
+                .or(() -> recorded.flatMap(
+                        spec -> directory(spec.findOption("--inventory").getValue(), run.inventory())))
+                .orElse(NONE.directory());
+        if (recorded.isPresent()) {
+            // Older versions read no ansible.cfg, and later ones record the one that they have read.
+            recorded.get()
+                    .findOption("--no-ansible-config")
+                    .setValue(recorded.get().findOption("--ansible-config").getValue() == null);
+            JournalOptions.restore(recorded.get().userObject(), scope, directory, command);
         }
-        return options;
+        if (!inventory.sources.isEmpty()) {
+            // The paths in another inventory are relative to the current directory.
+            return NONE;
+        }
+        inventory.sources = run.inventory();
+        return new RecordedOptions(directory);
     }
 
-    /** Reads the command line as it was typed, which is where older versions recorded the pace. */
-    static RecordedOptions typed(Entry.Started started) {
-        RecordedOptions options = new RecordedOptions();
-        options.parse(started.arguments());
-        return options;
+    /** Restores options that older versions recorded only as typed arguments. */
+    static void restoreTyped(Entry.Started run, Object... groups) {
+        parse(run.arguments())
+                .ifPresent(
+                        typed -> JournalOptions.restore(typed.userObject(), Journal.RESUME, NONE.directory(), groups));
     }
 
-    boolean hasSavedPlan() {
-        return group(PlanOptions.class).filter(PlanOptions::hasSavedPlan).isPresent();
-    }
-
-    private void parse(List<String> arguments) {
+    private static Optional<CommandSpec> parse(List<String> arguments) {
+        String[] words = arguments.toArray(String[]::new);
         try {
-            String[] words = arguments.toArray(String[]::new);
-            Commands.one(Environment.ofProcess(), CHANGING, words).ifPresent(line -> {
-                ParseResult parsed = line.parseArgs(words);
-                while (parsed.hasSubcommand()) {
-                    parsed = parsed.subcommand();
-                }
-                collect(parsed.commandSpec());
-            });
+            return Commands.one(Environment.ofProcess(), CHANGING, words)
+                    .map(line ->
+                            line.parseArgs(words).asCommandLineList().getLast().getCommandSpec())
+                    .filter(command -> command.findOption("--ansible-config") != null);
         } catch (ParameterException e) {
-            groups.clear();
+            return Optional.empty();
         }
-    }
-
-    /** Collects mixins recursively: those of {@code token create} are nested two levels deep. */
-    private void collect(CommandSpec spec) {
-        for (CommandSpec mixin : spec.mixins().values()) {
-            groups.add(mixin.userObject());
-            collect(mixin);
-        }
-    }
-
-    private <T> Optional<T> group(Class<T> type) {
-        return groups.stream().filter(type::isInstance).map(type::cast).findFirst();
     }
 
     /** Infers the working directory by comparing relative sources with their recorded absolute paths. */
@@ -112,64 +98,8 @@ public final class RecordedOptions {
         return Optional.empty();
     }
 
-    private void startedIn(Path start) {
-        directory = start;
-        group(SshOptionGroup.class).ifPresent(ssh -> ssh.startedIn(start));
-        group(InventoryOptions.class).ifPresent(inventory -> inventory.startedIn(start));
-        group(TemplatesOption.class).ifPresent(templates -> templates.startedIn(start));
-    }
-
-    /** Returns the base directory for relative paths in the inventory. */
-    public Path directory() {
-        return directory;
-    }
-
     /** Resolves the target's private key against the run's working directory. */
     public Target resolveKey(Target target) {
         return target.withPrivateKey(target.privateKey().map(directory::resolve));
-    }
-
-    /** Applies the recorded connection options that the command line does not set. */
-    public void applyTo(SshOptionGroup ssh) {
-        ssh.startedIn(Path.of("").toAbsolutePath());
-        group(SshOptionGroup.class).ifPresent(ssh::unlessGiven);
-    }
-
-    /** Applies the recorded policy options. */
-    public void applyTo(InventoryOptions inventory) {
-        if (!inventory.sources.isEmpty()) {
-            // Paths in a different inventory are relative to the current directory.
-            directory = Path.of("").toAbsolutePath();
-        }
-        group(InventoryOptions.class).ifPresent(recorded -> {
-            recorded.ansible.asRecorded();
-            inventory.unlessGiven(recorded);
-        });
-    }
-
-    /** Applies the recorded pace. */
-    void applyTo(FixOptions fixing, ForksOption forks) {
-        group(FixOptions.class).ifPresent(fixing::unlessGiven);
-        group(ForksOption.class).ifPresent(forks::unlessGiven);
-    }
-
-    /** Applies the recorded reconciliation. */
-    void applyTo(ReconcileOptions reconcile) {
-        group(ReconcileOptions.class).ifPresent(reconcile::unlessGiven);
-    }
-
-    /** Applies the recorded custom templates. */
-    void applyTo(TemplatesOption templates) {
-        group(TemplatesOption.class).ifPresent(templates::unlessGiven);
-    }
-
-    /** Applies the recorded directories of check files. */
-    public void applyTo(CheckSources sources) {
-        group(CheckSources.class).ifPresent(sources::unlessGiven);
-    }
-
-    /** Applies the recorded frameworks. */
-    void applyTo(FrameworkOption frameworks) {
-        group(FrameworkOption.class).ifPresent(frameworks::unlessGiven);
     }
 }

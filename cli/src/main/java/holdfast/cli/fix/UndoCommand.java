@@ -7,6 +7,8 @@ import holdfast.audit.result.Run;
 import holdfast.audit.result.Series;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
+import holdfast.cli.arguments.NotRepeated;
+import holdfast.cli.arguments.Repeated.Journal;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Operator;
@@ -95,6 +97,7 @@ public final class UndoCommand implements Callable<Integer> {
     @Option(
             names = "--from-nodes",
             description = "Undo a fix from the records on the nodes, without its journal; RUN must be a complete ID")
+    @NotRepeated
     private boolean fromNodes;
 
     @Mixin
@@ -137,8 +140,9 @@ public final class UndoCommand implements Callable<Integer> {
         fixing.diff |= fromNodes;
         Optional<RecordedRun> recorded = fromNodes ? Optional.empty() : Optional.of(recorded());
         fixing.validate(terminal);
-        RecordedOptions recordedOptions =
-                recorded.map(run -> inherit(run.started())).orElse(RecordedOptions.NONE);
+        RecordedOptions recordedOptions = recorded.map(
+                        run -> RecordedOptions.restore(run.started(), Journal.UNDO, this, inventory))
+                .orElse(RecordedOptions.NONE);
         ssh.validate();
         Inventory loaded = inventory.load();
         List<Host> hosts = inventory.select(loaded);
@@ -170,16 +174,6 @@ public final class UndoCommand implements Callable<Integer> {
                                 recordedOptions.directory()));
             }
         }
-    }
-
-    private RecordedOptions inherit(Entry.Started run) {
-        RecordedOptions recorded = RecordedOptions.of(run);
-        recorded.applyTo(ssh);
-        recorded.applyTo(inventory);
-        if (inventory.sources.isEmpty()) {
-            inventory.sources = run.inventory();
-        }
-        return recorded;
     }
 
     /** What the options and the journal name, loaded and validated. */
@@ -250,8 +244,7 @@ public final class UndoCommand implements Callable<Integer> {
                 .warning(warning)
                 .execute(
                         plan,
-                        new JournaledRun.Scope(
-                                List.copyOf(selected), List.of(), Optional.of(undone), List.of(), in.directory()),
+                        new JournaledRun.Scope(List.copyOf(selected), List.of(), Optional.of(undone), in.directory()),
                         List.of());
         archive.saveConfigChanges(done.configChanges());
         Run result = run.result(

@@ -1,6 +1,7 @@
 package holdfast.cli.grant;
 
 import holdfast.cli.access.AccessOptions;
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.operation.Confirmation;
@@ -15,16 +16,19 @@ final class AccessChangeOptions {
     @Option(
             names = {"-C", "--check"},
             description = "Dry run: show the plan without changing anything")
+    @NotRepeated
     private boolean check;
 
     @Option(
             names = {"-v", "-D", "--diff"},
             description = "Show the exact commands, and a diff for each file")
+    @NotRepeated
     boolean diff;
 
     @Option(
             names = {"-y", "--yes"},
             description = "Skip the confirmation prompt")
+    @NotRepeated
     private boolean yes;
 
     @Mixin

@@ -2,6 +2,7 @@ package holdfast.cli.grant;
 
 import holdfast.base.text.Clean;
 import holdfast.cli.access.AclPath;
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.DurationConverter;
 import holdfast.model.access.Principal;
@@ -67,9 +68,11 @@ public final class AccessGrantCommand implements Callable<Integer> {
             paramLabel = "TIME",
             description = "Duration from 2m to 30d, such as 2h",
             converter = DurationConverter.class)
+    @NotRepeated
     private Duration duration = Duration.ZERO;
 
     @Option(names = "--why", required = true, paramLabel = "TICKET", description = "Ticket number or reason")
+    @NotRepeated
     private String reason = "";
 
     @Mixin

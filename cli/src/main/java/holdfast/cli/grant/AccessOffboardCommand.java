@@ -4,9 +4,10 @@ import holdfast.base.problem.Problems;
 import holdfast.base.text.PublicKeyLine;
 import holdfast.base.text.Shell;
 import holdfast.base.yaml.TextFile;
+import holdfast.cli.arguments.Arguments;
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.ProgramName;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.options.RunOptions;
 import holdfast.model.access.Principal;
 import holdfast.model.access.UserConfig;
 import holdfast.operation.fix.Share;
@@ -64,15 +65,18 @@ public final class AccessOffboardCommand implements Callable<Integer> {
             paramLabel = "FILE|FINGERPRINT",
             description =
                     "Remove the public keys in this file, or the key with this SHA256 fingerprint, from all remaining accounts on all nodes (repeatable)")
+    @NotRepeated
     private List<String> sshKeys = new ArrayList<>();
 
     @Option(names = "--linux-user", paramLabel = "NAME", description = "Also expire this Linux account (repeatable)")
+    @NotRepeated
     private List<String> linuxUsers = new ArrayList<>();
 
     @Option(
             names = "--reviewed",
             description =
                     "Accept the items listed for review, such as the user's changes to users, tokens and permissions")
+    @NotRepeated
     private boolean reviewed;
 
     @Mixin
@@ -109,8 +113,8 @@ public final class AccessOffboardCommand implements Callable<Integer> {
         NextCommands next = new NextCommands(
                 Shell.word(ProgramName.asTyped()),
                 person.toString(),
-                RunOptions.targetOptions(spec, true),
-                RunOptions.targetOptions(spec, false));
+                Arguments.typed(spec).targets().quoted(),
+                Arguments.typed(spec).targets().without("--limit").quoted());
         // A failure in one cluster must not leave the access in the others.
         int code = new AccessOperation(
                         "access offboard",

@@ -10,6 +10,7 @@ import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Operator;
@@ -61,9 +62,11 @@ public final class ApproveCommand implements Callable<Integer> {
     private String wanted = "";
 
     @Option(names = "--why", required = true, paramLabel = "TEXT", description = "Reason for the approval")
+    @NotRepeated
     private String why = "";
 
     @Option(names = "--who", paramLabel = "NAME", description = "Name of the approver (default: the local user)")
+    @NotRepeated
     @Nullable
     private String who;
 
@@ -72,6 +75,7 @@ public final class ApproveCommand implements Callable<Integer> {
             paramLabel = "DURATION",
             converter = DurationConverter.class,
             description = "Require the next review after this time, such as 90d")
+    @NotRepeated
     @Nullable
     private Duration valid;
 

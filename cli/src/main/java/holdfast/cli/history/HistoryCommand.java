@@ -4,6 +4,7 @@ import holdfast.audit.result.Series;
 import holdfast.audit.result.TrendPoint;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.ProgramName;
 import holdfast.cli.console.Terminal;
@@ -59,16 +60,19 @@ public final class HistoryCommand implements Callable<Integer> {
             paramLabel = "N",
             description = "Show only the latest N runs (default: ${DEFAULT-VALUE})",
             defaultValue = "50")
+    @NotRepeated
     private int last = 50;
 
     @Option(
             names = "--series",
             paramLabel = "SERIES",
             description = "Show only runs in this series, as listed by 'holdfast history'")
+    @NotRepeated
     @Nullable
     private String series;
 
     @Option(names = "--command", paramLabel = "COMMAND", description = "Show only runs of this command, such as scan")
+    @NotRepeated
     @Nullable
     private String command;
 

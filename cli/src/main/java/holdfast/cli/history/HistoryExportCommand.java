@@ -2,6 +2,7 @@ package holdfast.cli.history;
 
 import holdfast.audit.result.Series;
 import holdfast.base.problem.ExitCode;
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.OutputFile;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
@@ -41,22 +42,27 @@ final class HistoryExportCommand implements Callable<Integer> {
             names = {"-o", "--output"},
             paramLabel = "FILE",
             description = "Output file (default: standard output)")
+    @NotRepeated
     @Nullable
     private Path output;
 
     @Option(names = "--force", description = "Overwrite FILE if it exists")
+    @NotRepeated
     private boolean force;
 
     @Option(
             names = "--full",
             description = "Export complete reports, as written by --report json, instead of summaries")
+    @NotRepeated
     private boolean full;
 
     @Option(names = "--series", paramLabel = "SERIES", description = "Export only runs in this series")
+    @NotRepeated
     @Nullable
     private String series;
 
     @Option(names = "--command", paramLabel = "COMMAND", description = "Export only runs of this command")
+    @NotRepeated
     @Nullable
     private String command;
 

@@ -3,6 +3,7 @@ package holdfast.cli.history;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Operator;
 import holdfast.cli.console.Terminal;
@@ -44,6 +45,7 @@ final class HistoryPruneCommand implements Callable<Integer> {
     private static final Pattern DAYS = Pattern.compile("([1-9][0-9]{0,5})d");
 
     @Option(names = "--keep", paramLabel = "DAYSd", description = "Retain runs up to this age, such as 365d")
+    @NotRepeated
     @Nullable
     private String keep;
 
@@ -51,12 +53,14 @@ final class HistoryPruneCommand implements Callable<Integer> {
             names = "--keep-last",
             paramLabel = "N",
             description = "Retain the latest N runs of each series and command")
+    @NotRepeated
     @Nullable
     private Integer keepLast;
 
     @Option(
             names = {"-y", "--yes"},
             description = "Skip the confirmation prompt")
+    @NotRepeated
     private boolean yes;
 
     @Mixin

@@ -2,6 +2,7 @@ package holdfast.cli.history;
 
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Operator;
 import holdfast.cli.console.ProgramName;
@@ -52,6 +53,7 @@ final class HistoryVerifyCommand implements Callable<Integer> {
             names = "--head",
             paramLabel = "DIGEST",
             description = "Also verify that the history contains this previously saved digest")
+    @NotRepeated
     @Nullable
     private String head;
 

@@ -4,6 +4,7 @@ import holdfast.audit.poll.RecordsPoll;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Text;
@@ -36,6 +37,7 @@ final class NodeHistory {
             names = "--from-nodes",
             description =
                     "List the runs that the nodes have a record of, by any operator; the options below select the nodes")
+    @NotRepeated
     private boolean isRequested;
 
     @Mixin

@@ -5,6 +5,7 @@ import holdfast.base.problem.ProblemsException;
 import holdfast.base.process.Subprocess;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Prompts;
 import holdfast.cli.console.UsageError;
@@ -41,6 +42,7 @@ public final class InventoryChoice {
             paramLabel = "SOURCE",
             description =
                     "Existing inventory file, directory or script (repeatable; default in a terminal: that of ansible.cfg)")
+    @NotRepeated
     public List<String> sources = new ArrayList<>();
 
     @Option(
@@ -48,6 +50,7 @@ public final class InventoryChoice {
             paramLabel = "PATTERN",
             description =
                     "Hosts of that inventory to connect to; stored as the project's limit, without the hosts that are not Proxmox VE")
+    @NotRepeated
     public @Nullable String limit;
 
     @Option(
@@ -55,6 +58,7 @@ public final class InventoryChoice {
             paramLabel = "VARS",
             description =
                     "Variables as key=value or @FILE; they override the inventory, and are not stored (repeatable)")
+    @NotRepeated
     public List<String> extraVars = new ArrayList<>();
 
     @Mixin

@@ -1,6 +1,7 @@
 package holdfast.cli.init;
 
 import holdfast.base.text.Clean;
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Prompts;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
@@ -24,6 +25,7 @@ import picocli.CommandLine.Option;
 public final class MailOptions {
 
     @Option(names = "--mail", paramLabel = "ADDRESS", description = "Email address for notifications, or none")
+    @NotRepeated
     private @Nullable String address;
 
     @Option(
@@ -31,9 +33,11 @@ public final class MailOptions {
             paramLabel = "SERVER",
             description =
                     "SMTP server for --mail: smtp://[USER@]HOST[:PORT] for STARTTLS, smtps:// for implicit TLS, smtp+plain:// for no encryption")
+    @NotRepeated
     private @Nullable String smtp;
 
     @Option(names = "--notify-password", paramLabel = "FILE", description = "File with the SMTP password")
+    @NotRepeated
     private @Nullable Path passwordFile;
 
     // picocli's annotation processor does not accept a negatable field of type @Nullable Boolean.
@@ -41,6 +45,7 @@ public final class MailOptions {
             names = "--notify-summary",
             negatable = true,
             description = "Also send a summary after seven days without mail")
+    @NotRepeated
     void setSummary(boolean value) {
         summary = value;
     }

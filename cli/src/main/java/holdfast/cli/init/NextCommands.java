@@ -2,6 +2,7 @@ package holdfast.cli.init;
 
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
+import holdfast.cli.arguments.Arguments;
 import holdfast.cli.console.ProgramName;
 import holdfast.cli.options.Credentials;
 import holdfast.cli.options.SshOptionGroup;
@@ -27,7 +28,7 @@ public record NextCommands(SshOptionGroup ssh, StoreOptions store, InventoryChoi
         boolean trusted = Trust.covers(project.settings());
         if (!trusted && !fleet.isAdopted()) {
             ssh.configuration().ifPresent(file -> fix.addAll(List.of("-F", ProjectWriter.absolute(file))));
-            fix.addAll(store.arguments());
+            fix.addAll(Arguments.of(store).words());
         }
         if (ssh.askBecomePassword) {
             fix.add("-K");
@@ -38,7 +39,7 @@ public record NextCommands(SshOptionGroup ssh, StoreOptions store, InventoryChoi
             fix.add("-k");
         }
         // The settings have no place for these.
-        List<String> unstored = new ArrayList<>(inventory.ansible.given());
+        List<String> unstored = new ArrayList<>(inventory.ansible.given().words());
         if (fleet.isAdopted() && ssh.become && !ssh.askBecomePassword && survey.isEmpty()) {
             unstored.add("-b");
         }

@@ -6,6 +6,7 @@ import holdfast.base.text.Clean;
 import holdfast.base.text.Names;
 import holdfast.base.text.PublicKeyLine;
 import holdfast.checks.sshd.RootAccess;
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Operator;
 import holdfast.cli.console.Prompts;
 import holdfast.cli.console.UsageError;
@@ -33,6 +34,7 @@ public final class PolicyOptions {
             names = "--profile",
             paramLabel = "NAME",
             description = "Policy profile: baseline or enhanced (default: baseline)")
+    @NotRepeated
     private @Nullable String profile;
 
     @Option(
@@ -40,6 +42,7 @@ public final class PolicyOptions {
             paramLabel = "CIDR",
             split = ",",
             description = "Network from which the nodes are administered (repeatable)")
+    @NotRepeated
     private List<String> networks = new ArrayList<>();
 
     @Option(
@@ -47,6 +50,7 @@ public final class PolicyOptions {
             paramLabel = "USER",
             split = ",",
             description = "User that must always be able to log in with an SSH key and become root (repeatable)")
+    @NotRepeated
     private List<String> breakGlass = new ArrayList<>();
 
     @Option(
@@ -55,6 +59,7 @@ public final class PolicyOptions {
             split = ",",
             description =
                     "Address or network from which root keeps its login with a key, such as an Ansible controller (repeatable)")
+    @NotRepeated
     private List<String> rootFrom = new ArrayList<>();
 
     // picocli's annotation processor does not accept a negatable field of type @Nullable Boolean.
@@ -63,6 +68,7 @@ public final class PolicyOptions {
             negatable = true,
             description =
                     "Approve the SSH keys and sudo users found on the nodes; when not prompting, also approve this machine's address as an admin network, or on a node the network of your session")
+    @NotRepeated
     void setApproveAccess(boolean value) {
         approveAccess = value;
     }
@@ -74,6 +80,7 @@ public final class PolicyOptions {
             paramLabel = "USER",
             description =
                     "Administrator account that 'holdfast fix' creates with your SSH key before disabling root login, or none")
+    @NotRepeated
     private @Nullable String adminUser;
 
     @Option(
@@ -81,12 +88,14 @@ public final class PolicyOptions {
             paramLabel = "TARGET",
             description =
                     "Destination of the configuration backups: a directory on the nodes, USER@HOST:DIRECTORY, or none")
+    @NotRepeated
     private @Nullable String backupTo;
 
     @Option(
             names = "--update-channel",
             paramLabel = "NAME",
             description = "Proxmox repository that 'holdfast fix' configures: enterprise, no-subscription, or none")
+    @NotRepeated
     private @Nullable String channel;
 
     /** Validates the options before any node is contacted. */

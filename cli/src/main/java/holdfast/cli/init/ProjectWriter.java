@@ -4,6 +4,8 @@ import holdfast.base.problem.Problems;
 import holdfast.base.text.Clean;
 import holdfast.base.yaml.TextFile;
 import holdfast.base.yaml.YamlEditor;
+import holdfast.cli.arguments.Argument;
+import holdfast.cli.arguments.Arguments;
 import holdfast.cli.console.OutputFile;
 import holdfast.cli.history.Baseline;
 import holdfast.cli.options.SshOptionGroup;
@@ -46,11 +48,9 @@ public record ProjectWriter(boolean force, SshOptionGroup ssh, PrintStream out) 
 
         ssh.key().ifPresent(file -> settings.put(SettingKey.PRIVATE_KEY, absolute(file)));
         ssh.configuration().ifPresent(file -> settings.put(SettingKey.SSH_CONFIG, absolute(file)));
-        store.arguments().stream()
-                .skip(1)
-                .forEach(value -> settings.put(
-                        SettingKey.STORE,
-                        store.none() || value.startsWith("jdbc:") ? value : absolute(Path.of(value))));
+        for (Argument given : Arguments.of(store).absolute().all()) {
+            settings.put(SettingKey.STORE, given.value().orElseThrow());
+        }
         return settings;
     }
 

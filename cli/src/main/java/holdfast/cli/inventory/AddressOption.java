@@ -2,6 +2,7 @@ package holdfast.cli.inventory;
 
 import holdfast.base.problem.Problems;
 import holdfast.base.text.Names;
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.UsageError;
 import holdfast.inventory.discovery.Discovered;
 import java.util.LinkedHashMap;
@@ -17,6 +18,7 @@ public final class AddressOption {
             names = "--address",
             paramLabel = "NODE=ADDRESS",
             description = "Contact a node at this address instead of its known or cluster address (repeatable)")
+    @NotRepeated
     private Map<String, String> addresses = new LinkedHashMap<>();
 
     /** Returns the validated addresses by node name. */

@@ -1,6 +1,7 @@
 package holdfast.cli.inventory;
 
 import holdfast.base.problem.ExitCode;
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.OutputFile;
@@ -56,6 +57,7 @@ public final class DiscoverCommand implements Callable<Integer> {
             names = {"-o", "--output"},
             paramLabel = "FILE",
             description = "Write the inventory to FILE (default: standard output)")
+    @NotRepeated
     @Nullable
     private Path output;
 
@@ -64,6 +66,7 @@ public final class DiscoverCommand implements Callable<Integer> {
             paramLabel = "FILE",
             description =
                     "Write or append the verified host keys to FILE (default with -o: NAME.known_hosts next to the inventory)")
+    @NotRepeated
     @Nullable
     private Path knownHosts;
 
@@ -71,6 +74,7 @@ public final class DiscoverCommand implements Callable<Integer> {
             names = "--force",
             description =
                     "Overwrite an existing inventory and its NAME.known_hosts file (never the --known-hosts file)")
+    @NotRepeated
     private boolean force;
 
     @Mixin

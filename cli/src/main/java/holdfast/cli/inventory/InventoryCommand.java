@@ -4,6 +4,7 @@ import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Names;
 import holdfast.base.text.Plural;
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
@@ -63,9 +64,11 @@ public final class InventoryCommand implements Runnable {
         private InventoryOptions inventory;
 
         @Option(names = "--list", description = "Print JSON in Ansible's dynamic inventory format")
+        @NotRepeated
         private boolean json;
 
         @Option(names = "--show-policy", description = "Show each host's effective policy, and where its keys are set")
+        @NotRepeated
         private boolean showPolicy;
 
         private final SshOptionGroup ssh;

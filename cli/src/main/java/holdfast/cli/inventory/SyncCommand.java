@@ -11,6 +11,7 @@ import holdfast.base.template.Templates;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.OutputFile;
@@ -85,12 +86,14 @@ final class SyncCommand implements Callable<Integer> {
             paramLabel = "FILE",
             description =
                     "Add the verified host keys to FILE (default: the known_hosts setting, or ~/.ssh/known_hosts)")
+    @NotRepeated
     private @Nullable Path knownHosts;
 
     @Option(
             names = "--restored",
             paramLabel = "HOST",
             description = "Log in as root until the next fix, if this restored host lacks your account (repeatable)")
+    @NotRepeated
     private List<String> restored = new ArrayList<>();
 
     @Mixin

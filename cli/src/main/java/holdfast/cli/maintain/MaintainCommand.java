@@ -6,6 +6,9 @@ import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
 import holdfast.checks.host.NextKernel;
+import holdfast.cli.arguments.Arguments;
+import holdfast.cli.arguments.NotRepeated;
+import holdfast.cli.arguments.Repeated.Journal;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.LiveProgress;
 import holdfast.cli.console.Notices;
@@ -27,7 +30,6 @@ import holdfast.cli.options.ForksOption;
 import holdfast.cli.options.FormatOption;
 import holdfast.cli.options.InventoryOptions;
 import holdfast.cli.options.RunIdentity;
-import holdfast.cli.options.RunOptions;
 import holdfast.cli.options.ScreenOptions;
 import holdfast.cli.options.SshOptionGroup;
 import holdfast.cli.options.StoreOptions;
@@ -125,23 +127,27 @@ public final class MaintainCommand implements Callable<Integer> {
             names = "--resume",
             paramLabel = "RUN",
             description = "Continue a run that stopped or was interrupted; RUN can be 'last'")
+    @NotRepeated
     private @Nullable String resume;
 
     @Option(
             names = "--abort",
             paramLabel = "RUN",
             description = "End a stopped or interrupted run: clear its flags, return its guests and release its lock")
+    @NotRepeated
     private @Nullable String abort;
 
     @Option(
             names = "--from-nodes",
             description =
                     "With --abort: use the progress in the cluster's lock instead of the run's journal; always prompts")
+    @NotRepeated
     private boolean fromNodes;
 
     @Option(
             names = {"-v", "--verbose"},
             description = "List every package")
+    @NotRepeated
     private boolean verbose;
 
     @Mixin
@@ -231,12 +237,9 @@ public final class MaintainCommand implements Callable<Integer> {
     }
 
     private void inherit(Entry.Started run) {
-        recorded = RecordedOptions.of(run);
-        recorded.applyTo(ssh);
-        recorded.applyTo(inventory);
-        recorded.applyTo(sources);
-        if (inventory.sources.isEmpty()) {
-            inventory.sources = run.inventory();
+        boolean usesRecordedInventory = inventory.sources.isEmpty();
+        recorded = RecordedOptions.restore(run, Journal.RESUME, this, inventory);
+        if (usesRecordedInventory) {
             recordedTarget = Stream.concat(
                             run.inventory().stream().flatMap(source -> Stream.of("-i", source)),
                             run.options().orElse(List.of()).stream())
@@ -247,7 +250,7 @@ public final class MaintainCommand implements Callable<Integer> {
     /** Returns the options with which a new run reaches the same inventory. */
     private String target() {
         return recordedTarget.isEmpty()
-                ? RunOptions.targetOptions(spec, /* withLimit= */ false)
+                ? Arguments.typed(spec).targets().without("--limit").quoted()
                 : recordedTarget.stream().map(word -> " " + Shell.word(word)).collect(Collectors.joining());
     }
 
@@ -380,7 +383,6 @@ public final class MaintainCommand implements Callable<Integer> {
                 state.nodes().stream().map(MaintainedNode::name).toList(),
                 List.of(),
                 Optional.empty(),
-                sources.arguments(),
                 recorded.directory());
     }
 }

@@ -1,5 +1,6 @@
 package holdfast.cli.maintain;
 
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.Choice;
 import holdfast.cli.options.DurationConverter;
@@ -22,11 +23,13 @@ import picocli.CommandLine.Option;
 final class MaintainOptions {
 
     @Option(names = "--upgrade", description = "Upgrade all packages within the current release (apt-get dist-upgrade)")
+    @NotRepeated
     private boolean upgrade;
 
     @Option(
             names = "--in-place",
             description = "With --upgrade: keep the guests running on the node, and do not drain or reboot it")
+    @NotRepeated
     private boolean inPlace;
 
     @Option(
@@ -36,17 +39,20 @@ final class MaintainOptions {
             completionCandidates = OfReboot.class,
             description =
                     "Reboot the node: never, if-needed (see the check updates.running) or always (default: never)")
+    @NotRepeated
     private @Nullable Reboot reboot;
 
     @Option(
             names = "--run",
             paramLabel = "COMMAND",
             description = "Run a shell command on this machine for each drained node, which is named in HOLDFAST_NODE")
+    @NotRepeated
     private @Nullable String command;
 
     @Option(
             names = "--restart-containers",
             description = "Allow running containers to be restarted, once to move away and once to return")
+    @NotRepeated
     private boolean restartContainers;
 
     @Option(
@@ -56,9 +62,11 @@ final class MaintainOptions {
             completionCandidates = OfUnmovable.class,
             description =
                     "Action for a guest that cannot move: refuse, shutdown, or stop, which also powers off a guest that does not shut down (default: refuse)")
+    @NotRepeated
     private @Nullable Unmovable unmovable;
 
     @Option(names = "--local-disks", description = "Allow VMs to be migrated with their local disks, away and back")
+    @NotRepeated
     private boolean localDisks;
 
     @Option(
@@ -66,12 +74,14 @@ final class MaintainOptions {
             paramLabel = "VMID",
             split = ",",
             description = "Shut down or move this guest even if something that its start needs is missing (repeatable)")
+    @NotRepeated
     private List<String> assumedStarts = List.of();
 
     @Option(
             names = "--assume-mounted",
             paramLabel = "PATH",
             description = "Allow a reboot although only your own script mounts this mount point at boot (repeatable)")
+    @NotRepeated
     private List<String> assumedMounts = List.of();
 
     @Option(
@@ -79,6 +89,7 @@ final class MaintainOptions {
             paramLabel = "PACKAGE",
             split = ",",
             description = "Allow the upgrade to remove this package (repeatable)")
+    @NotRepeated
     private List<String> allowedRemovals = List.of();
 
     @Option(
@@ -88,6 +99,7 @@ final class MaintainOptions {
             completionCandidates = OfPause.class,
             description =
                     "Stop for each node until the run is resumed: never, drained (for hardware work) or done (default: never)")
+    @NotRepeated
     private @Nullable Pause pause;
 
     @Option(
@@ -95,12 +107,14 @@ final class MaintainOptions {
             paramLabel = "TIME",
             description =
                     "Start no further node after this local time, such as 05:30, or after this duration, such as 4h")
+    @NotRepeated
     private @Nullable String deadline;
 
     @Option(
             names = "--accept-changes",
             description =
                     "With --resume: continue although the node differs from before, or a guest could not return. With --abort: end the run in any case")
+    @NotRepeated
     private boolean acceptChanges;
 
     @Option(
@@ -109,6 +123,7 @@ final class MaintainOptions {
             converter = DurationConverter.OfWaiting.class,
             description =
                     "Wait this long for a guest to shut down, or longer if its startup option says so (default: 3m)")
+    @NotRepeated
     private @Nullable Duration shutdownLimit;
 
     @Option(
@@ -117,6 +132,7 @@ final class MaintainOptions {
             converter = DurationConverter.OfWaiting.class,
             description =
                     "Wait this long for any one condition, such as a migration, an upgrade, a reboot or a clean Ceph (default: 30m)")
+    @NotRepeated
     private @Nullable Duration waitLimit;
 
     static final class OfReboot extends Choice<Reboot> {

@@ -1,6 +1,9 @@
 package holdfast.cli.notify;
 
 import holdfast.base.problem.Problems;
+import holdfast.cli.arguments.Repeated;
+import holdfast.cli.arguments.Repeated.Hint;
+import holdfast.cli.arguments.ValueKind;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.settings.Setting;
 import holdfast.cli.settings.SettingKey;
@@ -24,6 +27,7 @@ public final class NotifyOptions {
             paramLabel = "TYPE=TARGET",
             description =
                     "Send notifications to mail=ADDRESS, webhook=https://… (or webhook=@FILE containing the URL) or command=PROGRAM (JSON on standard input); repeatable. A scan reports only changes. Test with 'holdfast notify test'")
+    @Repeated(value = ValueKind.CHANNEL, timer = true, hint = Hint.NEVER)
     private List<String> channelSpecs = new ArrayList<>();
 
     @Option(
@@ -32,6 +36,7 @@ public final class NotifyOptions {
             split = ",",
             description =
                     "Limit notifications to these topics: drift, critical (newly failing), waiver (expiring or expired), failure (failed run) (default: all)")
+    @Repeated(timer = true, hint = Hint.NEVER)
     private List<String> topics = new ArrayList<>();
 
     @Option(
@@ -39,12 +44,14 @@ public final class NotifyOptions {
             paramLabel = "SERVER",
             description =
                     "SMTP server: smtp://[USER@]HOST[:PORT] for STARTTLS, smtps:// for implicit TLS, smtp+plain:// for no encryption (default: local sendmail)")
+    @Repeated(timer = true, hint = Hint.NEVER)
     private @Nullable String smtp;
 
     @Option(
             names = "--notify-password",
             paramLabel = "FILE",
             description = "Read the SMTP password from the first line of FILE")
+    @Repeated(value = ValueKind.SECRET_FILE, timer = true, hint = Hint.NEVER)
     private @Nullable Path passwordFile;
 
     @Option(
@@ -52,18 +59,21 @@ public final class NotifyOptions {
             paramLabel = "ADDRESS",
             description =
                     "Sender address (default: the SMTP user if that is an email address, otherwise the recipient)")
+    @Repeated(timer = true, hint = Hint.NEVER)
     private @Nullable String from;
 
     @Option(
             names = "--notify-secret",
             paramLabel = "FILE",
             description = "Sign webhooks with the secret in FILE (Standard Webhooks specification)")
+    @Repeated(value = ValueKind.SECRET_FILE, timer = true, hint = Hint.NEVER)
     private @Nullable Path secretFile;
 
     @Option(
             names = "--notify-ca",
             paramLabel = "FILE",
             description = "Also trust the CA certificates in FILE (PEM) for SMTP and webhook servers")
+    @Repeated(value = ValueKind.FILE, timer = true, hint = Hint.NEVER)
     private @Nullable Path authorities;
 
     /** Returns the channel for an address and an SMTP server, whatever the settings say. */

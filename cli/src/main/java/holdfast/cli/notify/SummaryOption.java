@@ -1,6 +1,8 @@
 package holdfast.cli.notify;
 
 import holdfast.audit.result.Series;
+import holdfast.cli.arguments.Repeated;
+import holdfast.cli.arguments.Repeated.Hint;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
@@ -12,6 +14,7 @@ public final class SummaryOption {
     @Option(
             names = "--notify-summary",
             description = "Send a summary to each channel that has received nothing for seven days")
+    @Repeated(timer = true, hint = Hint.NEVER)
     private boolean isGiven;
 
     public void validate(NotifyOptions notify) {

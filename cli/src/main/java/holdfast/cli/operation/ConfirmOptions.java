@@ -1,5 +1,6 @@
 package holdfast.cli.operation;
 
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.UsageError;
 import picocli.CommandLine.Option;
 
@@ -9,11 +10,13 @@ public final class ConfirmOptions {
     @Option(
             names = {"-C", "--check"},
             description = "Dry run: show the plan without changing anything")
+    @NotRepeated
     private boolean check;
 
     @Option(
             names = {"-y", "--yes"},
             description = "Skip the confirmation prompt")
+    @NotRepeated
     private boolean yes;
 
     public Confirmation confirmation() {

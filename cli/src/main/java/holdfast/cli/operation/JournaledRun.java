@@ -5,6 +5,8 @@ import holdfast.audit.result.ClusterResult;
 import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Run;
 import holdfast.base.problem.ExitCode;
+import holdfast.cli.arguments.Arguments;
+import holdfast.cli.arguments.JournalOptions;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.OnInterrupt;
 import holdfast.cli.console.Operator;
@@ -31,17 +33,14 @@ import picocli.CommandLine.ParseResult;
 public final class JournaledRun implements AutoCloseable {
 
     /**
-     * What a later undo or resume needs in addition to the inventory and connection options.
+     * What a later undo or resume needs in addition to the options.
      *
-     * @param options further options, independent of the working directory
      * @param directory the base directory for relative paths in the inventory
      */
-    public record Scope(
-            List<String> nodes, List<String> checks, Optional<String> undoes, List<String> options, Path directory) {
+    public record Scope(List<String> nodes, List<String> checks, Optional<String> undoes, Path directory) {
 
         public static Scope of(List<String> nodes) {
-            return new Scope(
-                    nodes, List.of(), Optional.empty(), List.of(), Path.of("").toAbsolutePath());
+            return new Scope(nodes, List.of(), Optional.empty(), Path.of("").toAbsolutePath());
         }
     }
 
@@ -107,6 +106,9 @@ public final class JournaledRun implements AutoCloseable {
     /** Creates the journal. Nothing may be changed before this. */
     public void begin(Scope scope, boolean isDryRun) throws JournalException {
         List<String> arguments = arguments();
+        boolean isResumable = fleet.spec().findOption("--resume") != null;
+        Arguments options = JournalOptions.record(
+                isResumable, fleet.ssh(), fleet.inventory(), fleet.spec().userObject());
         journal = fleet.environment().runs().create(id);
         add(new Entry.Started(
                 started,
@@ -122,9 +124,7 @@ public final class JournaledRun implements AutoCloseable {
                 scope.checks(),
                 scope.nodes(),
                 scope.undoes(),
-                Optional.of(Stream.of(fleet.ssh().arguments(), fleet.inventory().arguments(), scope.options())
-                        .flatMap(List::stream)
-                        .toList()),
+                Optional.of(options.words()),
                 Optional.of(scope.directory().toString())));
     }
 

@@ -1,5 +1,6 @@
 package holdfast.cli.operation;
 
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.UsageError;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -11,6 +12,7 @@ public final class WhyOption {
             names = "--why",
             paramLabel = "TEXT",
             description = "Ticket number or reason, for the history and the audit archive")
+    @NotRepeated
     private @Nullable String why;
 
     public void validate() {

@@ -1,6 +1,12 @@
 package holdfast.cli.options;
 
 import holdfast.base.problem.Problems;
+import holdfast.cli.arguments.Arguments;
+import holdfast.cli.arguments.Repeated;
+import holdfast.cli.arguments.Repeated.Hint;
+import holdfast.cli.arguments.Repeated.Journal;
+import holdfast.cli.arguments.SettingsAware;
+import holdfast.cli.arguments.ValueKind;
 import holdfast.cli.console.UsageError;
 import holdfast.inventory.InventoryContext;
 import holdfast.inventory.ansible.AnsibleConfig;
@@ -9,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -18,19 +25,27 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Options for inventories shared with Ansible: {@code ansible.cfg} and the vault password. */
-public final class AnsibleOptions {
+public final class AnsibleOptions implements SettingsAware {
 
     @Option(
             names = "--ansible-config",
             paramLabel = "FILE",
             description = "Use this ansible.cfg instead of searching for one")
+    @Repeated(
+            value = ValueKind.FILE,
+            journal = Journal.UNDO,
+            timer = true,
+            hint = Hint.TARGET,
+            unless = "--no-ansible-config")
     public @Nullable Path config;
 
     @Option(names = "--no-ansible-config", description = "Ignore ansible.cfg and the ANSIBLE_… environment variables")
+    @Repeated(journal = Journal.UNDO, timer = true, hint = Hint.TARGET, unless = "--ansible-config")
     public boolean noConfig;
 
     /** A timer has another PATH than the user who installs it. */
     @Option(names = "--plugin-program", hidden = true, paramLabel = "FILE", description = "Path of ansible-inventory")
+    @Repeated(value = ValueKind.FILE, timer = true, hint = Hint.FIX_AFTER_SCAN)
     private @Nullable Path program;
 
     private Optional<Path> usedProgram = Optional.empty();
@@ -163,47 +178,21 @@ public final class AnsibleOptions {
         return Path.of("").toAbsolutePath();
     }
 
-    /** Copies the options that the command line does not set. */
-    void unlessGiven(AnsibleOptions other) {
-        if (config == null && !noConfig) {
-            config = other.config;
-            noConfig = other.noConfig;
-        }
-        vault.unlessGiven(other.vault);
-    }
-
-    /** Resolves relative paths against this directory. */
-    void startedIn(Path directory) {
-        config = config == null ? null : directory.resolve(config);
-        vault.startedIn(directory);
-    }
-
-    /** Disables the configuration unless the recorded command line specifies one. Older versions did not read any. */
-    public void asRecorded() {
-        noConfig = config == null;
-    }
-
-    /** Returns the options as arguments that work from any directory, with the configuration file made explicit. */
-    List<String> arguments() {
-        List<String> arguments = new ArrayList<>();
+    /** A journal names the configuration file, because another directory would have another one. */
+    @Override
+    public Map<String, Optional<?>> valuesInEffect() {
         Optional<Path> found = file(notice -> {});
-        if (found.isPresent()) {
-            arguments.addAll(List.of("--ansible-config", absolute(found.get())));
-        } else if (configuration().hasNoConnectionSettings()) {
-            arguments.add("--no-ansible-config");
-        } else {
-            arguments.addAll(List.of("--ansible-config", AnsibleConfig.NO_FILE.toString()));
-        }
-        arguments.addAll(vault.arguments());
-        return arguments;
+        // Without a file, the environment can still have settings.
+        boolean isUnused = found.isEmpty() && configuration().hasNoConnectionSettings();
+        return Map.of(
+                "--ansible-config",
+                isUnused ? Optional.empty() : Optional.of(found.orElse(AnsibleConfig.NO_FILE)),
+                "--no-ansible-config",
+                Optional.of(isUnused));
     }
 
-    /** Returns only the options that the command line has. */
-    public List<String> given() {
-        return config != null || noConfig ? arguments() : vault.arguments();
-    }
-
-    private static String absolute(Path file) {
-        return file.toAbsolutePath().normalize().toString();
+    /** Returns the options that the command line has, with absolute paths. */
+    public Arguments given() {
+        return Arguments.of(this).without("--plugin-program").absolute();
     }
 }

@@ -4,6 +4,8 @@ import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.base.problem.Problems;
 import holdfast.base.text.Glob;
+import holdfast.cli.arguments.Repeated;
+import holdfast.cli.arguments.Repeated.Hint;
 import holdfast.cli.console.UsageError;
 import holdfast.inventory.Host;
 import java.util.ArrayList;
@@ -25,6 +27,7 @@ public final class CheckSelection {
             split = ",",
             description =
                     "Run only these checks, by ID or glob: sshd.*,time.skew. A leading ! excludes checks (repeatable)")
+    @Repeated(timer = true, hint = Hint.SELECTION)
     private List<String> ids = new ArrayList<>();
 
     @Option(
@@ -32,6 +35,7 @@ public final class CheckSelection {
             paramLabel = "TAG",
             split = ",",
             description = "Run only checks with one of these tags or areas")
+    @Repeated(timer = true, hint = Hint.SELECTION)
     private List<String> tags = new ArrayList<>();
 
     @Option(
@@ -39,6 +43,7 @@ public final class CheckSelection {
             paramLabel = "TAG",
             split = ",",
             description = "Skip checks with any of these tags or areas")
+    @Repeated(timer = true, hint = Hint.SELECTION)
     private List<String> skipTags = new ArrayList<>();
 
     @Mixin

@@ -11,6 +11,12 @@ import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
 import holdfast.checks.Library;
 import holdfast.checks.updates.Vulnerabilities;
+import holdfast.cli.arguments.Arguments;
+import holdfast.cli.arguments.Repeated;
+import holdfast.cli.arguments.Repeated.Hint;
+import holdfast.cli.arguments.Repeated.Journal;
+import holdfast.cli.arguments.SettingsAware;
+import holdfast.cli.arguments.ValueKind;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.ProgramName;
 import holdfast.cli.console.UsageError;
@@ -42,13 +48,14 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /** The option that adds checks from files, and the registry that results from it. */
-public final class CheckSources {
+public final class CheckSources implements SettingsAware {
 
     @Option(
             names = "--checks-dir",
             paramLabel = "DIR",
             description =
                     "Also load the check and framework files in DIR, besides those in ~/.config/holdfast/checks.d and in a trusted project's checks.d (repeatable)")
+    @Repeated(value = ValueKind.CHECK_FILES, journal = Journal.RESUME, timer = true, hint = Hint.CHECKS)
     private List<Path> given = new ArrayList<>();
 
     private final Environment environment;
@@ -75,10 +82,9 @@ public final class CheckSources {
         return this;
     }
 
-    /** Copies the option if the command line does not set it. */
-    public void unlessGiven(CheckSources other) {
+    @Override
+    public void beforeRestore() {
         recorded = given.isEmpty();
-        given = recorded ? other.given : given;
     }
 
     /** Returns the directories that a command reads if it has these values for the option. */
@@ -93,36 +99,19 @@ public final class CheckSources {
         return List.copyOf(all);
     }
 
-    /** Returns the loaded directories as arguments with absolute paths. */
-    public List<String> arguments() {
-        List<String> arguments = new ArrayList<>();
-        for (Path directory : directories) {
-            arguments.addAll(List.of(
-                    "--checks-dir", directory.toAbsolutePath().normalize().toString()));
-        }
-        return arguments;
+    @Override
+    public Map<String, Optional<?>> valuesInEffect() {
+        return Map.of("--checks-dir", Optional.of(directories));
     }
 
     /** Returns the option as it was typed, for a suggested command. */
     public String typed() {
-        return option(given);
-    }
-
-    /** Like {@link #typed}, for a command that may run in another directory. */
-    public String absolute() {
-        return option(
-                given.stream().map(path -> path.toAbsolutePath().normalize()).toList());
+        return Arguments.of(this).quoted();
     }
 
     /** Returns the options that select the checks of a finished run again. Its series has the selection. */
     public String typedFor(Run run) {
         return run.context().series().frameworkOption() + typed();
-    }
-
-    private static String option(List<Path> directories) {
-        StringBuilder typed = new StringBuilder();
-        directories.forEach(directory -> typed.append(" --checks-dir ").append(Shell.word(directory.toString())));
-        return typed.toString();
     }
 
     /**

@@ -1,14 +1,18 @@
 package holdfast.cli.options;
 
+import holdfast.cli.arguments.Repeated;
+import holdfast.cli.arguments.Repeated.Hint;
+import holdfast.cli.arguments.Repeated.Journal;
+import holdfast.cli.arguments.SettingsAware;
 import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
-import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The limit on how many nodes are processed in parallel. */
-public final class ForksOption {
+public final class ForksOption implements SettingsAware {
 
     /** Includes unreachable nodes. The actual concurrency adapts during the run. */
     private static final int DEFAULT_READS = 500;
@@ -20,6 +24,7 @@ public final class ForksOption {
             paramLabel = "N",
             description = "Connect to at most N nodes in parallel (default: automatic; 50 when making changes)",
             converter = Forks.class)
+    @Repeated(journal = Journal.RESUME, timer = true, hint = Hint.FIX_AFTER_SCAN)
     private @Nullable Integer forks;
 
     /** Returns how many nodes may be read in parallel. */
@@ -32,14 +37,9 @@ public final class ForksOption {
         return given().orElse(DEFAULT_CHANGES);
     }
 
-    /** Returns the option for the journal. */
-    public List<String> arguments() {
-        return given().map(limit -> List.of("--forks", limit.toString())).orElse(List.of());
-    }
-
-    /** Uses the recorded limit unless the command line sets one. */
-    public void unlessGiven(ForksOption recorded) {
-        forks = forks == null ? recorded.forks : forks;
+    @Override
+    public Map<String, Optional<?>> valuesInEffect() {
+        return Map.of("--forks", given());
     }
 
     /** Returns the option's value, or else the configured one. */

@@ -1,5 +1,6 @@
 package holdfast.cli.options;
 
+import holdfast.cli.arguments.NotRepeated;
 import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine.Option;
@@ -24,6 +25,7 @@ public final class FormatOption {
             description = "Output format (default: console)",
             converter = Formats.class,
             completionCandidates = Formats.class)
+    @NotRepeated
     private Format format = Format.CONSOLE;
 
     public boolean json() {

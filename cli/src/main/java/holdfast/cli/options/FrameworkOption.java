@@ -4,6 +4,9 @@ import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.framework.Framework;
 import holdfast.base.problem.Problems;
 import holdfast.checks.Library;
+import holdfast.cli.arguments.Repeated;
+import holdfast.cli.arguments.Repeated.Hint;
+import holdfast.cli.arguments.Repeated.Journal;
 import holdfast.cli.console.UsageError;
 import holdfast.inventory.Host;
 import holdfast.model.policy.PolicyKeys;
@@ -26,6 +29,7 @@ public final class FrameworkOption {
             description =
                     "Report by the controls of a framework, and add its checks: cis, hse, iso27001, nis2, bsi or your own (repeatable)",
             completionCandidates = Names.class)
+    @Repeated(journal = Journal.RESUME, timer = true, hint = Hint.CHECKS)
     private List<String> given = new ArrayList<>();
 
     /** The candidates for completion. */
@@ -36,21 +40,11 @@ public final class FrameworkOption {
         }
     }
 
-    /** Copies the option if the command line does not set it. */
-    public void unlessGiven(FrameworkOption other) {
-        given = given.isEmpty() ? other.given : given;
-    }
-
     /** Returns the names for a series. A mapping adds no check, so its runs are compared with the others. */
     Optional<String> addingChecks() {
         Set<String> adding = new TreeSet<>(given);
         adding.removeAll(Library.MAPPINGS);
         return adding.isEmpty() ? Optional.empty() : Optional.of(String.join(",", adding));
-    }
-
-    /** Returns the option as arguments. */
-    public List<String> arguments() {
-        return given.isEmpty() ? List.of() : List.of("--framework", String.join(",", new TreeSet<>(given)));
     }
 
     /**

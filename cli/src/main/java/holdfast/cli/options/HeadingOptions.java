@@ -1,5 +1,7 @@
 package holdfast.cli.options;
 
+import holdfast.cli.arguments.Repeated;
+import holdfast.cli.arguments.Repeated.Hint;
 import holdfast.output.report.Heading;
 import holdfast.output.report.ReportModel;
 import java.util.Optional;
@@ -10,12 +12,14 @@ import picocli.CommandLine.Option;
 public final class HeadingOptions {
 
     @Option(names = "--title", paramLabel = "TEXT", description = "Title of the HTML report")
+    @Repeated(timer = true, hint = Hint.FIX_AFTER_SCAN)
     private @Nullable String title;
 
     @Option(
             names = {"--organisation", "--organization"},
             paramLabel = "TEXT",
             description = "Organization name, shown above the title")
+    @Repeated(timer = true, hint = Hint.FIX_AFTER_SCAN)
     private @Nullable String organisation;
 
     /** Applies the heading to a report. */

@@ -2,7 +2,11 @@ package holdfast.cli.options;
 
 import holdfast.base.problem.ProblemsException;
 import holdfast.base.text.Plural;
-import holdfast.base.text.Shell;
+import holdfast.cli.arguments.Repeated;
+import holdfast.cli.arguments.Repeated.Hint;
+import holdfast.cli.arguments.Repeated.Journal;
+import holdfast.cli.arguments.SettingsAware;
+import holdfast.cli.arguments.ValueKind;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.ProgramName;
@@ -23,9 +27,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -33,15 +37,14 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The inventory and policy options, shared by all commands that work with nodes. */
-public final class InventoryOptions {
-
-    private static final Pattern FAILED = Pattern.compile("@([0-9A-Za-z][0-9A-Za-z-]{0,63})\\.failed");
+public final class InventoryOptions implements SettingsAware {
 
     @Option(
             names = {"-i", "--inventory"},
             paramLabel = "SOURCE",
             description =
                     "Inventory file, directory or script, or a comma-separated host list such as 'pve1,pve2' or 'pve1,' (repeatable)")
+    @Repeated(value = ValueKind.INVENTORY, timer = true, hint = Hint.TARGET)
     public List<String> sources = new ArrayList<>();
 
     @Option(
@@ -49,28 +52,34 @@ public final class InventoryOptions {
             paramLabel = "PATTERN",
             description =
                     "Limit the run to these hosts: names, groups, globs, prod:&eu:!canary, ~regex, @file, or @RUN.failed for the nodes a fix did not finish")
+    @Repeated(value = ValueKind.HOST_PATTERN, timer = true, hint = Hint.TARGET)
     public @Nullable String limit;
 
     @Option(
             names = {"-e", "--extra-vars"},
             paramLabel = "VARS",
             description = "Variables as key=value or @FILE; they override the inventory (repeatable)")
+    @Repeated(value = ValueKind.VARIABLES, journal = Journal.UNDO, timer = true, hint = Hint.TARGET)
     List<String> extraVars = new ArrayList<>();
 
     @Option(
             names = "--policy",
             paramLabel = "FILE",
             description = "Policy file, merged over its profile (repeatable; later files take precedence)")
+    @Repeated(value = ValueKind.FILE, journal = Journal.UNDO, timer = true, hint = Hint.TARGET)
     List<Path> policies = new ArrayList<>();
 
     @Option(names = "--strict", description = "Fail on any inventory error, even in hosts that are not selected")
+    @Repeated(timer = true, hint = Hint.TARGET)
     boolean strict;
 
     /** Used in recorded options: an inventory that a run did not trust is not trusted by its undo either. */
     @Option(names = "--untrusted-inventory", hidden = true, description = "Do not let the inventory run programs")
+    @Repeated(journal = Journal.UNDO, timer = true, hint = Hint.FIX_AFTER_SCAN, unless = "--inventory")
     private boolean untrusted;
 
     @Option(names = "--untrusted-policy", hidden = true, description = "Do not let the policy run programs")
+    @Repeated(journal = Journal.UNDO, timer = true, hint = Hint.FIX_AFTER_SCAN, unless = "--policy")
     private boolean untrustedPolicy;
 
     /** Carries the {@code limit} setting into a timer and into recorded options, which do not read the settings. */
@@ -79,6 +88,7 @@ public final class InventoryOptions {
             hidden = true,
             paramLabel = "PATTERN",
             description = "Treat these hosts as the entire fleet")
+    @Repeated(journal = Journal.UNDO, timer = true, hint = Hint.FIX_AFTER_SCAN, unless = "--inventory")
     private @Nullable String projectLimit;
 
     /** Whether the inventory is that of a recorded run, whose limit applies even if it had none. */
@@ -120,50 +130,15 @@ public final class InventoryOptions {
         untrustedPolicy = !policy;
     }
 
-    /** Copies the policy options that the command line does not set. */
-    public void unlessGiven(InventoryOptions other) {
+    @Override
+    public void beforeRestore() {
         recorded = true;
-        if (sources.isEmpty() && projectLimit == null) {
-            hasRecordedLimit = true;
-            projectLimit = other.projectLimit;
-        }
-        untrusted = untrusted || (sources.isEmpty() && other.untrusted);
-        untrustedPolicy = untrustedPolicy || (policies.isEmpty() && other.untrustedPolicy);
-        ansible.unlessGiven(other.ansible);
-        policies = policies.isEmpty() ? other.policies : policies;
-        extraVars = extraVars.isEmpty() ? other.extraVars : extraVars;
+        hasRecordedLimit = sources.isEmpty() && projectLimit == null;
     }
 
-    /** Resolves relative paths against this directory. */
-    public void startedIn(Path directory) {
-        ansible.startedIn(directory);
-        policies = policies.stream().map(directory::resolve).toList();
-        extraVars = extraVars.stream()
-                .map(one -> one.startsWith("@") ? "@" + directory.resolve(one.substring(1)) : one)
-                .toList();
-    }
-
-    /** Returns the policy options as arguments with absolute paths. */
-    public List<String> arguments() {
-        List<String> arguments = new ArrayList<>();
-        policies.forEach(policy -> arguments.addAll(
-                List.of("--policy", policy.toAbsolutePath().normalize().toString())));
-        for (String one : extraVars) {
-            arguments.addAll(List.of(
-                    "-e",
-                    one.startsWith("@")
-                            ? "@" + Path.of(one.substring(1)).toAbsolutePath().normalize()
-                            : one));
-        }
-        fleet.ifPresent(hosts -> arguments.addAll(List.of(SettingKey.LIMIT.option(), hosts.pattern())));
-        if (untrusted) {
-            arguments.add("--untrusted-inventory");
-        }
-        if (untrustedPolicy) {
-            arguments.add("--untrusted-policy");
-        }
-        arguments.addAll(ansible.arguments());
-        return arguments;
+    @Override
+    public Map<String, Optional<?>> valuesInEffect() {
+        return Map.of("--project-limit", fleet.map(Inventory.Limit::pattern));
     }
 
     /** Returns the policy files in order. After {@link #load}, they include those from the settings. */
@@ -188,10 +163,7 @@ public final class InventoryOptions {
 
     /** Returns the quoted options that {@code holdfast policy} needs in this project, after {@link #load}; empty outside one. */
     public Optional<String> policyCommandOptions() {
-        return Optional.of(ansible.given().stream()
-                        .map(word -> " " + Shell.word(word))
-                        .collect(Collectors.joining()))
-                .filter(options -> isProject);
+        return Optional.of(ansible.given().quoted()).filter(options -> isProject);
     }
 
     /** Returns notes on the inventory and policy that came from settings, with their sources. */
@@ -374,7 +346,7 @@ public final class InventoryOptions {
      * as in Ansible.
      */
     private String expandFailedRun(String limit) {
-        Matcher run = FAILED.matcher(limit);
+        Matcher run = ValueKind.FAILED_RUN.matcher(limit);
         if (!run.matches() || Files.exists(Path.of(limit.substring(1)))) {
             return limit;
         }

@@ -1,6 +1,7 @@
 package holdfast.cli.options;
 
 import holdfast.base.text.Reasons;
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.OutputFile;
 import holdfast.cli.console.Terminal;
 import holdfast.output.report.ReportFormat;
@@ -28,10 +29,12 @@ public final class ResultOptions {
             names = {"-o", "--output"},
             paramLabel = "FILE",
             description = "Write the output to FILE (default: standard output)")
+    @NotRepeated
     @Nullable
     private Path output;
 
     @Option(names = "--force", description = "Overwrite FILE if it exists")
+    @NotRepeated
     private boolean force;
 
     /**

@@ -2,25 +2,22 @@ package holdfast.cli.options;
 
 import holdfast.audit.check.Severity;
 import holdfast.base.text.Shell;
-import holdfast.cli.console.ProgramName;
+import holdfast.cli.arguments.Arguments;
+import holdfast.cli.arguments.NotRepeated;
+import holdfast.cli.arguments.Repeated;
+import holdfast.cli.arguments.Repeated.Hint;
+import holdfast.cli.arguments.ValueKind;
 import holdfast.cli.console.TypedCommand;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.settings.SettingKey;
 import holdfast.output.report.ReportFormat;
-import java.lang.reflect.Member;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParseResult;
 
 /** The execution and output options shared by all commands that connect to nodes. */
 public final class RunOptions {
@@ -34,6 +31,7 @@ public final class RunOptions {
             description = "Output format: console, or any --report format (default: console)",
             converter = Choice.OfOutput.class,
             completionCandidates = Choice.OfOutput.class)
+    @Repeated(timer = true, hint = Hint.FIX_AFTER_SCAN)
     private Choice.Output format = Choice.Output.CONSOLE;
 
     @Option(
@@ -41,6 +39,7 @@ public final class RunOptions {
             paramLabel = "FORMAT=FILE",
             description =
                     "Also write a report, such as html=fleet.html. Formats: json, html, junit, sarif, csv, csv-bom, markdown, prometheus, oscal (repeatable)")
+    @Repeated(value = ValueKind.REPORT, timer = true, hint = Hint.NEVER)
     List<String> reports = new ArrayList<>();
 
     @Mixin
@@ -52,14 +51,17 @@ public final class RunOptions {
             description = "Minimum severity that causes exit code 1: low, medium, high or critical (default: low)",
             converter = Choice.OfSeverity.class,
             completionCandidates = Choice.OfSeverity.class)
+    @Repeated(timer = true, hint = Hint.FIX_AFTER_SCAN)
     public Severity failOn = Severity.LOW;
 
     @Option(
             names = {"-v", "--verbose"},
             description = "Show evidence and passed checks")
+    @Repeated(timer = true, hint = Hint.FIX_AFTER_SCAN)
     boolean[] verbosity = new boolean[0];
 
     @Option(names = "--all", description = "Show every check on every node, not just failures")
+    @Repeated(timer = true, hint = Hint.FIX_AFTER_SCAN)
     public boolean all;
 
     @Option(
@@ -67,6 +69,7 @@ public final class RunOptions {
             paramLabel = "NAME",
             description =
                     "Name of the series of runs to compare with (default: the series setting, or the inventory path)")
+    @Repeated(timer = true, hint = Hint.FIX_AFTER_SCAN)
     @Nullable
     String series;
 
@@ -74,6 +77,7 @@ public final class RunOptions {
     public ScreenOptions screen = new ScreenOptions();
 
     @Option(names = "--called-as", hidden = true, description = "Command line to use in the next-step hint")
+    @NotRepeated
     @Nullable
     String calledAs;
 
@@ -99,54 +103,17 @@ public final class RunOptions {
         return reports.stream().map(ReportFile::writable).toList();
     }
 
-    /** Returns the command line on which next-step hints are based. */
-    public String commandLine(CommandSpec spec) {
-        if (calledAs != null) {
-            return calledAs;
-        }
-        List<String> words = new ArrayList<>();
-        words.add(ProgramName.asTyped());
-        words.addAll(spec.root().commandLine().getParseResult().originalArgs());
-        return words.stream().map(Shell::word).collect(Collectors.joining(" "));
-    }
-
-    /** Returns that command line together with its inventory and connection options. */
-    public TypedCommand typed(CommandSpec spec) {
-        return new TypedCommand(Shell.word(ProgramName.asTyped()), commandLine(spec), targetOptions(spec, true));
-    }
-
-    /** Returns the command line's inventory and connection options, shell-quoted, each after a space. */
-    public static String targetOptions(CommandSpec spec, boolean withLimit) {
-        StringBuilder reach = new StringBuilder();
-        ParseResult parsed = spec.commandLine().getParseResult();
-        for (OptionSpec option : new LinkedHashSet<>(parsed.matchedOptions())) {
-            boolean reaches = !option.hidden()
-                    && (withLimit || !option.shortestName().equals("-l"))
-                    && option.userObject() instanceof Member field
-                    && TARGET_OPTIONS.contains(field.getDeclaringClass());
-            if (reaches && option.arity().max() == 0) {
-                reach.append(' ').append(option.shortestName());
-            } else if (reaches) {
-                option.originalStringValues().stream()
-                        // Do not repeat a secret in every suggested step.
-                        .filter(value -> !SECRET.matcher(value).find())
-                        .forEach(value -> reach.append(' ')
-                                .append(option.shortestName())
-                                .append(' ')
-                                .append(Shell.word(value)));
-            }
-        }
-        return reach.toString();
-    }
-
-    private static final Set<Class<?>> TARGET_OPTIONS =
-            Set.of(InventoryOptions.class, AnsibleOptions.class, SshOptionGroup.class);
-
-    /** Matches variables that look like secrets. */
-    public static final Pattern SECRET =
-            Pattern.compile("(pass(word|wd|phrase)?|secret|token)[\"']?\\s*[=:]", Pattern.CASE_INSENSITIVE);
-
     public Optional<String> seriesName() {
         return Optional.ofNullable(series);
+    }
+
+    /** Returns the command line on which hints are based. */
+    public TypedCommand typed(CommandSpec spec) {
+        TypedCommand typed = TypedCommand.of(spec);
+        return calledAs == null
+                ? typed
+                : typed.with(
+                        Arguments.plain(Shell.words(calledAs).stream().skip(1).toArray(String[]::new)),
+                        typed.targets());
     }
 }

@@ -1,5 +1,7 @@
 package holdfast.cli.options;
 
+import holdfast.cli.arguments.Repeated;
+import holdfast.cli.arguments.Repeated.Hint;
 import holdfast.cli.console.Terminal;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -13,6 +15,7 @@ public final class ScreenOptions {
     @Option(
             names = {"-q", "--quiet"},
             description = "Suppress progress and notes on standard error")
+    @Repeated(timer = true, hint = Hint.FIX_AFTER_SCAN)
     public boolean quiet;
 
     /** Applies these options to the terminal. */

@@ -1,6 +1,7 @@
 package holdfast.cli.options;
 
 import holdfast.audit.result.Series;
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.settings.Setting;
 import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
@@ -18,12 +19,14 @@ public final class SeriesOptions {
             paramLabel = "SOURCE",
             description =
                     "Show the scans of this inventory (default: the inventory setting, or that of the latest scan)")
+    @NotRepeated
     public List<String> sources = new ArrayList<>();
 
     @Option(
             names = "--series",
             paramLabel = "SERIES",
             description = "Show this series, as listed by 'holdfast history'")
+    @NotRepeated
     private @Nullable String series;
 
     /** Returns the series of the options or the settings; empty if neither names one. */

@@ -2,6 +2,11 @@ package holdfast.cli.options;
 
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
+import holdfast.cli.arguments.Repeated;
+import holdfast.cli.arguments.Repeated.Hint;
+import holdfast.cli.arguments.Repeated.Journal;
+import holdfast.cli.arguments.SettingsAware;
+import holdfast.cli.arguments.ValueKind;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.LiveProgress;
 import holdfast.cli.console.LoginPrompts;
@@ -31,11 +36,11 @@ import holdfast.remote.session.TimeFactor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -47,7 +52,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The connection options. They follow Ansible's and fall back to the OpenSSH configuration. */
-public final class SshOptionGroup {
+public final class SshOptionGroup implements SettingsAware {
 
     private static final int TIMEOUT = 10;
     private static final String SUDO_PASSWORD = "sudo password";
@@ -56,39 +61,46 @@ public final class SshOptionGroup {
             names = {"-u", "--user"},
             paramLabel = "USER",
             description = "Log in as USER, unless set in the inventory")
+    @Repeated(journal = Journal.UNDO, timer = true, hint = Hint.TARGET)
     public @Nullable String user;
 
     @Option(
             names = {"-p", "--port"},
             paramLabel = "PORT",
             description = "SSH port, unless set in the inventory")
+    @Repeated(journal = Journal.UNDO, timer = true, hint = Hint.TARGET)
     private @Nullable Integer port;
 
     @Option(
             names = {"-b", "--become"},
             description = "Become root with sudo after logging in")
+    @Repeated(journal = Journal.UNDO, timer = true, hint = Hint.TARGET)
     public boolean become;
 
     @Option(
             names = {"-K", "--ask-become-pass"},
             description = "Prompt once for the sudo password (implies -b)")
+    @Repeated(journal = Journal.UNDO, timer = true, hint = Hint.TARGET)
     public boolean askBecomePassword;
 
     @Option(
             names = {"-k", "--ask-pass"},
             description = "Prompt for the SSH password (default: keys only)")
+    @Repeated(journal = Journal.UNDO, hint = Hint.TARGET)
     public boolean askPassword;
 
     @Option(
             names = {"--private-key", "--key-file"},
             paramLabel = "FILE",
             description = "Use only this private key, unless the inventory sets one")
+    @Repeated(value = ValueKind.SECRET_FILE, journal = Journal.UNDO, timer = true, hint = Hint.TARGET)
     public @Nullable Path privateKey;
 
     @Option(
             names = {"-F", "--ssh-config"},
             paramLabel = "FILE",
             description = "SSH configuration file to use instead of ~/.ssh/config")
+    @Repeated(value = ValueKind.FILE, journal = Journal.UNDO, timer = true, hint = Hint.TARGET)
     private @Nullable Path sshConfig;
 
     /** Passes the setting on to a timer and to an undo. */
@@ -96,6 +108,7 @@ public final class SshOptionGroup {
             names = "--project-known-hosts",
             hidden = true,
             description = "Host keys for hosts that you have no key for")
+    @Repeated(value = ValueKind.FILE, journal = Journal.UNDO, timer = true, hint = Hint.FIX_AFTER_SCAN)
     private @Nullable Path projectKnownHosts;
 
     /** The user setting of the project that the inventory belongs to, once the hosts are known. */
@@ -121,19 +134,22 @@ public final class SshOptionGroup {
             description = "How to handle unknown host keys (default: strict); changed keys are always rejected",
             converter = Choice.OfHostKeys.class,
             completionCandidates = Choice.OfHostKeys.class)
-    HostKeys hostKeys = HostKeys.STRICT;
+    @Repeated(journal = Journal.RECORD, timer = true, hint = Hint.TARGET)
+    private @Nullable HostKeys hostKeys;
 
     @Option(
             names = {"-T", "--timeout"},
             paramLabel = "SECONDS",
-            description =
-                    "Connection timeout; name resolution gets half as long, login twice as long (default: ${DEFAULT-VALUE})")
-    int timeout = TIMEOUT;
+            description = "Connection timeout; name resolution gets half as long, login twice as long (default: "
+                    + TIMEOUT + ")")
+    @Repeated(journal = Journal.UNDO, timer = true, hint = Hint.TARGET)
+    private @Nullable Integer timeout;
 
     @Option(
             names = "--time-factor",
             paramLabel = "N",
             description = "Multiply the time limits for reading and verifying a slow node by N, 1 to 10 (default: 1)")
+    @Repeated(journal = Journal.UNDO, timer = true, hint = Hint.TARGET)
     @Nullable
     Integer timeFactor;
 
@@ -304,26 +320,13 @@ public final class SshOptionGroup {
         }
     }
 
-    /** Copies the options that the command line does not set. */
-    public void unlessGiven(SshOptionGroup other) {
-        isUserInherited = user == null;
-        user = user == null ? other.user : user;
-        projectKnownHosts = projectKnownHosts == null ? other.projectKnownHosts : projectKnownHosts;
-        port = port == null ? other.port : port;
-        privateKey = privateKey == null ? other.privateKey : privateKey;
-        sshConfig = sshConfig == null ? other.sshConfig : sshConfig;
+    @Override
+    public void beforeRestore() {
         recorded = true;
-        become |= other.become;
-        askBecomePassword |= other.askBecomePassword;
-        askPassword |= other.askPassword;
-        timeout = timeout == TIMEOUT ? other.timeout : timeout;
-        timeFactor = timeFactor == null ? other.timeFactor : timeFactor;
-    }
-
-    /** Resolves relative paths against this directory. */
-    public void startedIn(Path directory) {
-        privateKey = privateKey == null ? null : directory.resolve(privateKey);
-        sshConfig = sshConfig == null ? null : directory.resolve(sshConfig);
+        isUserInherited = user == null;
+        // The relative paths of the inventory's keys are resolved against the recorded run's directory, and this one is
+        // not.
+        privateKey = privateKey == null ? null : privateKey.toAbsolutePath();
     }
 
     /** Returns the private key from the option or the settings. */
@@ -345,7 +348,7 @@ public final class SshOptionGroup {
 
     /** Validates the options before any node is contacted. */
     public void validate() {
-        if (timeout < 1 || timeout > 600) {
+        if (timeout != null && (timeout < 1 || timeout > 600)) {
             throw new UsageError("--timeout must be 1 to 600 seconds, not " + timeout);
         }
         timeFactor();
@@ -432,34 +435,19 @@ public final class SshOptionGroup {
         return secret;
     }
 
-    /** Returns the options as arguments with absolute paths. */
-    public List<String> arguments() {
-        List<String> arguments = new ArrayList<>();
-        login().user().ifPresent(name -> arguments.addAll(List.of("-u", name)));
-        projectKnownHosts().ifPresent(file -> arguments.addAll(List.of("--project-known-hosts", absolute(file))));
-        if (port != null) {
-            arguments.addAll(List.of("-p", Integer.toString(port)));
-        }
-        if (askBecomePassword) {
-            arguments.add("-K");
-        } else if (usesSudo()) {
-            arguments.add("-b");
-        }
-        if (askPassword) {
-            arguments.add("-k");
-        }
-        key().ifPresent(file -> arguments.addAll(List.of("--private-key", absolute(file))));
-        configuration().ifPresent(file -> arguments.addAll(List.of("-F", absolute(file))));
-        if (hostKeys != HostKeys.STRICT) {
-            arguments.addAll(List.of("--host-keys", Choice.OfHostKeys.word(hostKeys)));
-        }
-        if (timeout != TIMEOUT) {
-            arguments.addAll(List.of("--timeout", Integer.toString(timeout)));
-        }
-        if (timeFactor != null) {
-            arguments.addAll(List.of("--time-factor", Integer.toString(timeFactor)));
-        }
-        return arguments;
+    @Override
+    public Map<String, Optional<?>> valuesInEffect() {
+        return Map.of(
+                "--user",
+                login().user(),
+                "--become",
+                Optional.of(usesSudo() && !askBecomePassword),
+                "--private-key",
+                key(),
+                "--ssh-config",
+                configuration(),
+                "--project-known-hosts",
+                projectKnownHosts());
     }
 
     public TimeFactor timeFactor() {
@@ -549,14 +537,14 @@ public final class SshOptionGroup {
     }
 
     private Timeouts timeouts() {
-        return environment.limits().ssh().scaled(timeout / (double) TIMEOUT);
+        return environment.limits().ssh().scaled(Objects.requireNonNullElse(timeout, TIMEOUT) / (double) TIMEOUT);
     }
 
     private SshConnector sshConnector(Notices notices, Timeouts timeouts, SshEnvironment process, Prompter prompter) {
         SshOptions options = SshOptions.of(process, notices)
                 .withTimeouts(timeouts)
                 .withAskPassword(askPassword)
-                .withHostKeys(hostKeys)
+                .withHostKeys(Objects.requireNonNullElse(hostKeys, HostKeys.STRICT))
                 .withProjectKnownHosts(projectKnownHosts())
                 .withPrompter(prompter);
         Optional<Path> configuration = configuration();

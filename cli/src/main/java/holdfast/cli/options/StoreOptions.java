@@ -1,6 +1,9 @@
 package holdfast.cli.options;
 
-import holdfast.base.text.Shell;
+import holdfast.cli.arguments.Arguments;
+import holdfast.cli.arguments.Repeated;
+import holdfast.cli.arguments.Repeated.Hint;
+import holdfast.cli.arguments.ValueKind;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.settings.Setting;
@@ -9,7 +12,6 @@ import holdfast.cli.settings.Settings;
 import holdfast.output.store.Store;
 import holdfast.output.store.StoreAddress;
 import holdfast.output.store.StoreException;
-import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -25,6 +27,7 @@ public final class StoreOptions {
             description = {
                 "History database: a file, jdbc:postgresql://HOST/DATABASE, or none (default: $HOLDFAST_STORE, or history.db in the state directory)"
             })
+    @Repeated(value = ValueKind.STORE, timer = true, hint = Hint.FIX_AFTER_SCAN)
     @Nullable
     private String store;
 
@@ -82,14 +85,9 @@ public final class StoreOptions {
         return !chosen().isEmpty();
     }
 
-    /** Returns the option as arguments; empty if it was not given. */
-    public List<String> arguments() {
-        return store == null ? List.of() : List.of("--store", store);
-    }
-
     /** Returns the shell-quoted option, to append to a suggested command. */
     public String typed() {
-        return store == null ? "" : " --store " + Shell.word(store);
+        return Arguments.of(this).quoted();
     }
 
     private String chosen() {

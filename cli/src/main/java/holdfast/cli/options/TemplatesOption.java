@@ -2,43 +2,41 @@ package holdfast.cli.options;
 
 import holdfast.base.template.Templates;
 import holdfast.checks.TemplatesIndex;
+import holdfast.cli.arguments.Repeated;
+import holdfast.cli.arguments.Repeated.Hint;
+import holdfast.cli.arguments.Repeated.Journal;
+import holdfast.cli.arguments.SettingsAware;
+import holdfast.cli.arguments.ValueKind;
 import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
 import java.nio.file.Path;
-import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The option that overrides built-in templates. */
-public final class TemplatesOption {
+public final class TemplatesOption implements SettingsAware {
 
     @Option(
             names = "--templates",
             paramLabel = "DIR",
             description =
                     "Directory of custom templates; for example, DIR/sshd/root-login.conf.ftl overrides the built-in one")
+    @Repeated(value = ValueKind.FILE, journal = Journal.RESUME, hint = Hint.EVERY_FIX)
     private @Nullable Path directory;
 
     /** Whether recorded options were applied. They take precedence over the current settings. */
     private boolean recorded;
 
-    /** Copies the option if the command line does not set it. */
-    public void unlessGiven(TemplatesOption other) {
-        directory = directory == null ? other.directory : directory;
+    @Override
+    public void beforeRestore() {
         recorded = true;
     }
 
-    /** Resolves a relative path against this directory. */
-    public void startedIn(Path start) {
-        directory = directory == null ? null : start.resolve(directory);
-    }
-
-    /** Returns the option as arguments with an absolute path. */
-    public List<String> arguments() {
-        return chosen().map(found -> List.of(
-                        "--templates", found.toAbsolutePath().normalize().toString()))
-                .orElse(List.of());
+    @Override
+    public Map<String, Optional<?>> valuesInEffect() {
+        return Map.of("--templates", chosen());
     }
 
     /** Returns the option's value, or else the configured one. */

@@ -1,6 +1,11 @@
 package holdfast.cli.options;
 
 import holdfast.base.text.Clean;
+import holdfast.cli.arguments.Arguments;
+import holdfast.cli.arguments.Repeated;
+import holdfast.cli.arguments.Repeated.Hint;
+import holdfast.cli.arguments.Repeated.Journal;
+import holdfast.cli.arguments.ValueKind;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
@@ -31,17 +36,32 @@ public final class VaultOptions {
             names = {"--vault-password-file", "--vault-pass-file"},
             paramLabel = "FILE",
             description = "Ansible Vault password file, or a program that prints the password (repeatable)")
+    @Repeated(
+            value = ValueKind.SECRET_FILE,
+            journal = Journal.UNDO,
+            timer = true,
+            hint = Hint.FIX_AFTER_SCAN,
+            unless = {"--vault-id", "--ask-vault-pass"})
     private List<Path> files = new ArrayList<>();
 
     @Option(
             names = "--vault-id",
             paramLabel = "[LABEL@]SOURCE",
             description = "Vault identity: a password file, a program, or 'prompt' (repeatable)")
+    @Repeated(
+            value = ValueKind.VAULT_ID,
+            journal = Journal.UNDO,
+            hint = Hint.FIX_AFTER_SCAN,
+            unless = {"--vault-password-file", "--ask-vault-pass"})
     private List<String> ids = new ArrayList<>();
 
     @Option(
             names = {"--ask-vault-pass", "--ask-vault-password"},
             description = "Prompt for the vault password")
+    @Repeated(
+            journal = Journal.UNDO,
+            hint = Hint.FIX_AFTER_SCAN,
+            unless = {"--vault-password-file", "--vault-id"})
     private boolean prompts;
 
     private @Nullable Terminal terminal;
@@ -76,7 +96,8 @@ public final class VaultOptions {
                 .sorted(Comparator.comparing(VaultId::isPrompt))
                 .forEach(id -> sources.add(
                         () -> List.of(read(id, ansible.vaultIds().contains(id) ? ansible.source() : "--vault-id"))));
-        return new Vault(sources.toArray(Vault.Passwords[]::new)).namedBy(arguments());
+        return new Vault(sources.toArray(Vault.Passwords[]::new))
+                .namedBy(Arguments.of(this).absolute().words());
     }
 
     /** Prompts now if a sudo password needs it. Otherwise the prompt would appear during the parallel logins. */
@@ -128,32 +149,5 @@ public final class VaultOptions {
                                 + (id.equals(VaultId.PROMPT) ? "" : " (%s)".formatted(Clean.line(id.label(), 60))),
                         prompt -> Secret.of(
                                 new String(screen.readPassword(prompt)).strip().toCharArray())));
-    }
-
-    /** Copies the options if the command line has none. */
-    void unlessGiven(VaultOptions other) {
-        if (arguments().isEmpty()) {
-            files = other.files;
-            ids = other.ids;
-            prompts = other.prompts;
-        }
-    }
-
-    /** Resolves relative paths against this directory. */
-    void startedIn(Path directory) {
-        files = files.stream().map(directory::resolve).toList();
-    }
-
-    /** Returns the options as arguments that work from any directory. */
-    List<String> arguments() {
-        return Stream.concat(
-                        files.stream()
-                                .flatMap(file -> Stream.of(
-                                        "--vault-password-file",
-                                        file.toAbsolutePath().normalize().toString())),
-                        own().flatMap(id -> id.equals(VaultId.PROMPT)
-                                ? Stream.of("--ask-vault-pass")
-                                : Stream.of("--vault-id", id.label() + "@" + id.file())))
-                .toList();
     }
 }

@@ -6,6 +6,7 @@ import holdfast.base.problem.Problems;
 import holdfast.base.text.Clean;
 import holdfast.base.yaml.Value;
 import holdfast.base.yaml.YamlEditor;
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.EditedFile;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
@@ -45,6 +46,7 @@ abstract class EntryCommand implements Callable<Integer> {
     @Option(
             names = {"-C", "--check"},
             description = "Show the diff, and change nothing")
+    @NotRepeated
     private boolean isDryRun;
 
     @Mixin

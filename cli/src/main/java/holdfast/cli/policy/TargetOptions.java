@@ -6,6 +6,7 @@ import holdfast.audit.result.Run;
 import holdfast.audit.result.Series;
 import holdfast.base.problem.Problems;
 import holdfast.base.text.Clean;
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.RunIdentity;
 import holdfast.cli.options.StoreOptions;
@@ -39,14 +40,17 @@ final class TargetOptions {
             names = "--cluster",
             paramLabel = "NAME",
             description = "Only for the members of this cluster, as the latest scans found them")
+    @NotRepeated
     @Nullable
     private String cluster;
 
     @Option(names = "--group", paramLabel = "NAME", description = "Only for this inventory group")
+    @NotRepeated
     @Nullable
     private String group;
 
     @Option(names = "--host", paramLabel = "NAME[,NAME...]", description = "Only for these inventory hosts")
+    @NotRepeated
     @Nullable
     private String hosts;
 

@@ -8,6 +8,7 @@ import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Names;
 import holdfast.checks.host.RejoinObstacles;
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Terminal;
@@ -83,6 +84,7 @@ public final class QuorumCommand implements Callable<Integer> {
             paramLabel = "NODE",
             description =
                     "Check whether the cluster keeps quorum if these nodes are down at the same time: inventory names, node names or addresses (repeatable or comma-separated)")
+    @NotRepeated
     private List<String> lists = new ArrayList<>();
 
     private List<String> without = List.of();
@@ -91,15 +93,18 @@ public final class QuorumCommand implements Callable<Integer> {
             names = "--guests",
             description =
                     "With --without, also report NO-GO if memory, disks, bridges or HA rules prevent those nodes' guests from running elsewhere")
+    @NotRepeated
     private boolean guests;
 
     @Option(names = "--plan", description = "Show an order for taking down all members one at a time")
+    @NotRepeated
     private boolean plan;
 
     @Option(
             names = "--all-present",
             description =
                     "Also report NO-GO while any other member is down, shutting down or booting, or if a member of --without would not rejoin; use before a reboot")
+    @NotRepeated
     private boolean allPresent;
 
     @Option(
@@ -107,6 +112,7 @@ public final class QuorumCommand implements Callable<Integer> {
             paramLabel = "TIME",
             description = "Retry until the result is GO, for at most this long: 90s, 10m, 2h",
             converter = DurationConverter.OfWaiting.class)
+    @NotRepeated
     @Nullable
     private Duration wait;
 

@@ -4,6 +4,7 @@ import holdfast.audit.drift.Drift;
 import holdfast.audit.result.Run;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Terminal;
@@ -56,6 +57,7 @@ final class ReportDiffCommand implements Callable<Integer> {
             description = "Exit with code 1 if any result got worse; with 'any', if anything changed",
             converter = DriftThreshold.OfOption.class,
             completionCandidates = DriftThreshold.OfOption.class)
+    @NotRepeated
     @Nullable
     private DriftThreshold failOn;
 
@@ -65,6 +67,7 @@ final class ReportDiffCommand implements Callable<Integer> {
     @Option(
             names = {"-v", "--verbose"},
             description = "Show all differences without truncating")
+    @NotRepeated
     private boolean verbose;
 
     @Mixin

@@ -4,6 +4,8 @@ import holdfast.audit.framework.Framework;
 import holdfast.audit.result.Series;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Plural;
+import holdfast.cli.arguments.Arguments;
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Operator;
@@ -65,9 +67,11 @@ final class ReportEvidenceCommand implements Callable<Integer> {
     private static final int MAX_YEARS = 10;
 
     @Option(names = "--from", required = true, paramLabel = "DATE", description = "First day, as YYYY-MM-DD in UTC")
+    @NotRepeated
     private String from = "";
 
     @Option(names = "--to", paramLabel = "DATE", description = "Last day (default: today)")
+    @NotRepeated
     private @Nullable String to;
 
     @Option(
@@ -75,15 +79,18 @@ final class ReportEvidenceCommand implements Callable<Integer> {
             required = true,
             paramLabel = "FILE",
             description = "ZIP file to write")
+    @NotRepeated
     private Path output = Path.of("");
 
     @Option(names = "--force", description = "Overwrite FILE if it exists")
+    @NotRepeated
     private boolean force;
 
     @Option(
             names = "--sign",
             paramLabel = "KEY",
             description = "Sign the manifest with this SSH key, or with the agent's key for this public key")
+    @NotRepeated
     private @Nullable Path key;
 
     @Mixin
@@ -112,7 +119,7 @@ final class ReportEvidenceCommand implements Callable<Integer> {
         Period period = period();
         OutputFile file = new OutputFile("--output", output).check(force);
         Optional<ManifestSigner> signer = Optional.ofNullable(key).map(ManifestSigner::new);
-        List<Framework> selected = frameworks.arguments().isEmpty()
+        List<Framework> selected = Arguments.of(frameworks).isEmpty()
                 ? List.of()
                 : frameworks
                         .addTo(sources.load(), List.of(), List.of(), sources)

@@ -4,6 +4,7 @@ import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.result.Run;
 import holdfast.audit.result.ShardMerge;
 import holdfast.base.problem.ExitCode;
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.OutputFile;
@@ -64,9 +65,11 @@ final class ReportMergeCommand implements Callable<Integer> {
                     "Output format: console, json, html, junit, sarif, csv, csv-bom, markdown, prometheus or oscal (default: by file extension, otherwise console)",
             converter = ReportShowCommand.Formats.class,
             completionCandidates = ReportShowCommand.Formats.class)
+    @NotRepeated
     private String requestedFormat = "";
 
     @Option(names = "--all", description = "Show every check on every node, not just failures")
+    @NotRepeated
     private boolean all;
 
     @Mixin
@@ -81,6 +84,7 @@ final class ReportMergeCommand implements Callable<Integer> {
     @Option(
             names = {"-v", "--verbose"},
             description = "Show evidence and passed checks")
+    @NotRepeated
     private boolean verbose;
 
     @Mixin

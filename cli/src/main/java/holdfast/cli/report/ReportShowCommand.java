@@ -4,11 +4,11 @@ import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.drift.Drift;
 import holdfast.audit.result.Run;
 import holdfast.base.problem.ExitCode;
-import holdfast.base.text.Shell;
+import holdfast.cli.arguments.Arguments;
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.OutputFile;
-import holdfast.cli.console.ProgramName;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.TypedCommand;
 import holdfast.cli.console.UsageError;
@@ -71,16 +71,19 @@ final class ReportShowCommand implements Callable<Integer> {
                     "Output format: console, json, html, junit, sarif, csv, csv-bom, markdown, prometheus or oscal (default: by file extension, otherwise console)",
             converter = Formats.class,
             completionCandidates = Formats.class)
+    @NotRepeated
     private String requestedFormat = "";
 
     @Option(
             names = "--since",
             paramLabel = "RUN",
             description = "Show changes since this run (default for report files: the previous run in the series)")
+    @NotRepeated
     @Nullable
     private String since;
 
     @Option(names = "--all", description = "Show every check on every node, not just failures")
+    @NotRepeated
     private boolean all;
 
     @Mixin
@@ -98,6 +101,7 @@ final class ReportShowCommand implements Callable<Integer> {
     @Option(
             names = {"-v", "--verbose"},
             description = "Show evidence and passed checks")
+    @NotRepeated
     private boolean verbose;
 
     @Mixin
@@ -123,13 +127,10 @@ final class ReportShowCommand implements Callable<Integer> {
             CheckRegistry registry = sources.describing(run, new Notices(environment, view.quiet));
             if (format.equals(CONSOLE)) {
                 // A report file may not be in the history.
-                String shown = RunLookup.isFile(wanted) ? Shell.word(wanted) : run.id() + options.typed();
-                new ConsoleView(
-                                screen,
-                                registry,
-                                verbose,
-                                all,
-                                TypedCommand.of(ProgramName.asTyped(), "report show " + shown + sources.typed()))
+                Arguments shown = RunLookup.isFile(wanted)
+                        ? Arguments.plain("report", "show", wanted)
+                        : Arguments.plain("report", "show", run.id()).plus(Arguments.of(options));
+                new ConsoleView(screen, registry, verbose, all, TypedCommand.of(shown.plus(Arguments.of(sources))))
                         .show(run, drift);
                 return ExitCode.OK;
             }

@@ -4,6 +4,8 @@ import holdfast.audit.check.CheckRegistry;
 import holdfast.base.problem.Problems;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
+import holdfast.cli.arguments.Argument;
+import holdfast.cli.arguments.Arguments;
 import holdfast.cli.console.TypedCommand;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.InventoryOptions;
@@ -16,7 +18,6 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Parameters;
 
 /** The hosts in {@code scan HOST...}, {@code fix HOST...} and {@code quorum HOST...}, which stand for {@code -l} or {@code -i}. */
@@ -33,7 +34,7 @@ public final class HostArguments {
     private List<String> words = new ArrayList<>();
 
     /** The option that selects the same hosts in any command; empty if one option is not enough. */
-    private Optional<String> equivalent = Optional.empty();
+    private final List<String> equivalent = new ArrayList<>();
 
     private String label = "HOST";
 
@@ -93,15 +94,15 @@ public final class HostArguments {
             options.limit = String.join(",", hosts);
             Optional<String> login = listed.otherUser().map("ansible_user="::concat);
             login.ifPresent(options::addVariable);
-            equivalent = Optional.of(" -l " + Shell.word(options.limit)
-                    + login.map(variable -> " -e " + Shell.word(variable)).orElse(""));
+            equivalent.addAll(List.of("-l", options.limit));
+            login.ifPresent(variable -> equivalent.addAll(List.of("-e", variable)));
             return login.isPresent() ? options.load() : configured.orElseThrow();
         }
         options.leaveProject();
         String list = String.join(",", others) + ",";
         if (others.size() == hosts.size()) {
             options.sources = List.of(list);
-            equivalent = Optional.of(" -i " + Shell.word(list));
+            equivalent.addAll(List.of("-i", list));
         } else {
             options.sources =
                     Stream.concat(options.sources.stream(), Stream.of(list)).toList();
@@ -147,15 +148,9 @@ public final class HostArguments {
         if (equivalent.isEmpty()) {
             return TypedCommand.NOTHING;
         }
-        StringBuilder line = new StringBuilder(typed.program());
-        boolean isValue = true;
-        for (String argument : spec.root().commandLine().getParseResult().originalArgs()) {
-            if (isValue || !(words.contains(argument) || argument.equals("--"))) {
-                line.append(' ').append(Shell.word(argument));
-            }
-            OptionSpec option = argument.startsWith("-") ? spec.findOption(argument) : null;
-            isValue = option != null && option.arity().max() > 0;
-        }
-        return new TypedCommand(typed.program(), line + equivalent.get(), typed.targetOptions() + equivalent.get());
+        Arguments option = Arguments.parse(spec, equivalent);
+        Arguments withoutHosts =
+                Arguments.plain(spec.name()).plus(typed.arguments().filter(Argument::isOption));
+        return typed.with(withoutHosts.plus(option), typed.targets().plus(option));
     }
 }

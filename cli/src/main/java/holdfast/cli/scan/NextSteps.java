@@ -7,6 +7,8 @@ import holdfast.audit.result.Run;
 import holdfast.audit.result.Series;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
+import holdfast.cli.arguments.Arguments;
+import holdfast.cli.arguments.Repeated.Hint;
 import holdfast.cli.console.TypedCommand;
 import holdfast.remote.remedy.Advice;
 import java.util.ArrayList;
@@ -14,7 +16,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 
 /**
  * Suggests the next commands after a result.
@@ -24,17 +25,7 @@ import java.util.regex.Pattern;
  */
 record NextSteps(TypedCommand typed, boolean verbose) {
 
-    /**
-     * Options that only scan accepts, as quoted by this program. A fix neither compares runs nor sends notifications.
-     */
-    private static final Pattern SCAN_ONLY = Pattern.compile(
-            " (--discover|--deep|--(vulnerability-)?download|--notify-summary|--fail-on-drift(=\\S+| (worse|any)(?= |$))?"
-                    + "|--((vulnerability-)?data|download-url|since|shard|round|report|notify|notify-[a-z]+)[= ]('([^']|'\\\\'')*'|\\S)+)(?= |$)");
-
     private static final Set<String> OUTAGES = Set.of("pveproxy.listening", "cluster.quorum");
-
-    private static final Pattern REPORT_AND_NOTIFY_OPTIONS =
-            Pattern.compile(" --(notify-summary|(report|notify|notify-[a-z]+)[= ]('([^']|'\\\\'')*'|\\S)+)(?= |$)");
 
     /**
      * Returns the suggestions.
@@ -43,11 +34,11 @@ record NextSteps(TypedCommand typed, boolean verbose) {
      * @param crowded whether there were too many failures to list
      */
     List<String> lines(Run run, boolean fixable, boolean crowded) {
-        if (typed.line().isEmpty()) {
+        if (typed.arguments().isEmpty()) {
             return List.of();
         }
         List<String> lines = new ArrayList<>();
-        boolean isShard = run.context().shard().isPresent() && typed.line().matches("\\S+ scan\\b.*");
+        boolean isShard = run.context().shard().isPresent() && typed.is("scan");
         // Re-running a shard would start a new run that waits for all other shards.
         boolean hasMore = !verbose && !isShard;
         if (run.findings()
@@ -60,8 +51,8 @@ record NextSteps(TypedCommand typed, boolean verbose) {
             return forManyFailures(run, fixable, isShard);
         }
         // Do not suggest re-running a fix just to see evidence.
-        if (hasMore && !typed.line().matches("\\S+ fix\\b.*") && worst(run).isPresent()) {
-            lines.add("evidence and alternatives: " + withoutReports() + " -v");
+        if (hasMore && !typed.is("fix") && worst(run).isPresent()) {
+            lines.add("evidence and alternatives: " + typed.line(repeatable()) + " -v");
         }
         if (!isShard && needsInit(run)) {
             lines.add("next: " + typed.completed(Advice.INIT));
@@ -75,7 +66,7 @@ record NextSteps(TypedCommand typed, boolean verbose) {
             lines.add(restore(outage(run).get()));
         } else if (!isShard && canWaive(run)) {
             // The result of a fix has no advice for the checks that it did not attempt.
-            if (typed.line().matches("\\S+ fix\\b.*")) {
+            if (typed.is("fix")) {
                 lines.add("how to resolve each failure: " + typed.completed("scan"));
             }
             lines.add(waive());
@@ -86,7 +77,7 @@ record NextSteps(TypedCommand typed, boolean verbose) {
                 && !typed.lacksProject()
                 && !isShard
                 && run.unread().isEmpty()
-                && typed.line().matches("\\S+ scan\\b.*")) {
+                && typed.is("scan")) {
             List<String> unknown = run.findings()
                     .filter(finding -> finding.status() == Finding.Status.UNKNOWN)
                     .map(finding -> Shell.word(Clean.line(finding.check(), 80)))
@@ -95,7 +86,7 @@ record NextSteps(TypedCommand typed, boolean verbose) {
             // Many unknown results have a common cause, such as a slow node, which a waiver would hide.
             if (unknown.size() == 1) {
                 lines.add("next: resolve the cause, or accept it: " + typed.completed("waive " + unknown.getFirst())
-                        + typed.frameworkOptions());
+                        + typed.arguments().only("--framework").quoted());
             }
         } else {
             worst(run)
@@ -125,8 +116,8 @@ record NextSteps(TypedCommand typed, boolean verbose) {
                 .toList();
         Series series = run.context().series();
         boolean isComplete = run.unread().isEmpty() && series.isComplete();
-        boolean usesUsualHistory = !typed.line().contains("--store");
-        return typed.line().matches("\\S+ scan\\b.*")
+        boolean usesUsualHistory = !typed.arguments().has("--store");
+        return typed.is("scan")
                 && isComplete
                 && usesUsualHistory
                 && !failures.isEmpty()
@@ -136,7 +127,7 @@ record NextSteps(TypedCommand typed, boolean verbose) {
     /** A waiver needs a policy file, and comes after everything that a fix can do. */
     private boolean canWaive(Run run) {
         return !typed.lacksProject()
-                && typed.line().matches("\\S+ (scan|fix)\\b.*")
+                && followsScanOrFix()
                 && run.findings().noneMatch(Finding::fixable)
                 && run.findings().anyMatch(OpenFailures::isOffered);
     }
@@ -170,10 +161,10 @@ record NextSteps(TypedCommand typed, boolean verbose) {
     private List<String> forManyFailures(Run run, boolean fixable, boolean isShard) {
         List<String> lines = new ArrayList<>();
         String worst = worst(run).orElseThrow();
-        if (typed.line().matches("\\S+ (scan|fix)\\b.*")) {
+        if (followsScanOrFix()) {
             lines.add("to see one finding: " + typed.completed("scan --checks %s -v".formatted(worst)));
         } else {
-            lines.add("to see every finding: " + withoutReports() + " --all");
+            lines.add("to see every finding: " + typed.line(repeatable()) + " --all");
             lines.add("to see how to fix one: %s checks %s%s".formatted(typed.program(), worst, typed.checkOptions()));
         }
         if (!isShard && needsInit(run)) {
@@ -188,29 +179,35 @@ record NextSteps(TypedCommand typed, boolean verbose) {
         return lines;
     }
 
-    /** Returns the command line without report and notification options, which should not take effect twice. */
-    private String withoutReports() {
-        return REPORT_AND_NOTIFY_OPTIONS.matcher(typed.line()).replaceAll("");
+    private boolean followsScanOrFix() {
+        return typed.is("scan") || typed.is("fix");
+    }
+
+    /** Returns the command line without the options that must not take effect twice, such as reports. */
+    private Arguments repeatable() {
+        return typed.arguments().filter(argument -> argument.option().hint() != Hint.NEVER);
     }
 
     /** Returns the fix that follows a scan or a dry run. It shows its plan and prompts. */
     private Optional<String> fix() {
-        String[] words = typed.line().split(" ", 3);
-        if (words.length > 1 && words[1].equals("scan")) {
-            String rest = words.length > 2 ? SCAN_ONLY.matcher(" " + words[2]).replaceAll("") : "";
-            return Optional.of("%s fix%s".formatted(words[0], rest));
+        Arguments arguments = typed.arguments();
+        if (typed.is("scan")) {
+            Arguments rest =
+                    new Arguments(arguments.all().subList(1, arguments.all().size()));
+            return Optional.of(typed.program() + " fix"
+                    + rest.filter(one -> one.option().hint().compareTo(Hint.FIX_AFTER_SCAN) >= 0)
+                            .quoted());
         }
-        String without = typed.line().replaceAll(" (--check|-C|--diff|-D)(?= |$)", "");
-        return words.length > 1 && words[1].equals("fix") && !without.equals(typed.line())
-                ? Optional.of(withSavedPlan(without))
-                : Optional.empty();
-    }
-
-    /** Applying a saved plan must not overwrite the reports that were reviewed. */
-    private static String withSavedPlan(String line) {
-        String applied = line.replaceFirst("( '?)--out(?=[ =])", "$1--plan");
-        return applied.equals(line)
-                ? line
-                : REPORT_AND_NOTIFY_OPTIONS.matcher(applied).replaceAll("");
+        if (!typed.is("fix") || !(arguments.has("--check") || arguments.has("--diff"))) {
+            return Optional.empty();
+        }
+        if (arguments.has("--out")) {
+            // Applying a saved plan must not overwrite the reports that were reviewed.
+            arguments = repeatable()
+                    .replacing(
+                            one -> one.option().isNamed("--out"),
+                            out -> List.of("--plan", out.value().orElseThrow()));
+        }
+        return Optional.of(typed.line(arguments.without("--check", "--diff")));
     }
 }

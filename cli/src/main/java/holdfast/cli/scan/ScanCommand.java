@@ -16,6 +16,8 @@ import holdfast.base.problem.ProblemsException;
 import holdfast.base.template.Templates;
 import holdfast.base.text.Shell;
 import holdfast.checks.TemplatesIndex;
+import holdfast.cli.arguments.Arguments;
+import holdfast.cli.arguments.Repeated;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.LiveProgress;
 import holdfast.cli.console.Notices;
@@ -128,9 +130,11 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
     private VulnerabilityOptions vulnerabilities;
 
     @Option(names = "--discover", description = "Also compare the inventory with each cluster's member list")
+    @Repeated(timer = true)
     private boolean discover;
 
     @Option(names = "--deep", description = "Ignore the cache: re-run expensive probes and transfer all output in full")
+    @Repeated(timer = true)
     private boolean deep;
 
     @Spec
@@ -161,7 +165,7 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
     }
 
     private TypedCommand typed() {
-        return suggestsCommands ? options.typed(spec) : new TypedCommand(ProgramName.asTyped(), "", "");
+        return suggestsCommands ? options.typed(spec) : TypedCommand.NOTHING;
     }
 
     @Override
@@ -297,9 +301,11 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
         String history =
                 store.none() ? "" : " --store " + Shell.word(store.address().text());
         Notifier withOptions = notifier.with(new Notice.CommandOptions(
-                sources.absolute() + (store.named() ? history : ""),
+                Arguments.of(sources).absolute().quoted() + (store.named() ? history : ""),
                 history,
-                suggestsCommands ? RunOptions.targetOptions(spec, false) : ""));
+                suggestsCommands
+                        ? Arguments.typed(spec).targets().without("--limit").quoted()
+                        : ""));
         boolean isSent = withOptions.send(archive, registry, run, earlier.map(RunLookup.ReferenceRun::run));
         return (!summary.isWanted(run.context().series()) || withOptions.summarize(archive, run)) && isSent;
     }

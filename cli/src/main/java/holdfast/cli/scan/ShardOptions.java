@@ -4,6 +4,7 @@ import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.result.Series;
 import holdfast.audit.result.Shard;
 import holdfast.audit.result.ShardMerge;
+import holdfast.cli.arguments.Repeated;
 import holdfast.cli.console.InvalidOptionValueException;
 import holdfast.cli.console.UsageError;
 import holdfast.output.store.ShardRound;
@@ -34,6 +35,7 @@ public final class ShardOptions {
             paramLabel = "I/N",
             description = "Scan only shard I of N (1/N to N/N); shards that share a --store are merged into one run",
             converter = OfOption.class)
+    @Repeated(timer = true)
     private @Nullable Shard shard;
 
     @Option(
@@ -41,6 +43,7 @@ public final class ShardOptions {
             paramLabel = "NAME",
             description =
                     "ID shared by the N shards of one run, such as a pipeline number (default: group shards that run within six hours of each other)")
+    @Repeated(timer = true)
     private @Nullable String round;
 
     /** Validates the options before any node is contacted. */

@@ -1,5 +1,7 @@
 package holdfast.cli.scan;
 
+import holdfast.cli.arguments.Repeated;
+import holdfast.cli.arguments.ValueKind;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.DriftThreshold;
 import java.util.Optional;
@@ -13,6 +15,7 @@ public final class SinceOptions {
             names = "--since",
             paramLabel = "RUN",
             description = "Show changes since an earlier run: last, approved, a run ID or ID prefix, or a JSON report")
+    @Repeated(value = ValueKind.RUN, timer = true)
     public @Nullable String since;
 
     @Option(
@@ -24,6 +27,7 @@ public final class SinceOptions {
                     "Exit with code 1 if any result is worse than in the --since run; with 'any', if anything changed. Unchanged failures are ignored",
             converter = DriftThreshold.OfOption.class,
             completionCandidates = DriftThreshold.OfOption.class)
+    @Repeated(timer = true)
     @Nullable
     private DriftThreshold failOn;
 

@@ -13,6 +13,7 @@ import holdfast.base.text.Clean;
 import holdfast.base.text.Glob;
 import holdfast.base.text.Shell;
 import holdfast.checks.TemplatesIndex;
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.EditedFile;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
@@ -29,7 +30,6 @@ import holdfast.cli.options.ForksOption;
 import holdfast.cli.options.FrameworkOption;
 import holdfast.cli.options.InventoryOptions;
 import holdfast.cli.options.RunIdentity;
-import holdfast.cli.options.RunOptions;
 import holdfast.cli.options.SshOptionGroup;
 import holdfast.cli.options.StoreOptions;
 import holdfast.cli.scan.OpenFailures.Found;
@@ -91,34 +91,41 @@ public final class WaiveCommand implements Callable<Integer> {
             paramLabel = "NODE",
             split = ",",
             description = "Node or cluster to waive the check on (repeatable; default: all that currently fail it)")
+    @NotRepeated
     private List<String> on = new ArrayList<>();
 
     @Option(
             names = "--until",
             paramLabel = "DATE",
             description = "Last day of the waiver, as YYYY-MM-DD or a number of days such as 30d (default: prompt)")
+    @NotRepeated
     private @Nullable String until;
 
     @Option(names = "--why", paramLabel = "TEXT", description = "Reason for the waiver (default: prompt)")
+    @NotRepeated
     private @Nullable String why;
 
     @Option(names = "--who", paramLabel = "NAME", description = "Owner of the waiver (default: the local user)")
+    @NotRepeated
     private @Nullable String who;
 
     @Option(
             names = "--subject",
             paramLabel = "NAME",
             description = "Accept only the faults of this guest, user, token, port or other subject (repeatable)")
+    @NotRepeated
     private List<String> subjects = new ArrayList<>();
 
     @Option(
             names = "--widen",
             description = "Accept the faults that the existing waivers do not cover, instead of renewing them")
+    @NotRepeated
     private boolean widen;
 
     @Option(
             names = "--entire-check",
             description = "Also accept future faults (default where they change by themselves, as pending updates do)")
+    @NotRepeated
     private boolean entire;
 
     @Mixin
@@ -323,7 +330,7 @@ public final class WaiveCommand implements Callable<Integer> {
     }
 
     private void showRest(OpenFailures failures) {
-        TypedCommand typed = new RunOptions().typed(spec);
+        TypedCommand typed = TypedCommand.of(spec);
         List<String> others = new ArrayList<>(failures.showOthers());
         if (failures.open().stream().anyMatch(one -> DriftApproval.isDrift(one.finding()))) {
             others.remove("config.drift");

@@ -1,5 +1,6 @@
 package holdfast.cli.schedule;
 
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.UsageError;
 import holdfast.output.schedule.CronJob;
 import holdfast.output.schedule.Schedule;
@@ -15,6 +16,7 @@ import picocli.CommandLine.Option;
 final class CronJobOptions {
 
     @Option(names = "--image", paramLabel = "IMAGE", description = "Kubernetes: container image that includes holdfast")
+    @NotRepeated
     @Nullable
     private String image;
 
@@ -23,6 +25,7 @@ final class CronJobOptions {
             paramLabel = "FILE",
             description =
                     "Kubernetes: path of the holdfast launcher in the image (default: on its PATH, or in /opt/holdfast)")
+    @NotRepeated
     @Nullable
     private Path program;
 

@@ -2,6 +2,7 @@ package holdfast.cli.schedule;
 
 import holdfast.base.text.Shell;
 import holdfast.base.text.UserName;
+import holdfast.cli.arguments.FileUse;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.ProgramName;
 import holdfast.output.schedule.Schedule;
@@ -27,8 +28,8 @@ final class HistoryCheck {
                 planned.scan().parsed(environment, planned.schedule().credentials());
         boolean compares = scan.comparesWithApproved();
         Optional<Path> named = planned.scan().files().stream()
-                .filter(file -> file.use() == ScanArguments.FileUse.STORE)
-                .map(ScanArguments.Argument.Named::file)
+                .filter(file -> file.use() == FileUse.STORE)
+                .map(ScanArguments.Word.Named::file)
                 .findFirst();
         if (planned.scan().has("--store") && named.isEmpty()) {
             return Optional.empty();

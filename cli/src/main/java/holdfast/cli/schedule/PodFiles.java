@@ -2,6 +2,7 @@ package holdfast.cli.schedule;
 
 import holdfast.base.text.Plural;
 import holdfast.base.text.UnitArgument;
+import holdfast.cli.arguments.FileUse;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.Credentials;
 import holdfast.cli.schedule.ScanInputs.Role;
@@ -178,12 +179,11 @@ final class PodFiles {
     private String references() {
         StringBuilder text = new StringBuilder();
         List<Path> files = new ArrayList<>(inputs.of(Role.SSH));
-        for (ScanArguments.Argument word : scan.words()) {
-            if (word instanceof ScanArguments.Argument.Text(String value)) {
+        for (ScanArguments.Word word : scan.words()) {
+            if (word instanceof ScanArguments.Word.Text(String value)) {
                 text.append(value).append('\n');
-            } else if (word instanceof ScanArguments.Argument.Named named
-                    && (named.use() == ScanArguments.FileUse.INVENTORY
-                            || named.use() == ScanArguments.FileUse.CONFIGURATION)) {
+            } else if (word instanceof ScanArguments.Word.Named named
+                    && (named.use() == FileUse.INVENTORY || named.use() == FileUse.CONFIGURATION)) {
                 files.add(named.file());
             }
         }

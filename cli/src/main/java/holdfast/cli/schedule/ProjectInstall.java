@@ -6,6 +6,7 @@ import holdfast.audit.result.Run;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Operator;
@@ -47,6 +48,7 @@ record ProjectInstall(Environment environment, ScheduleOptions options, Options 
     static final class Options {
         // picocli's annotation processor does not accept a negatable field of type @Nullable Boolean.
         @Option(names = "--approve", negatable = true, description = "Scan now and approve the result as the baseline")
+        @NotRepeated
         void setApprove(boolean value) {
             approve = value;
         }
@@ -54,11 +56,13 @@ record ProjectInstall(Environment environment, ScheduleOptions options, Options 
         private @Nullable Boolean approve;
 
         @Option(names = "--trust", description = "Add this directory to the trust setting in your config.yml")
+        @NotRepeated
         private boolean trust;
 
         @Option(
                 names = {"-y", "--yes"},
                 description = "Do not prompt; approve or trust only if --approve or --trust is given")
+        @NotRepeated
         private boolean yes;
 
         void refuseWithArguments() {
@@ -192,7 +196,7 @@ record ProjectInstall(Environment environment, ScheduleOptions options, Options 
         }
         if (!options.userUnit) {
             Stream.of(
-                            planned.scan().files().stream().map(ScanArguments.Argument.Named::file),
+                            planned.scan().files().stream().map(ScanArguments.Word.Named::file),
                             planned.needs().inputs().of(ScanInputs.Role.values()).stream()
                                     .filter(file -> !planned.scan()
                                             .credentialFiles(planned.schedule().credentials())

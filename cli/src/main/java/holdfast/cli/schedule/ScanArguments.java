@@ -4,6 +4,11 @@ import holdfast.audit.check.CheckRegistry;
 import holdfast.base.problem.Problems;
 import holdfast.base.text.Clean;
 import holdfast.base.text.UnitArgument;
+import holdfast.cli.arguments.Argument;
+import holdfast.cli.arguments.Arguments;
+import holdfast.cli.arguments.DeclaredOption;
+import holdfast.cli.arguments.FileUse;
+import holdfast.cli.arguments.ValueKind;
 import holdfast.cli.console.Commands;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
@@ -34,14 +39,12 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
@@ -51,11 +54,10 @@ import picocli.CommandLine.ParseResult;
  * The arguments of an unattended scan: parsed like those of {@code scan}, with absolute paths, and without anything
  * that would prompt.
  */
-record ScanArguments(List<ScanArguments.Argument> words) {
+record ScanArguments(List<ScanArguments.Word> words) {
 
     private static final String CREDENTIAL = "%d/";
-    private static final Argument VAULT_PASSWORD = new Argument.Credential("", Credentials.VAULT_PASSWORD);
-    private static final Pattern FAILED = Pattern.compile("@[0-9A-Za-z][0-9A-Za-z-]{0,63}\\.failed");
+    private static final Word VAULT_PASSWORD = new Word.Credential("", Credentials.VAULT_PASSWORD);
 
     /** The settings that a scan takes only if it is that of a project. */
     static final List<SettingKey> PROJECT_SETTINGS = List.of(SettingKey.PRIVATE_KEY, SettingKey.STORE);
@@ -64,33 +66,17 @@ record ScanArguments(List<ScanArguments.Argument> words) {
         words = List.copyOf(words);
     }
 
-    /** How the scan uses a file. */
-    enum FileUse {
-        /** An input without secrets. */
-        CONFIGURATION,
-        /** An input without secrets that may have group_vars and host_vars next to it. */
-        INVENTORY,
-        /** A directory of check files, or one such file. */
-        CHECKS,
-        /** An input that no other user should read. */
-        SECRET,
-        /** An output. */
-        REPORT,
-        /** The history database, which is read and written. */
-        STORE
-    }
-
-    /** One command-line argument. */
-    sealed interface Argument {
+    /** One word of the command line. */
+    sealed interface Word {
 
         /** A literal argument. */
-        record Text(String text) implements Argument {}
+        record Text(String text) implements Word {}
 
         /** An absolute file path with a prefix, such as {@code html=}. */
-        record Named(FileUse use, String before, Path file) implements Argument {}
+        record Named(FileUse use, String before, Path file) implements Word {}
 
         /** A credential path with a prefix. */
-        record Credential(String before, String id) implements Argument {}
+        record Credential(String before, String id) implements Word {}
     }
 
     /**
@@ -124,9 +110,12 @@ record ScanArguments(List<ScanArguments.Argument> words) {
             throw new UsageError(
                     "a scan with --help or --version cannot be scheduled; for help on schedule, put --help before --");
         }
-        List<Argument> all = new ArrayList<>();
+        List<Word> all = new ArrayList<>();
+        Arguments typed = Arguments.parse(parsed.commandSpec(), words);
         for (OptionSpec option : new LinkedHashSet<>(parsed.matchedOptions())) {
-            add(all, option);
+            for (Argument argument : typed.only(option.longestName()).all()) {
+                add(all, argument, option.arity().min() == 0);
+            }
         }
         // The timer might find a different Ansible configuration than the one found here.
         InventoryOptions inventory = mixin(parsed, "inventory", InventoryOptions.class);
@@ -147,13 +136,13 @@ record ScanArguments(List<ScanArguments.Argument> words) {
                 && settings.get(SettingKey.POLICY)
                         .filter(setting -> !setting.trusted())
                         .isPresent()) {
-            all.add(new Argument.Text("--untrusted-policy"));
+            all.add(new Word.Text("--untrusted-policy"));
         }
         List<Path> given = parsed.matchedOptionValue(SettingKey.CHECKS_DIR.option(), List.<Path>of());
         for (Path directory : CheckSources.directories(settings, given)) {
-            Argument word = file(FileUse.CHECKS, "", directory.toString());
+            Word word = file(FileUse.CHECKS, "", directory.toString());
             if (!all.contains(word)) {
-                all.add(new Argument.Text(SettingKey.CHECKS_DIR.option()));
+                all.add(new Word.Text(SettingKey.CHECKS_DIR.option()));
                 all.add(word);
             }
         }
@@ -168,21 +157,21 @@ record ScanArguments(List<ScanArguments.Argument> words) {
         } else if (inventory.sources.isEmpty()) {
             // ANSIBLE_INVENTORY is not set for the timer.
             ansible.configuration().inventory().forEach(source -> {
-                all.add(new Argument.Text("-i"));
+                all.add(new Word.Text("-i"));
                 all.add(file(FileUse.INVENTORY, "", source));
             });
         }
         List<String> sources = named.map(Setting::values).orElse(inventory.sources);
         for (SettingKey key : List.of(SettingKey.SERIES, SettingKey.USER)) {
-            Argument option = new Argument.Text(name(parsed.commandSpec().findOption(key.option())));
+            Word option = new Word.Text(declared(parsed, key).name());
             Settings.ofInventory(sources, key)
                     .filter(value -> !all.contains(option))
-                    .ifPresent(value -> all.addAll(List.of(option, new Argument.Text(value))));
+                    .ifPresent(value -> all.addAll(List.of(option, new Word.Text(value))));
         }
         boolean usesSudo = Settings.requestsSudo(sources)
                 || settings.get(SettingKey.BECOME).filter(Setting::isOn).isPresent();
         if (usesSudo && !parsed.hasMatchedOption(SettingKey.BECOME.option())) {
-            all.add(new Argument.Text("-b"));
+            all.add(new Word.Text("-b"));
         }
         if (!parsed.hasMatchedOption(SettingKey.LIMIT.option())) {
             Settings.limitOf(sources.isEmpty() ? ansible.configuration().inventory() : sources)
@@ -190,7 +179,7 @@ record ScanArguments(List<ScanArguments.Argument> words) {
         }
         if (ansible.config == null && !ansible.noConfig) {
             ansible.ownFile().ifPresent(found -> {
-                all.add(new Argument.Text("--ansible-config"));
+                all.add(new Word.Text("--ansible-config"));
                 all.add(file(FileUse.CONFIGURATION, "", found.toString()));
             });
         }
@@ -199,23 +188,23 @@ record ScanArguments(List<ScanArguments.Argument> words) {
 
     /** Returns a copy that reads the vault password and the sudo password from their credentials, if there are any. */
     ScanArguments withPasswords(List<Schedule.Credential> credentials) {
-        List<Argument> all = new ArrayList<>(words);
+        List<Word> all = new ArrayList<>(words);
         if (!has("-K") && credentials.stream().anyMatch(one -> one.id().equals(Credentials.SUDO_PASSWORD))) {
-            all.add(new Argument.Text("-K"));
+            all.add(new Word.Text("-K"));
         }
         if (!all.contains(VAULT_PASSWORD)
                 && credentials.stream().anyMatch(one -> one.id().equals(Credentials.VAULT_PASSWORD))) {
-            all.addAll(List.of(new Argument.Text("--vault-password-file"), VAULT_PASSWORD));
+            all.addAll(List.of(new Word.Text("--vault-password-file"), VAULT_PASSWORD));
         }
         return new ScanArguments(all);
     }
 
     /** Returns a copy that runs inventory plugins with the program and configuration that were found here. */
     ScanArguments withPlugins(Requirements needs) {
-        List<Argument> all = new ArrayList<>(words);
+        List<Word> all = new ArrayList<>(words);
         BiConsumer<String, Path> pin = (option, file) -> {
             if (!has(option)) {
-                all.addAll(List.of(new Argument.Text(option), file(FileUse.CONFIGURATION, "", file.toString())));
+                all.addAll(List.of(new Word.Text(option), file(FileUse.CONFIGURATION, "", file.toString())));
             }
         };
         needs.pluginProgram().ifPresent(program -> {
@@ -227,8 +216,8 @@ record ScanArguments(List<ScanArguments.Argument> words) {
 
     /** Returns the value of the scan's {@code --time-factor}. */
     int timeFactor() {
-        int at = words.lastIndexOf(new Argument.Text(SettingKey.TIME_FACTOR.option()));
-        return at >= 0 && words.get(at + 1) instanceof Argument.Text(var value) ? Integer.parseInt(value) : 1;
+        int at = words.lastIndexOf(new Word.Text(SettingKey.TIME_FACTOR.option()));
+        return at >= 0 && words.get(at + 1) instanceof Word.Text(var value) ? Integer.parseInt(value) : 1;
     }
 
     /** Returns the settings that every scheduled scan takes, besides the inventory. */
@@ -262,9 +251,10 @@ record ScanArguments(List<ScanArguments.Argument> words) {
             return setting.isOn() != values.isEmpty();
         }
         try {
+            DeclaredOption option = declared(parse(Environment.ofProcess(), List.of()), setting.key());
             return setting.values().stream()
-                    .map(value -> switch (word(setting.key().option(), value)) {
-                        case Argument.Named named -> named.before() + named.file();
+                    .map(value -> switch (word(option, value)) {
+                        case Word.Named named -> named.before() + named.file();
                         default -> value;
                     })
                     .toList()
@@ -275,24 +265,31 @@ record ScanArguments(List<ScanArguments.Argument> words) {
         }
     }
 
-    private static void add(List<Argument> all, ParseResult parsed, Setting setting) {
-        String option = setting.key().option();
-        if (setting.key().isSwitch()) {
-            all.addAll(setting.isOn() ? List.of(new Argument.Text(option)) : List.of());
-            return;
+    private static void add(List<Word> all, Argument argument, boolean isValueOptional) {
+        DeclaredOption option = argument.option();
+        if (!option.isInTimer()) {
+            throw refusalOf(option);
         }
-        for (String value : setting.values()) {
-            all.add(new Argument.Text(name(parsed.commandSpec().findOption(option))));
-            all.add(word(option, value));
+        if (isValueOptional) {
+            all.add(new Word.Text(
+                    option.name() + argument.value().map("="::concat).orElse("")));
+        } else {
+            all.addAll(List.of(
+                    new Word.Text(option.name()), word(option, argument.value().orElseThrow())));
         }
     }
 
-    /**
-     * Returns the one-letter name if there is one, else the name shown in the help. Shorter long names are aliases from
-     * other tools.
-     */
-    private static String name(OptionSpec option) {
-        return option.shortestName().startsWith("--") ? option.longestName() : option.shortestName();
+    private static void add(List<Word> all, ParseResult parsed, Setting setting) {
+        if (setting.key().isSwitch()) {
+            all.addAll(setting.isOn() ? List.of(new Word.Text(setting.key().option())) : List.of());
+            return;
+        }
+        DeclaredOption option = declared(parsed, setting.key());
+        setting.values().forEach(value -> all.addAll(List.of(new Word.Text(option.name()), word(option, value))));
+    }
+
+    private static DeclaredOption declared(ParseResult parsed, SettingKey key) {
+        return DeclaredOption.of(parsed.commandSpec().findOption(key.option()));
     }
 
     private static ParseResult parse(Environment environment, List<String> words) {
@@ -312,111 +309,64 @@ record ScanArguments(List<ScanArguments.Argument> words) {
         }
     }
 
-    private static void add(List<Argument> all, OptionSpec option) {
-        String name = name(option);
-        List<String> values = option.originalStringValues();
-        if (option.longestName().equals("--called-as")) {
-            return;
+    private static Word word(DeclaredOption option, String value) {
+        if (option.kind().isSecret(value)) {
+            throw refusalOfSecret(option, value);
         }
-        if (option.typeInfo().isBoolean() || option.typeInfo().isArray()) {
-            int times = option.getValue() instanceof boolean[] each
-                    ? each.length
-                    : Boolean.FALSE.equals(option.getValue()) ? 0 : 1;
-            all.addAll(Collections.nCopies(times, new Argument.Text(name)));
-        } else if (option.arity().min() == 0) {
-            values.forEach(value -> all.add(new Argument.Text(value.isEmpty() ? name : name + "=" + value)));
-        } else {
-            for (String value : values) {
-                all.add(new Argument.Text(name));
-                all.add(word(option.longestName(), value));
-            }
+        if (option.kind() == ValueKind.CHANNEL && value.startsWith("command=")) {
+            requireAbsoluteProgram(value);
         }
+        if (option.kind() == ValueKind.REPORT) {
+            ReportFile report = ReportFile.parse(value);
+            return file(
+                    FileUse.REPORT, report.format().label() + "=", report.file().toString());
+        }
+        return option.kind()
+                .fileIn(value)
+                .map(file -> file(file.use(), file.prefix(), file.path()))
+                .orElse(new Word.Text(value));
     }
 
-    private static Argument word(String option, String value) {
-        return switch (option) {
-            case "--inventory" -> value.contains(",") ? new Argument.Text(value) : file(FileUse.INVENTORY, "", value);
-            case "--policy",
-                    "--project-known-hosts",
-                    "--ssh-config",
-                    "--notify-ca",
-                    "--ansible-config",
-                    "--vulnerability-data" -> file(FileUse.CONFIGURATION, "", value);
-            case "--private-key", "--notify-secret", "--notify-password", "--vault-password-file" ->
-                file(FileUse.SECRET, "", value);
-            case "--checks-dir" -> file(FileUse.CHECKS, "", value);
-            case "--extra-vars" -> variables(value);
-            case "--limit" ->
-                value.startsWith("@") && !FAILED.matcher(value).matches()
-                        ? file(FileUse.CONFIGURATION, "@", value.substring(1))
-                        : new Argument.Text(value);
-            case "--since" ->
-                value.contains("/") || value.endsWith(".json")
-                        ? file(FileUse.CONFIGURATION, "", value)
-                        : new Argument.Text(value);
-            case "--store" ->
-                value.startsWith("jdbc:") || value.equals("none")
-                        ? new Argument.Text(value)
-                        : file(FileUse.STORE, "", value);
-            case "--report" -> {
-                ReportFile report = ReportFile.parse(value);
-                yield file(
-                        FileUse.REPORT,
-                        report.format().label() + "=",
-                        report.file().toString());
-            }
-            case "--notify" -> notifyArgument(value);
-            default -> new Argument.Text(value);
-        };
+    /** No message repeats the value. */
+    private static UsageError refusalOfSecret(DeclaredOption option, String value) {
+        if (option.kind() != ValueKind.CHANNEL) {
+            return new UsageError(
+                    "%1$s appears to contain a secret, but unit files are world-readable; put it in a file that only the scan's user can read, and use %1$s @FILE"
+                            .formatted(option.name()));
+        }
+        return new UsageError(
+                value.startsWith("webhook=")
+                        ? "webhook URLs often contain secrets, and unit files are world-readable; put the URL in a file and use --notify webhook=@FILE"
+                        : "--notify command= appears to contain a token or a password, but unit files and manifests are not secret; put it in a file, as in curl -H @FILE");
     }
 
-    private static Argument variables(String value) {
-        if (value.startsWith("@")) {
-            return file(FileUse.CONFIGURATION, "@", value.substring(1));
-        }
-        if (RunOptions.SECRET.matcher(value).find()) {
-            // Do not echo the value.
+    private static void requireAbsoluteProgram(String channel) {
+        String program = channel.substring("command=".length()).strip().split("\\s", 2)[0];
+        if (program.contains("/") && !program.startsWith("/")) {
             throw new UsageError(
-                    "-e appears to contain a secret, but unit files are world-readable; put it in a file that only the scan's user can read, and use -e @FILE");
+                    "--notify command=%s is a relative path, but the scheduled scan runs in another directory; use an absolute path"
+                            .formatted(program));
         }
-        return new Argument.Text(value);
     }
 
-    /** A secret that is written out, and not read from a variable or a file. */
-    private static final Pattern SECRET_IN_COMMAND =
-            Pattern.compile("(?i)\\b(?:bearer +|basic +|token=)[\\w.~+/-]{8}| (?:-u|--user) +['\"]?[\\w.@-]*:\\w");
-
-    private static Argument notifyArgument(String value) {
-        if (value.startsWith("webhook=@")) {
-            return file(FileUse.SECRET, "webhook=@", value.substring("webhook=@".length()));
+    private static UsageError refusalOf(DeclaredOption option) {
+        if (option.isNamed("--ask-pass")) {
+            return new UsageError("a scheduled scan cannot prompt for a password (-k); use an SSH key");
         }
-        if (value.startsWith("webhook=")) {
-            throw new UsageError(
-                    "webhook URLs often contain secrets, and unit files are world-readable; put the URL in a file and use --notify webhook=@FILE");
+        if (option.isNamed("--ask-vault-pass") || option.isNamed("--vault-id")) {
+            return new UsageError(
+                    "a scheduled scan takes the vault password from a file; replace --ask-vault-pass and --vault-id with --credential %s=FILE before the --, or --encrypted-credential for a system unit"
+                            .formatted(Credentials.VAULT_PASSWORD));
         }
-        if (value.startsWith("command=") && SECRET_IN_COMMAND.matcher(value).find()) {
-            // Do not echo the value.
-            throw new UsageError(
-                    "--notify command= appears to contain a token or a password, but unit files and manifests are not secret; put it in a file, as in curl -H @FILE");
-        }
-        if (value.startsWith("command=")) {
-            String program = value.substring("command=".length()).strip().split("\\s", 2)[0];
-            if (program.contains("/") && !program.startsWith("/")) {
-                throw new UsageError(
-                        "--notify command=%s is a relative path, but the scheduled scan runs in another directory; use an absolute path"
-                                .formatted(program));
-            }
-        }
-        return new Argument.Text(value);
+        return new UsageError("a scheduled scan cannot use %s; omit it".formatted(option.name()));
     }
 
-    private static Argument file(FileUse use, String before, String value) {
+    private static Word file(FileUse use, String before, String value) {
         if (value.startsWith(CREDENTIAL)) {
-            return new Argument.Credential(before, value.substring(CREDENTIAL.length()));
+            return new Word.Credential(before, value.substring(CREDENTIAL.length()));
         }
         try {
-            return new Argument.Named(
-                    use, before, Path.of(value).toAbsolutePath().normalize());
+            return new Word.Named(use, before, Path.of(value).toAbsolutePath().normalize());
         } catch (InvalidPathException e) {
             throw new UsageError("'%s' is not a valid path".formatted(Clean.line(value, 200)));
         }
@@ -426,7 +376,7 @@ record ScanArguments(List<ScanArguments.Argument> words) {
 
     /** Returns the arguments for a unit file. */
     List<UnitArgument> forUnit() {
-        return mapped(Argument.Named::file);
+        return mapped(Word.Named::file);
     }
 
     /**
@@ -434,29 +384,29 @@ record ScanArguments(List<ScanArguments.Argument> words) {
      *
      * @throws IllegalArgumentException for an argument that a unit cannot contain
      */
-    List<UnitArgument> mapped(Function<Argument.Named, Path> names) {
+    List<UnitArgument> mapped(Function<Word.Named, Path> names) {
         return words.stream()
                 .map(word -> switch (word) {
-                    case Argument.Text(String text) -> new UnitArgument(text);
-                    case Argument.Named named -> new UnitArgument(named.before() + names.apply(named));
-                    case Argument.Credential(String before, String id) -> new UnitArgument(before, Optional.of(id));
+                    case Word.Text(String text) -> new UnitArgument(text);
+                    case Word.Named named -> new UnitArgument(named.before() + names.apply(named));
+                    case Word.Credential(String before, String id) -> new UnitArgument(before, Optional.of(id));
                 })
                 .toList();
     }
 
     /** Returns a copy that names each check file instead of its directory. */
     ScanArguments withSingleCheckFiles() {
-        List<Argument> all = new ArrayList<>();
-        for (Argument word : words) {
-            if (word instanceof Argument.Named named && named.use() == FileUse.CHECKS) {
+        List<Word> all = new ArrayList<>();
+        for (Word word : words) {
+            if (word instanceof Word.Named named && named.use() == FileUse.CHECKS) {
                 all.removeLast();
             } else {
                 all.add(word);
             }
         }
         for (Path file : checkFiles()) {
-            all.add(new Argument.Text(SettingKey.CHECKS_DIR.option()));
-            all.add(new Argument.Named(FileUse.CHECKS, "", file));
+            all.add(new Word.Text(SettingKey.CHECKS_DIR.option()));
+            all.add(new Word.Named(FileUse.CHECKS, "", file));
         }
         return new ScanArguments(all);
     }
@@ -466,17 +416,17 @@ record ScanArguments(List<ScanArguments.Argument> words) {
         return new CheckFiles(
                         files().stream()
                                 .filter(file -> file.use() == FileUse.CHECKS)
-                                .map(Argument.Named::file)
+                                .map(Word.Named::file)
                                 .toList(),
                         new Problems())
                 .files();
     }
 
     /** Returns the files that the arguments refer to. */
-    List<Argument.Named> files() {
+    List<Word.Named> files() {
         return words.stream()
-                .filter(Argument.Named.class::isInstance)
-                .map(Argument.Named.class::cast)
+                .filter(Word.Named.class::isInstance)
+                .map(Word.Named.class::cast)
                 .toList();
     }
 
@@ -484,7 +434,7 @@ record ScanArguments(List<ScanArguments.Argument> words) {
     List<Path> credentialFiles(List<Schedule.Credential> credentials) {
         return credentials.stream()
                 .filter(one -> words.stream()
-                        .anyMatch(word -> word instanceof Argument.Credential used
+                        .anyMatch(word -> word instanceof Word.Credential used
                                 && used.id().equals(one.id())))
                 .map(Schedule.Credential::file)
                 .toList();
@@ -492,7 +442,7 @@ record ScanArguments(List<ScanArguments.Argument> words) {
 
     /** Whether the arguments include an option. */
     boolean has(String option) {
-        return words.contains(new Argument.Text(option));
+        return words.contains(new Word.Text(option));
     }
 
     /** Whether the arguments specify an SSH configuration. */
@@ -509,21 +459,13 @@ record ScanArguments(List<ScanArguments.Argument> words) {
      * @throws holdfast.base.problem.ProblemsException for errors in the inventory and policy
      */
     Requirements check(Environment environment, List<Schedule.Credential> credentials) {
-        if (has("-k")) {
-            throw new UsageError("a scheduled scan cannot prompt for a password (-k); use an SSH key");
-        }
-        if (has("--ask-vault-password") || has("--vault-id")) {
-            throw new UsageError(
-                    "a scheduled scan takes the vault password from a file; replace --ask-vault-pass and --vault-id with --credential %s=FILE before the --, or --encrypted-credential for a system unit"
-                            .formatted(Credentials.VAULT_PASSWORD));
-        }
         if (has("-K") && credentials.stream().noneMatch(one -> one.id().equals(Credentials.SUDO_PASSWORD))) {
             throw new UsageError(
                     "a scheduled scan cannot prompt for the sudo password (-K); pass it with --credential %s=FILE, or --encrypted-credential for a system unit, or use -b with passwordless sudo"
                             .formatted(Credentials.SUDO_PASSWORD));
         }
-        for (Argument word : words) {
-            if (word instanceof Argument.Credential(String before, String id)
+        for (Word word : words) {
+            if (word instanceof Word.Credential(String before, String id)
                     && credentials.stream().noneMatch(one -> one.id().equals(id))) {
                 throw new UsageError("%s%%d/%s: no such credential; add --credential %s=FILE"
                         .formatted(before, Clean.line(id, 60), Clean.line(id, 60)));
@@ -625,11 +567,11 @@ record ScanArguments(List<ScanArguments.Argument> words) {
      */
     private List<String> forValidation(List<Schedule.Credential> credentials) {
         List<String> forValidation = new ArrayList<>();
-        for (Argument word : words) {
+        for (Word word : words) {
             switch (word) {
-                case Argument.Text(String text) -> forValidation.add(text);
-                case Argument.Named named -> forValidation.add(named.before() + named.file());
-                case Argument.Credential(String before, String id) -> {
+                case Word.Text(String text) -> forValidation.add(text);
+                case Word.Named named -> forValidation.add(named.before() + named.file());
+                case Word.Credential(String before, String id) -> {
                     Optional<Path> plain = credentials.stream()
                             .filter(one -> one.id().equals(id) && !one.encrypted())
                             .map(Schedule.Credential::file)

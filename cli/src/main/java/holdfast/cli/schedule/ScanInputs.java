@@ -1,5 +1,6 @@
 package holdfast.cli.schedule;
 
+import holdfast.cli.arguments.FileUse;
 import holdfast.cli.console.Notices;
 import holdfast.cli.options.SshOptionGroup;
 import holdfast.cli.settings.SettingKey;
@@ -81,7 +82,7 @@ record ScanInputs(Set<Input> all, Set<String> hostsWithoutUser) {
         List<Path> withVariables =
                 new ArrayList<>(scan.inventory().ansible.ownFile().stream().toList());
         arguments.files().stream()
-                .filter(file -> file.use() == ScanArguments.FileUse.INVENTORY)
+                .filter(file -> file.use() == FileUse.INVENTORY)
                 .forEach(file -> withVariables.add(file.file()));
         for (Path file : withVariables) {
             Stream.of("group_vars", "host_vars")
@@ -94,8 +95,8 @@ record ScanInputs(Set<Input> all, Set<String> hostsWithoutUser) {
                     .map(AnsibleConfig.VaultId::file)
                     .forEach(file -> inputs.add(file, Role.VAULT_PASSWORD));
         }
-        for (ScanArguments.Argument word : arguments.words()) {
-            if (word instanceof ScanArguments.Argument.Text(String text) && text.startsWith("jdbc:")) {
+        for (ScanArguments.Word word : arguments.words()) {
+            if (word instanceof ScanArguments.Word.Text(String text) && text.startsWith("jdbc:")) {
                 DATABASE_FILE
                         .matcher(text)
                         .results()

@@ -1,6 +1,7 @@
 package holdfast.cli.schedule;
 
 import holdfast.base.problem.ExitCode;
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.OutputFile;
 import holdfast.cli.console.ProgramName;
@@ -65,6 +66,7 @@ final class ScheduleInstallCommand implements Callable<Integer> {
             names = "--force",
             description =
                     "Overwrite units that were edited manually, were not written by holdfast, or have a different scan or schedule; also skip the history and sendmail checks")
+    @NotRepeated
     private boolean force;
 
     private final Environment environment;

@@ -3,6 +3,8 @@ package holdfast.cli.schedule;
 import holdfast.base.text.Reasons;
 import holdfast.base.text.UnitArgument;
 import holdfast.base.text.UserName;
+import holdfast.cli.arguments.FileUse;
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Operator;
 import holdfast.cli.console.Terminal;
@@ -44,6 +46,7 @@ final class ScheduleOptions {
             names = "--name",
             paramLabel = "NAME",
             description = "Schedule name; the units are named holdfast-NAME (default: ${DEFAULT-VALUE})")
+    @NotRepeated
     String name = "scan";
 
     @Option(
@@ -51,6 +54,7 @@ final class ScheduleOptions {
             paramLabel = "WHEN",
             description =
                     "When to run: hourly, daily, weekly, monthly, HH:MM, 'Mon HH:MM', or any systemd.time(7) calendar event (default: ${DEFAULT-VALUE})")
+    @NotRepeated
     private String when = "daily";
 
     @Option(
@@ -59,6 +63,7 @@ final class ScheduleOptions {
             description = "Maximum random start delay, such as 90s, 30m or 2h (default: ${DEFAULT-VALUE})",
             defaultValue = "30m",
             converter = DurationConverter.class)
+    @NotRepeated
     private Duration delay = Duration.ofMinutes(30);
 
     @Option(
@@ -67,6 +72,7 @@ final class ScheduleOptions {
             description =
                     "Stop a scan that runs longer than this (default: 2h, multiplied by the scan's --time-factor)",
             converter = DurationConverter.class)
+    @NotRepeated
     private @Nullable Duration limit;
 
     @Option(
@@ -74,10 +80,12 @@ final class ScheduleOptions {
             paramLabel = "USER",
             description =
                     "Run the scan as this user (default: the current user, or a systemd dynamic user if scan arguments are given)")
+    @NotRepeated
     @Nullable
     private String user;
 
     @Option(names = "--user-unit", description = "Use a systemd user unit instead of a system unit")
+    @NotRepeated
     boolean userUnit;
 
     @Option(
@@ -85,15 +93,18 @@ final class ScheduleOptions {
             paramLabel = "NAME=FILE",
             description =
                     "Pass FILE to the scan as a credential, available as %%d/NAME in its arguments. Special names: holdfast.passphrase (SSH key), holdfast.sudo-password (-K), holdfast.vault-password (Ansible Vault), pgpass (PostgreSQL) (repeatable)")
+    @NotRepeated
     private List<String> credentials = new ArrayList<>();
 
     @Option(
             names = "--encrypted-credential",
             paramLabel = "NAME=FILE",
             description = "Like --credential, for a file created by systemd-creds encrypt (repeatable)")
+    @NotRepeated
     private List<String> encrypted = new ArrayList<>();
 
     @Option(names = "--agent-socket", paramLabel = "PATH", description = "Socket of an SSH agent that holds the keys")
+    @NotRepeated
     @Nullable
     private Path agent;
 
@@ -101,6 +112,7 @@ final class ScheduleOptions {
             names = "--program",
             paramLabel = "FILE",
             description = "Path of the holdfast launcher (default: the one now running)")
+    @NotRepeated
     @Nullable
     private Path program;
 
@@ -265,8 +277,8 @@ final class ScheduleOptions {
 
     private static Stream<Path> writes(ScanArguments scan) {
         return scan.files().stream()
-                .filter(file -> file.use() == ScanArguments.FileUse.REPORT || file.use() == ScanArguments.FileUse.STORE)
-                .map(ScanArguments.Argument.Named::file);
+                .filter(file -> file.use() == FileUse.REPORT || file.use() == FileUse.STORE)
+                .map(ScanArguments.Word.Named::file);
     }
 
     /** Redirects outputs below the fix state directory to the schedule's own directory. Inputs are unchanged. */
@@ -342,7 +354,7 @@ final class ScheduleOptions {
         schedule.javaHome()
                 .flatMap(home -> who.reading(home.resolve("bin/java")))
                 .ifPresent(errors::add);
-        for (ScanArguments.Argument.Named file : planned.scan().files()) {
+        for (ScanArguments.Word.Named file : planned.scan().files()) {
             switch (file.use()) {
                 case CONFIGURATION, INVENTORY -> readable(who, file.file(), errors);
                 case CHECKS -> who.reading(file.file()).ifPresent(errors::add);
@@ -467,7 +479,7 @@ final class ScheduleOptions {
         return !scan.has("--notify-smtp") && scan.words().stream().anyMatch(ScheduleOptions::isMail);
     }
 
-    private static boolean isMail(ScanArguments.Argument word) {
-        return word instanceof ScanArguments.Argument.Text(String text) && text.startsWith("mail=");
+    private static boolean isMail(ScanArguments.Word word) {
+        return word instanceof ScanArguments.Word.Text(String text) && text.startsWith("mail=");
     }
 }

@@ -2,6 +2,7 @@ package holdfast.cli.schedule;
 
 import holdfast.base.problem.ExitCode;
 import holdfast.base.template.Templates;
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Terminal;
@@ -47,6 +48,7 @@ final class SchedulePrintCommand implements Callable<Integer> {
             description = "Output format: systemd, cron or kubernetes (default: ${DEFAULT-VALUE})",
             converter = Formats.class,
             completionCandidates = Formats.class)
+    @NotRepeated
     private String format = "systemd";
 
     @Mixin

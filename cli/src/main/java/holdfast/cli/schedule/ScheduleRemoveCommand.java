@@ -1,6 +1,7 @@
 package holdfast.cli.schedule;
 
 import holdfast.base.problem.ExitCode;
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
@@ -36,9 +37,11 @@ final class ScheduleRemoveCommand implements Callable<Integer> {
     private String name = "scan";
 
     @Option(names = "--user-unit", description = "Remove a systemd user unit instead of a system unit")
+    @NotRepeated
     private boolean userUnit;
 
     @Option(names = "--force", description = "Also remove units that were edited manually or not written by holdfast")
+    @NotRepeated
     private boolean force;
 
     private final Environment environment;

@@ -3,6 +3,7 @@ package holdfast.cli.schedule;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.problem.ProblemsException;
 import holdfast.base.text.Clean;
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
@@ -39,6 +40,7 @@ final class ScheduleStatusCommand implements Callable<Integer> {
     private String name;
 
     @Option(names = "--user-unit", description = "Show systemd user units instead of system units")
+    @NotRepeated
     private boolean userUnit;
 
     private final Environment environment;

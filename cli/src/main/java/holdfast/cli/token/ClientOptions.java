@@ -1,5 +1,6 @@
 package holdfast.cli.token;
 
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.UsageError;
 import holdfast.model.access.Principal;
 import holdfast.operation.token.ClientDiagnosis;
@@ -30,6 +31,7 @@ final class ClientOptions {
             names = "--from-here",
             description =
                     "Also test DNS, TCP, TLS and the clock from this machine to each member, and show the header to send")
+    @NotRepeated
     boolean fromHere;
 
     @Option(
@@ -37,6 +39,7 @@ final class ClientOptions {
             paramLabel = "URL",
             description =
                     "With --from-here: test only this address, such as https://pve.example.com:8006, without an inventory or SSH")
+    @NotRepeated
     @Nullable
     private String url;
 
@@ -44,6 +47,7 @@ final class ClientOptions {
             names = "--ca-file",
             paramLabel = "FILE",
             description = "With --from-here: also trust the CA certificates in this PEM file")
+    @NotRepeated
     @Nullable
     private Path caFile;
 

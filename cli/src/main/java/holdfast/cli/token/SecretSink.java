@@ -1,6 +1,7 @@
 package holdfast.cli.token;
 
 import holdfast.base.process.Subprocess;
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.model.access.Principal;
@@ -35,6 +36,7 @@ final class SecretSink {
             names = "--secret-file",
             paramLabel = "FILE",
             description = "Write the secret to a new file that only you can read")
+    @NotRepeated
     @Nullable
     private Path file;
 
@@ -43,6 +45,7 @@ final class SecretSink {
             paramLabel = "COMMAND",
             description =
                     "Pipe the secret to a command, such as 'vault kv put secret/ci value=-'; HOLDFAST_TOKEN is set to the token ID")
+    @NotRepeated
     @Nullable
     private String command;
 
@@ -50,6 +53,7 @@ final class SecretSink {
             names = "--secret-dir",
             paramLabel = "DIR",
             description = "Write the secret to a new file in this directory, named after the token")
+    @NotRepeated
     @Nullable
     private Path directory;
 

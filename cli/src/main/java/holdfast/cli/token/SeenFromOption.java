@@ -4,6 +4,7 @@ import holdfast.audit.poll.AccessPoll;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.InvalidOptionValueException;
 import holdfast.model.access.Principal;
 import holdfast.operation.token.SeenFrom;
@@ -31,6 +32,7 @@ final class SeenFromOption {
             paramLabel = "ADDRESS",
             description = "Select the tokens that were used from this IP address or network",
             converter = Network.class)
+    @NotRepeated
     private @Nullable Cidr source;
 
     boolean isGiven() {

@@ -5,6 +5,7 @@ import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
 import holdfast.cli.access.AclPath;
 import holdfast.cli.access.PrivilegeName;
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
@@ -77,6 +78,7 @@ final class TokenCreateCommand implements Callable<Integer> {
             names = "--with-user",
             description =
                     "Also create the user if it is missing, and give it the same roles; shows a plan and prompts first")
+    @NotRepeated
     private boolean withUser;
 
     @Option(
@@ -86,9 +88,11 @@ final class TokenCreateCommand implements Callable<Integer> {
             description = "With --with-user: create a role with these privileges and assign it on --path",
             converter = PrivilegeName.class,
             completionCandidates = PrivilegeName.class)
+    @NotRepeated
     private List<String> privileges = new ArrayList<>();
 
     @Option(names = "--role", paramLabel = "ROLE", description = "Role to assign on --path (repeatable)")
+    @NotRepeated
     private List<String> roles = new ArrayList<>();
 
     @Option(
@@ -96,9 +100,11 @@ final class TokenCreateCommand implements Callable<Integer> {
             paramLabel = "PATH",
             description = "ACL path on which to assign the roles (repeatable)",
             converter = AclPath.class)
+    @NotRepeated
     private List<String> paths = new ArrayList<>();
 
     @Option(names = "--no-propagate", description = "Do not propagate the roles below their paths")
+    @NotRepeated
     private boolean noPropagate;
 
     @Option(
@@ -106,6 +112,7 @@ final class TokenCreateCommand implements Callable<Integer> {
             paramLabel = "DAYS|DATE|never",
             description =
                     "Expiry: a lifetime such as 90d, a last valid day such as 2027-01-31, or never (default: access.token_max_days, limited by the cluster's token-policy)")
+    @NotRepeated
     @Nullable
     private String expires;
 
@@ -114,15 +121,18 @@ final class TokenCreateCommand implements Callable<Integer> {
             paramLabel = "TEXT",
             required = true,
             description = "Person or team responsible for the token")
+    @NotRepeated
     private String owner = "";
 
     @Option(names = "--purpose", paramLabel = "TEXT", required = true, description = "Purpose of the token")
+    @NotRepeated
     private String purpose = "";
 
     @Option(
             names = "--no-privilege-separation",
             description =
                     "Give the token all of its user's permissions (not recommended; cannot be combined with --role)")
+    @NotRepeated
     private boolean noPrivilegeSeparation;
 
     @Mixin

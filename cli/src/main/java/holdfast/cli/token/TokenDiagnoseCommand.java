@@ -5,6 +5,7 @@ import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Reasons;
 import holdfast.cli.access.AclPath;
 import holdfast.cli.access.PrivilegeName;
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
@@ -73,6 +74,7 @@ final class TokenDiagnoseCommand implements Callable<Integer> {
             description = "Privilege that the token should have, such as VM.PowerMgmt",
             converter = PrivilegeName.class,
             completionCandidates = PrivilegeName.class)
+    @NotRepeated
     @Nullable
     private String privilege;
 
@@ -81,6 +83,7 @@ final class TokenDiagnoseCommand implements Callable<Integer> {
             paramLabel = "PATH",
             description = "ACL path to check, such as /vms/100",
             converter = AclPath.class)
+    @NotRepeated
     @Nullable
     private String path;
 
@@ -89,6 +92,7 @@ final class TokenDiagnoseCommand implements Callable<Integer> {
             paramLabel = "FILE",
             description =
                     "Also make a real request with the secret in this file (- for standard input); the secret is not stored")
+    @NotRepeated
     @Nullable
     private String secretFrom;
 

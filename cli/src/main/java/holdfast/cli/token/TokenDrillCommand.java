@@ -2,6 +2,7 @@ package holdfast.cli.token;
 
 import holdfast.audit.poll.AccessPoll;
 import holdfast.base.problem.ExitCode;
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.UsageError;
 import holdfast.model.access.Principal;
@@ -60,6 +61,7 @@ final class TokenDrillCommand implements Callable<Integer> {
             paramLabel = "USER@REALM",
             description =
                     "User that owns the temporary token; the token inherits none of its permissions (default: ${DEFAULT-VALUE})")
+    @NotRepeated
     private String user = "root@pam";
 
     @Mixin

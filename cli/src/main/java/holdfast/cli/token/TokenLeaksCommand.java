@@ -4,9 +4,9 @@ import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
+import holdfast.cli.arguments.Arguments;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.options.RunOptions;
 import holdfast.operation.token.Leaks;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -131,7 +131,11 @@ final class TokenLeaksCommand implements Callable<Integer> {
                 places(view, leak);
                 view.next("revoke the token:");
                 view.command("holdfast token revoke " + Shell.quote(match.token())
-                        + RunOptions.targetOptions(spec, !lookup.hasSeveralClusters())
+                        + Arguments.typed(spec)
+                                .targets()
+                                .filter(one -> !(lookup.hasSeveralClusters()
+                                        && one.option().isNamed("--limit")))
+                                .quoted()
                         + (lookup.hasSeveralClusters() ? " -l " + Shell.word(String.join(",", match.members())) : ""));
             }
         }

@@ -3,6 +3,7 @@ package holdfast.cli.token;
 import holdfast.audit.poll.AccessPoll;
 import holdfast.audit.poll.ActivityPoll;
 import holdfast.base.problem.ExitCode;
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.DurationConverter;
@@ -57,6 +58,7 @@ final class TokenNarrowCommand implements Callable<Integer> {
             defaultValue = "7d",
             converter = DurationConverter.class,
             description = "Period to cover, such as 24h or 7d (default: ${DEFAULT-VALUE})")
+    @NotRepeated
     private Duration since = Duration.ofDays(7);
 
     @Mixin

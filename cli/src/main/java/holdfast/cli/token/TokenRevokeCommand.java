@@ -4,6 +4,7 @@ import holdfast.audit.poll.AccessPoll;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
 import holdfast.cli.access.ImpactView;
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
@@ -83,6 +84,7 @@ final class TokenRevokeCommand implements Callable<Integer> {
     @Option(
             names = {"-C", "--check"},
             description = "Show what would be revoked, and change nothing")
+    @NotRepeated
     private boolean check;
 
     @Option(
@@ -91,11 +93,13 @@ final class TokenRevokeCommand implements Callable<Integer> {
             description =
                     "Time to watch the access log afterward, such as 30s or 10m; 0 disables watching (default: 15s)",
             converter = DurationConverter.OfWaiting.class)
+    @NotRepeated
     private Duration watch = Duration.ofSeconds(15);
 
     @Option(
             names = {"-y", "--yes"},
             description = "Do not prompt for confirmation")
+    @NotRepeated
     private boolean yes;
 
     @Mixin

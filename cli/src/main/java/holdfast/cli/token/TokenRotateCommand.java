@@ -4,11 +4,12 @@ import holdfast.audit.poll.AccessPoll;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
+import holdfast.cli.arguments.Arguments;
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.operation.ConfirmOptions;
-import holdfast.cli.options.RunOptions;
 import holdfast.model.access.AccessList;
 import holdfast.model.access.ClusterAccess;
 import holdfast.model.access.Principal;
@@ -79,12 +80,14 @@ final class TokenRotateCommand implements Callable<Integer> {
             names = "--due",
             description =
                     "Rotate every token whose secret has reached its rotate_days or access.token_rotation_days; shows a plan and prompts first")
+    @NotRepeated
     private boolean due;
 
     @Option(
             names = "--finish",
             description =
                     "Revoke the old token now, regardless of the access log; prompts in a terminal if the log shows no use of the new token")
+    @NotRepeated
     private boolean finish;
 
     @Option(
@@ -92,6 +95,7 @@ final class TokenRotateCommand implements Callable<Integer> {
             paramLabel = "DAYS|DATE|never",
             description =
                     "Expiry of the new token: 90d, 2027-01-31 or never (default: the old token's lifetime, limited by access.token_max_days and the cluster's token-policy)")
+    @NotRepeated
     @Nullable
     private String expires;
 
@@ -319,14 +323,17 @@ final class TokenRotateCommand implements Callable<Integer> {
             if (due) {
                 view.next("repeat this command later, or revoke it anyway:");
                 view.command("holdfast token rotate %s --finish%s"
-                        .formatted(Shell.quote(old.id()), RunOptions.targetOptions(spec, true)));
+                        .formatted(
+                                Shell.quote(old.id()),
+                                Arguments.typed(spec).targets().quoted()));
             } else {
                 view.next("repeat this command later, or add --finish to revoke %s anyway".formatted(old.id()));
             }
             // The run that created it may have been interrupted before the secret was delivered.
             view.next("if you never received the secret of %s, do not finish; revoke it, then rotate again:"
                     .formatted(successor.id()));
-            view.command("holdfast token revoke " + Shell.quote(successor.id()) + RunOptions.targetOptions(spec, true));
+            view.command("holdfast token revoke " + Shell.quote(successor.id())
+                    + Arguments.typed(spec).targets().quoted());
             return ExitCode.NEGATIVE;
         }
         boolean isUsed = cluster.logs(calls)

@@ -2,6 +2,7 @@ package holdfast.cli.token;
 
 import holdfast.audit.poll.AccessPoll;
 import holdfast.base.problem.ExitCode;
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.FormatOption;
 import holdfast.model.access.Principal;
@@ -48,6 +49,7 @@ final class TokenTraceCommand implements Callable<Integer> {
             names = "--last",
             paramLabel = "N",
             description = "Show the last N requests and tasks (default: ${DEFAULT-VALUE})")
+    @NotRepeated
     private int last = 30;
 
     @Mixin

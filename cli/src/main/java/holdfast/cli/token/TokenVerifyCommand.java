@@ -2,6 +2,7 @@ package holdfast.cli.token;
 
 import holdfast.audit.poll.AccessPoll;
 import holdfast.base.problem.ExitCode;
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.model.access.Permissions;
 import holdfast.model.access.Principal;
 import holdfast.model.access.UserConfig;
@@ -53,6 +54,7 @@ final class TokenVerifyCommand implements Callable<Integer> {
             paramLabel = "FILE",
             required = true,
             description = "File that contains the secret (- for standard input); the secret is not stored")
+    @NotRepeated
     private String secretFrom = "";
 
     @Mixin

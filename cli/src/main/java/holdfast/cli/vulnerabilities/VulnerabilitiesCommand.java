@@ -2,6 +2,8 @@ package holdfast.cli.vulnerabilities;
 
 import holdfast.audit.scan.NodeReader;
 import holdfast.base.problem.ExitCode;
+import holdfast.cli.arguments.Arguments;
+import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.ProgramName;
@@ -11,7 +13,6 @@ import holdfast.cli.options.CheckSources;
 import holdfast.cli.options.ForksOption;
 import holdfast.cli.options.FormatOption;
 import holdfast.cli.options.InventoryOptions;
-import holdfast.cli.options.RunOptions;
 import holdfast.cli.options.ScreenOptions;
 import holdfast.cli.options.SshOptionGroup;
 import holdfast.cli.options.VulnerabilityOptions;
@@ -73,6 +74,7 @@ public final class VulnerabilitiesCommand implements Callable<Integer> {
     @Option(
             names = {"-v", "--verbose"},
             description = "List all nodes, vulnerabilities and packages that are not covered")
+    @NotRepeated
     private boolean verbose;
 
     @Mixin
@@ -155,7 +157,7 @@ public final class VulnerabilitiesCommand implements Callable<Integer> {
             new ExposureView(screen, fleet, verbose)
                     .show(ProgramName.asTyped() + " maintain --upgrade "
                             + (fleet.needsReboot ? "--reboot if-needed" : "--in-place")
-                            + RunOptions.targetOptions(spec, true));
+                            + Arguments.typed(spec).targets().quoted());
         }
         return screen.out().checkError() ? ExitCode.INCOMPLETE : fleet.exitCode();
     }

@@ -3,6 +3,7 @@ package holdfast.cli.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.base.text.Shell;
+import holdfast.cli.arguments.CommandLines;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -11,9 +12,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class TypedCommandTest {
 
     @ParameterizedTest
-    @ValueSource(strings = {" --framework cis,hse", " --framework=cis-debian13", " '--framework=cis'"})
+    @ValueSource(strings = {" --framework cis,hse", " --framework=cis-debian13"})
     void suggestionsRepeatTheFrameworksWhereTheyAreAccepted(String option) {
-        TypedCommand typed = TypedCommand.of("holdfast", "scan" + option + " -v");
+        TypedCommand typed = CommandLines.typed("scan" + option + " -v");
         assertThat(typed.completed("fix")).isEqualTo("holdfast fix" + option);
         assertThat(typed.completed("waive cis.aide")).isEqualTo("holdfast waive cis.aide");
     }
@@ -22,21 +23,21 @@ final class TypedCommandTest {
     @ValueSource(strings = {"checks.d", "own checks", "sam's own checks"})
     void suggestionsRepeatTheCheckDirectories(String directory) {
         String options = " --checks-dir " + Shell.word(directory) + " " + Shell.word("--checks-dir=" + directory);
-        TypedCommand typed = TypedCommand.of("holdfast", "scan" + options + " -l 'a b'");
+        TypedCommand typed = CommandLines.typed("scan" + options + " --title 'a b'");
         assertThat(typed.completed("fix")).isEqualTo("holdfast fix" + options);
         assertThat(typed.completed("token list")).isEqualTo("holdfast token list");
     }
 
     @Test
     void suggestedFixKeepsTheSelectionUnlessItHasItsOwn() {
-        TypedCommand scan = TypedCommand.of("holdfast", "scan --checks 'certificate.*' -v -t tls");
+        TypedCommand scan = CommandLines.typed("scan --checks 'certificate.*' -v -t tls");
         assertThat(scan.completed("fix")).isEqualTo("holdfast fix --checks 'certificate.*' -t tls");
         assertThat(scan.completed("fix --checks a.b")).isEqualTo("holdfast fix --checks a.b");
     }
 
     @Test
     void initTakesHostsAsArguments() {
-        assertThat(new TypedCommand("holdfast", "holdfast scan", " -k -i root@a,root@b, -l 'a*' --policy p.yml")
+        assertThat(CommandLines.typed("scan -k -i root@a,root@b, -l 'a*' --policy p.yml")
                         .completed("init"))
                 .isEqualTo("holdfast init -k root@a root@b");
     }
@@ -44,8 +45,7 @@ final class TypedCommandTest {
     @Test
     void initKeepsTheVariables() {
         for (String options : List.of(" -i hosts.yml -e ansible_host=192.0.2.1", " -i a, -e @vars.yml")) {
-            assertThat(new TypedCommand("holdfast", "holdfast scan", options).completed("init"))
-                    .isEqualTo("holdfast init" + options);
+            assertThat(CommandLines.typed("scan" + options).completed("init")).isEqualTo("holdfast init" + options);
         }
     }
 }

@@ -2,17 +2,22 @@ package holdfast.cli.fix;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.cli.console.Environment;
+import holdfast.cli.arguments.CommandLines;
+import holdfast.cli.arguments.JournalOptions;
+import holdfast.cli.arguments.Repeated;
 import holdfast.cli.options.InventoryOptions;
-import holdfast.cli.options.SshOptionGroup;
 import holdfast.operation.journal.Entry;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine.Model.CommandSpec;
 
 /** The options that undo recovers from journals that contain only the typed arguments. */
 final class RecordedOptionsTest {
@@ -36,66 +41,67 @@ final class RecordedOptionsTest {
                 Optional.empty());
     }
 
-    @Test
-    void optionsAreRecoveredFromNestedGroupsOfTokenSubcommand() {
-        SshOptionGroup ssh = new SshOptionGroup(Environment.ofProcess());
-        InventoryOptions inventory = new InventoryOptions(Environment.ofProcess());
-        RecordedOptions former = RecordedOptions.of(typed(
-                "/srv/ops/sites/north.yml",
-                "token",
-                "create",
-                "backup@pve!nightly",
-                "-i",
-                "sites/north.yml",
-                "-F",
-                "ways/north",
-                "--private-key",
-                "/srv/keys/ops",
-                "-u",
-                "ops",
-                "-b",
-                "--policy",
-                "north-policy.yml",
-                "-e",
-                "@vars.yml",
-                "--role",
-                "PVEAuditor",
-                "--path",
-                "/vms",
-                "--owner",
-                "maria",
-                "--purpose",
-                "backup",
-                "--secret-file",
-                "secret"));
-        former.applyTo(ssh);
-        former.applyTo(inventory);
-        assertThat(ssh.arguments())
-                .containsExactly("-u", "ops", "-b", "--private-key", "/srv/keys/ops", "-F", "/srv/ops/ways/north");
-        assertThat(inventory.arguments())
-                .containsExactly(
-                        "--policy", "/srv/ops/north-policy.yml", "-e", "@/srv/ops/vars.yml", "--no-ansible-config");
+    /** Returns the options of an undo with this command line. */
+    private static List<String> undo(String options, Entry.Started run) {
+        CommandSpec command = CommandLines.parsed("fix " + options);
+        InventoryOptions inventory =
+                (InventoryOptions) command.mixins().get("inventory").userObject();
+        RecordedOptions.restore(run, Repeated.Journal.UNDO, command.userObject(), inventory);
+        return JournalOptions.record(false, command.mixins().get("ssh").userObject(), inventory)
+                .words();
     }
 
     @Test
-    void runWithoutAnsibleConfigIsUndoneWithoutOne() {
-        InventoryOptions undo = new InventoryOptions(Environment.ofProcess());
-        RecordedOptions.of(typed("pve1,", "fix", "-i", "pve1,")).applyTo(undo);
-        assertThat(undo.ansible.noConfig).isTrue();
+    void optionsAreRecoveredFromNestedGroupsOfTokenSubcommand() {
+        List<String> restored = undo(
+                "",
+                typed(
+                        "/srv/ops/sites/north.yml",
+                        "token",
+                        "create",
+                        "backup@pve!nightly",
+                        "-i",
+                        "sites/north.yml",
+                        "-F",
+                        "ways/north",
+                        "--private-key",
+                        "/srv/keys/ops",
+                        "-u",
+                        "ops",
+                        "-b",
+                        "--policy",
+                        "north-policy.yml",
+                        "-e",
+                        "@vars.yml",
+                        "--role",
+                        "PVEAuditor",
+                        "--path",
+                        "/vms",
+                        "--owner",
+                        "maria",
+                        "--purpose",
+                        "backup",
+                        "--secret-file",
+                        "secret"));
 
-        InventoryOptions chosen = new InventoryOptions(Environment.ofProcess());
-        chosen.ansible.config = Path.of("/srv/ansible.cfg");
-        RecordedOptions.of(typed("pve1,", "fix", "-i", "pve1,")).applyTo(chosen);
-        assertThat(chosen.ansible.noConfig).isFalse();
+        assertThat(String.join(" ", restored))
+                .isEqualTo(
+                        "-u ops -b --private-key /srv/keys/ops -F /srv/ops/ways/north -e @/srv/ops/vars.yml --policy /srv/ops/north-policy.yml --no-ansible-config");
+    }
+
+    @Test
+    void runWithoutAnsibleConfigIsUndoneWithoutOne(@TempDir Path directory) throws IOException {
+        Path chosen = Files.writeString(directory.resolve("ansible.cfg"), "");
+        Entry.Started run = typed("pve1,", "fix", "-i", "pve1,");
+
+        assertThat(undo("", run)).containsExactly("--no-ansible-config");
+        assertThat(undo("--ansible-config " + chosen, run)).containsExactly("--ansible-config", chosen.toString());
     }
 
     @Test
     void explicitOptionOverridesRecordedOne() {
-        SshOptionGroup ssh = new SshOptionGroup(Environment.ofProcess());
-        ssh.user = "root";
-        RecordedOptions.of(typed("pve1,", "fix", "-i", "pve1,", "-u", "ops", "-b"))
-                .applyTo(ssh);
-        assertThat(ssh.arguments()).containsExactly("-u", "root", "-b");
+        assertThat(undo("-u root", typed("pve1,", "fix", "-i", "pve1,", "-u", "ops", "-b")))
+                .containsExactly("-u", "root", "-b", "--no-ansible-config");
     }
 
     @ParameterizedTest

@@ -10,8 +10,8 @@ import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.framework.Framework;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.Run;
+import holdfast.cli.arguments.CommandLines;
 import holdfast.cli.console.Terminal;
-import holdfast.cli.console.TypedCommand;
 import holdfast.output.report.FrameworkSamples;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -30,8 +30,7 @@ final class ComplianceViewTest {
                         CheckRegistry.of(List.of()).with(frameworks, Map.of()),
                         false,
                         all,
-                        new TypedCommand(
-                                "holdfast", "holdfast scan -i f.yml --framework cis --checks-dir d", " -i f.yml"))
+                        CommandLines.typed("scan -i f.yml --framework cis --checks-dir d"))
                 .show(run);
         return bytes.toString(UTF_8);
     }
