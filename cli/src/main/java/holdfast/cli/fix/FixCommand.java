@@ -187,15 +187,14 @@ public final class FixCommand implements Callable<Integer> {
         try (Sessions sessions = ssh.sessions(notices);
                 JournaledRun run = new JournaledRun(
                         new FleetContext(spec, screen, notices, inventory, ssh, store, hosts, sessions), "fix")) {
-            List<Assignment> nodes = ssh.assignments(hosts, notices, facts).stream()
-                    .map(node -> new Assignment(
-                            recorded.resolveKey(node.target()),
-                            revoke ? node.policy().revokingInUse() : node.policy()))
+            List<Assignment> nodes = recorded.resolveKeys(ssh.assignments(hosts, notices, facts)).stream()
+                    .map(node ->
+                            revoke ? new Assignment(node.target(), node.policy().revokingInUse()) : node)
                     .toList();
             FixRequest request = new FixRequest(
                     loaded,
                     nodes,
-                    others(loaded, nodes),
+                    recorded.resolveKeys(others(loaded, nodes)),
                     checks,
                     templates,
                     reconcile.isEnabled(),
@@ -247,7 +246,6 @@ public final class FixCommand implements Callable<Integer> {
                         && !host.access().foreign()
                         && host.unusable().isEmpty())
                 .map(host -> host.assignment(ssh.login()))
-                .map(node -> new Assignment(recorded.resolveKey(node.target()), node.policy()))
                 .toList();
     }
 

@@ -6,8 +6,8 @@ import holdfast.cli.console.Commands;
 import holdfast.cli.console.Environment;
 import holdfast.cli.options.InventoryOptions;
 import holdfast.cli.token.TokenCommand;
+import holdfast.inventory.Assignment;
 import holdfast.operation.journal.Entry;
-import holdfast.remote.node.Target;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
@@ -98,8 +98,12 @@ public record RecordedOptions(Path directory) {
         return Optional.empty();
     }
 
-    /** Resolves the target's private key against the run's working directory. */
-    public Target resolveKey(Target target) {
-        return target.withPrivateKey(target.privateKey().map(directory::resolve));
+    /** Resolves the relative paths of the nodes' private keys against the run's working directory. */
+    public List<Assignment> resolveKeys(List<Assignment> nodes) {
+        return nodes.stream()
+                .map(node -> new Assignment(
+                        node.target().withPrivateKey(node.target().privateKey().map(directory::resolve)),
+                        node.policy()))
+                .toList();
     }
 }

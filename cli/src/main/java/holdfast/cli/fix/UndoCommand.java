@@ -157,9 +157,7 @@ public final class UndoCommand implements Callable<Integer> {
                 JournaledRun run = new JournaledRun(
                         new FleetContext(spec, screen, notices, inventory, ssh, store, hosts, sessions), "undo")) {
             // Use the entire inventory: a cluster-wide change is verified on the other members too.
-            List<Assignment> nodes = ssh.assignments(loaded.hosts(), notices, facts).stream()
-                    .map(node -> new Assignment(recordedOptions.resolveKey(node.target()), node.policy()))
-                    .toList();
+            List<Assignment> nodes = recordedOptions.resolveKeys(ssh.assignments(loaded.hosts(), notices, facts));
             try (Archive archive = run.fleet().openArchive()) {
                 return undo(
                         run,

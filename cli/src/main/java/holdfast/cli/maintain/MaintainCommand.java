@@ -2,21 +2,16 @@ package holdfast.cli.maintain;
 
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.result.Run;
-import holdfast.base.problem.ExitCode;
-import holdfast.base.text.Plural;
-import holdfast.base.text.Shell;
 import holdfast.checks.host.NextKernel;
 import holdfast.cli.arguments.Arguments;
 import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.arguments.Repeated.Journal;
 import holdfast.cli.console.Environment;
-import holdfast.cli.console.LiveProgress;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Operator;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.fix.RecordedOptions;
-import holdfast.cli.history.Archive;
 import holdfast.cli.history.RunLookup;
 import holdfast.cli.notify.NotifyOptions;
 import holdfast.cli.operation.ConfirmOptions;
@@ -38,21 +33,12 @@ import holdfast.inventory.Assignment;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
 import holdfast.model.proxmox.NodeFacts;
-import holdfast.model.record.NodeRecord;
-import holdfast.operation.journal.Entry;
+import holdfast.operation.journal.JournalDirectory;
 import holdfast.operation.journal.JournalException;
 import holdfast.operation.journal.RecordedRun;
 import holdfast.operation.maintenance.ClusterReader;
 import holdfast.operation.maintenance.Kernels;
-import holdfast.operation.maintenance.LockTakeover;
-import holdfast.operation.maintenance.MaintainedNode;
-import holdfast.operation.maintenance.Maintenance;
-import holdfast.operation.maintenance.MaintenanceRequest;
 import holdfast.operation.maintenance.MaintenanceState;
-import holdfast.operation.maintenance.NodeOutcome;
-import holdfast.operation.maintenance.NodePlan;
-import holdfast.operation.maintenance.Operations;
-import holdfast.operation.maintenance.OperatorCommand;
 import holdfast.operation.maintenance.SshOperations;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
@@ -64,9 +50,7 @@ import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -123,26 +107,8 @@ public final class MaintainCommand implements Callable<Integer> {
     @Mixin
     private WhyOption why = new WhyOption();
 
-    @Option(
-            names = "--resume",
-            paramLabel = "RUN",
-            description = "Continue a run that stopped or was interrupted; RUN can be 'last'")
-    @NotRepeated
-    private @Nullable String resume;
-
-    @Option(
-            names = "--abort",
-            paramLabel = "RUN",
-            description = "End a stopped or interrupted run: clear its flags, return its guests and release its lock")
-    @NotRepeated
-    private @Nullable String abort;
-
-    @Option(
-            names = "--from-nodes",
-            description =
-                    "With --abort: use the progress in the cluster's lock instead of the run's journal; always prompts")
-    @NotRepeated
-    private boolean fromNodes;
+    @Mixin
+    private EarlierRunOptions earlier = new EarlierRunOptions();
 
     @Option(
             names = {"-v", "--verbose"},
@@ -176,31 +142,24 @@ public final class MaintainCommand implements Callable<Integer> {
     private CommandSpec spec;
 
     private final Environment environment;
-    private RecordedOptions recorded = RecordedOptions.NONE;
-    private List<String> recordedTarget = List.of();
 
     MaintainCommand(Environment environment) {
         this.environment = environment;
     }
 
+    /** Chooses the mode. {@link MaintainWorkflow} has the stages that follow. */
     @Override
     public Integer call() throws InterruptedException {
-        Instant started = environment.now();
-        String id = RunIdentity.newId(started);
         why.validate();
-        if (resume != null && abort != null) {
-            throw new UsageError("--resume and --abort cannot be combined");
-        }
-        String earlier = resume == null ? abort : resume;
-        if (fromNodes && (abort == null || !NodeRecord.isRunId(abort))) {
-            throw new UsageError(
-                    "--from-nodes requires --abort with a complete run ID; a run cannot be resumed from the nodes");
-        }
-        if (earlier == null || fromNodes) {
-            ZonedDateTime now = started.atZone(ZoneId.systemDefault());
-            MaintenanceRequest request = fromNodes ? options.aborting(now) : options.request(now);
+        earlier.validate();
+        ZonedDateTime now = environment.now().atZone(ZoneId.systemDefault());
+        String id = RunIdentity.newId(now.toInstant());
+        if (earlier.journaledRun().isEmpty()) {
+            MaintainMode mode = earlier.abort == null
+                    ? new MaintainMode.Start(options.request(now))
+                    : new MaintainMode.TakeOver(earlier.abort, options.aborting(now));
             try (RunGuard guard = RunGuard.of(environment, id)) {
-                return maintain(id, started, request, Optional.empty(), guard);
+                return maintain(mode, id, now.toInstant(), guard);
             }
         }
         if (inventory.limit != null) {
@@ -208,135 +167,85 @@ public final class MaintainCommand implements Callable<Integer> {
                     "--limit cannot be changed for an existing run; omit it, or abort the run and start a new one");
         }
         try {
-            RecordedRun run = earlier.equals(RunLookup.LAST)
-                    ? MaintenanceState.last(environment.runs())
-                    : environment.runs().read(earlier);
+            JournalDirectory journals = environment.runs();
+            String wanted = earlier.journaledRun().get();
+            RecordedRun run = wanted.equals(RunLookup.LAST) ? MaintenanceState.last(journals) : journals.read(wanted);
             try (RunGuard guard = RunGuard.of(
-                    environment, MaintenanceState.read(environment.runs(), run).origin())) {
+                    environment, MaintenanceState.read(journals, run).origin())) {
                 // The state is read again under the guard, because another process may just have ended.
                 guard.acquire();
-                MaintenanceState state = MaintenanceState.read(environment.runs(), run);
-                if (resume != null && state.wasAborted()) {
-                    if (state.nodes().stream().anyMatch(node -> state.step(node).holdsNode())) {
-                        throw new UsageError("run %s cannot be resumed, because its abort has begun; to finish that: %s"
-                                .formatted(state.origin(), NextSteps.command("--abort", state.origin())));
-                    }
-                    throw new UsageError("run %s was aborted; start a new run".formatted(state.origin()));
-                }
-                List<String> commands = OperatorCommand.stillRunning(state.origin());
-                if (!commands.isEmpty()) {
-                    throw new UsageError(commands.getFirst());
-                }
-                inherit(run.started());
-                MaintenanceRequest request = options.resumed(state.request(), started.atZone(ZoneId.systemDefault()));
-                return maintain(id, started, request, Optional.of(state.continued(request, abort != null)), guard);
+                MaintainMode mode = MaintainMode.Continue.of(journals, run, earlier.abort != null, options, now);
+                return maintain(mode, id, now.toInstant(), guard);
             }
         } catch (JournalException e) {
             throw new UsageError(e.why());
         }
     }
 
-    private void inherit(Entry.Started run) {
-        boolean usesRecordedInventory = inventory.sources.isEmpty();
-        recorded = RecordedOptions.restore(run, Journal.RESUME, this, inventory);
-        if (usesRecordedInventory) {
-            recordedTarget = Stream.concat(
-                            run.inventory().stream().flatMap(source -> Stream.of("-i", source)),
-                            run.options().orElse(List.of()).stream())
-                    .toList();
-        }
-    }
-
-    /** Returns the options with which a new run reaches the same inventory. */
-    private String target() {
-        return recordedTarget.isEmpty()
-                ? Arguments.typed(spec).targets().without("--limit").quoted()
-                : recordedTarget.stream().map(word -> " " + Shell.word(word)).collect(Collectors.joining());
-    }
-
-    private int maintain(
-            String id, Instant started, MaintenanceRequest request, Optional<MaintenanceState> earlier, RunGuard guard)
-            throws InterruptedException {
+    /** Loads the inventory, and sets up the workflow with its connections and its journal. */
+    private int maintain(MaintainMode mode, String id, Instant started, RunGuard guard) throws InterruptedException {
+        // This comes before the recorded options, which set the inventory.
+        String targetOptions = targetOptions(mode);
+        RecordedOptions recorded = mode instanceof MaintainMode.Continue run
+                ? RecordedOptions.restore(run.first(), Journal.RESUME, this, inventory)
+                : RecordedOptions.NONE;
         Terminal screen = view.on(environment.terminal());
-        Confirmation confirmation = fromNodes ? confirm.confirmation().alwaysPrompting(screen) : confirm.confirmation();
+        Confirmation confirmation = mode instanceof MaintainMode.TakeOver
+                ? confirm.confirmation().alwaysPrompting(screen)
+                : confirm.confirmation();
         confirmation.requireTerminal(screen, "start");
         ssh.validate();
         Notices notices = new Notices(environment, view.quiet);
         MaintainNotifier notifier = new MaintainNotifier(notify.channels(), notify.topics(), notices);
         CheckRegistry registry = sources.load();
         Inventory loaded = inventory.load();
-        List<Host> hosts = inventory.select(loaded).stream()
-                .filter(host -> !host.access().foreign())
-                .toList();
+        List<Host> hosts = overSsh(inventory.select(loaded));
         inventory.chosen().forEach(notices);
         sources.validate(hosts, notices);
-        List<Assignment> all = members(loaded, notices);
+        // A node's cluster is read whether its other members are selected or not.
+        List<Assignment> members =
+                ssh.assignments(overSsh(inventory.selectFleet(loaded)), notices, notices.once(false));
         try (Sessions sessions = ssh.sessions(notices);
                 JournaledRun run = new JournaledRun(
                         new FleetContext(spec, screen, notices, inventory, ssh, store, hosts, sessions),
                         MaintenanceState.COMMAND,
                         started,
                         id)) {
-            ClusterReader clusters = new ClusterReader(
-                    sessions,
-                    all,
-                    inventory.outside(ssh.login()).stream()
-                            .map(node -> new Assignment(recorded.resolveKey(node.target()), node.policy()))
-                            .toList());
-            SshOperations.Settings settings =
-                    settings(earlier.map(MaintenanceState::origin).orElse(id), registry);
-            Operations operations = new SshOperations(sessions, clusters, settings);
-            MaintainView console = new MaintainView(screen, format.json(), verbose, request);
-            Optional<ForeignAbort> foreign = fromNodes
-                    ? Optional.of(new ForeignAbort(
-                            LockTakeover.find(clusters, run.fleet().hostNames(), String.valueOf(abort)),
-                            String.valueOf(abort),
-                            console,
-                            notices))
-                    : Optional.empty();
-            List<NodePlan> plans =
-                    earlier.isPresent() || fromNodes ? List.of() : plan(run.fleet(), clusters, request, operations);
-            MaintenanceState state = earlier.or(
-                            () -> foreign.map(other -> other.takeover().state(id, request)))
-                    .orElseGet(() -> MaintenanceState.of(id, request, Maintenance.possible(plans))
-                            .reporting(plans));
-            foreign.ifPresentOrElse(
-                    ForeignAbort::show, () -> earlier.ifPresentOrElse(console::remaining, () -> console.plan(plans)));
-            int code = foreign.map(ForeignAbort::exitCode)
-                    .orElse(
-                            plans.stream().anyMatch(plan -> !plan.refusals().isEmpty())
-                                    ? ExitCode.NEGATIVE
-                                    : ExitCode.OK);
-            boolean isFinished = confirmation.isDryRun() || state.nodes().isEmpty();
-            if (isFinished
-                    || !confirmation.confirmsAction(screen, abort == null ? "continue" : "abort the run")
-                    || (foreign.isPresent() && !foreign.get().takeLocks(settings))) {
-                console.result(Optional.empty(), plans, List.of(), isFinished ? code : ExitCode.NEGATIVE);
-                if (request.inPlace() && state.nodes().isEmpty()) {
-                    console.next(NextSteps.reboots(plans, List.of(), target()));
-                }
-                return isFinished ? code : ExitCode.NEGATIVE;
-            }
-            guard.acquire();
             Run.Context context = RunIdentity.context(inventory, hosts, registry);
-            try (Archive archive = run.fleet().openArchive()) {
-                MaintainRun work = new MaintainRun(run, state, view.quiet, notifier, context.series());
-                List<NodeOutcome> outcomes = work.execute(scope(state), operations, forks.changes());
-                code = work.finish(outcomes, code);
-                run.store(archive, context);
-                code = run.exitCode(code, archive);
-                console.result(Optional.of(state.origin()), plans, outcomes, code);
-                console.next(NextSteps.after(state, outcomes, confirmation.isGiven()));
-                if (request.inPlace() && !NextSteps.isUnfinished(state, outcomes)) {
-                    console.next(NextSteps.reboots(plans, outcomes, target()));
-                }
-                foreign.ifPresent(ForeignAbort::showRemaining);
-                return code;
-            }
+            String origin = mode instanceof MaintainMode.Continue earlierRun
+                    ? earlierRun.state().origin()
+                    : id;
+            return new MaintainWorkflow(
+                            mode,
+                            new MaintainRun(run, context, recorded.directory(), forks.changes(), view.quiet, notifier),
+                            guard,
+                            confirmation,
+                            new ClusterReader(
+                                    sessions,
+                                    recorded.resolveKeys(members),
+                                    recorded.resolveKeys(inventory.outside(ssh.login()))),
+                            settings(origin, registry, recorded),
+                            new MaintainView(screen, format.json(), verbose, mode.request()),
+                            targetOptions)
+                    .run();
         }
     }
 
-    private SshOperations.Settings settings(String origin, CheckRegistry registry) {
+    private String targetOptions(MaintainMode mode) {
+        if (!(mode instanceof MaintainMode.Continue run) || !inventory.sources.isEmpty()) {
+            return Arguments.typed(spec).targets().without("--limit").quoted();
+        }
+        Stream<String> sourceOptions = run.first().inventory().stream().flatMap(source -> Stream.of("-i", source));
+        return Arguments.plain(Stream.concat(sourceOptions, run.first().options().orElse(List.of()).stream())
+                        .toArray(String[]::new))
+                .quoted();
+    }
+
+    private static List<Host> overSsh(List<Host> hosts) {
+        return hosts.stream().filter(host -> !host.access().foreign()).toList();
+    }
+
+    private static SshOperations.Settings settings(String origin, CheckRegistry registry, RecordedOptions recorded) {
         return new SshOperations.Settings(
                 origin,
                 Operator.name(),
@@ -345,44 +254,6 @@ public final class MaintainCommand implements Callable<Integer> {
                 new CheckSelection().checks(registry),
                 KERNELS,
                 new TemplatesOption().load(),
-                recorded.directory());
-    }
-
-    /** Returns every host that can be a member, because a node's cluster is read whether it is selected or not. */
-    private List<Assignment> members(Inventory loaded, Notices notices) {
-        List<Host> hosts = inventory.selectFleet(loaded).stream()
-                .filter(host -> !host.access().foreign())
-                .toList();
-        return ssh.assignments(hosts, notices, notices.once(false)).stream()
-                .map(node -> new Assignment(recorded.resolveKey(node.target()), node.policy()))
-                .toList();
-    }
-
-    private List<NodePlan> plan(
-            FleetContext fleet, ClusterReader clusters, MaintenanceRequest request, Operations operations)
-            throws InterruptedException {
-        fleet.notices()
-                .accept("checking %s%s"
-                        .formatted(
-                                Plural.count(fleet.hosts().size(), "node"),
-                                request.upgrade() ? " and simulating the upgrade" : ""));
-        ClusterReader.Selection selection = clusters.select(fleet.hostNames());
-        PlanDisplay display = new PlanDisplay(selection.nodes().size(), fleet.notices()::log);
-        List<NodePlan> plans;
-        try (LiveProgress progress = fleet.notices().progress()) {
-            progress.start(display::lines);
-            plans = Maintenance.plan(selection.nodes(), request, operations, display::update);
-        }
-        return Stream.concat(plans.stream(), selection.refused().stream())
-                .map(plan -> confirm.confirmation().isGiven() ? plan.unconfirmed() : plan)
-                .toList();
-    }
-
-    private JournaledRun.Scope scope(MaintenanceState state) {
-        return new JournaledRun.Scope(
-                state.nodes().stream().map(MaintainedNode::name).toList(),
-                List.of(),
-                Optional.empty(),
                 recorded.directory());
     }
 }
