@@ -17,6 +17,7 @@ import holdfast.cli.fix.FixCommand;
 import holdfast.cli.fix.UndoCommand;
 import holdfast.cli.history.ApproveCommand;
 import holdfast.cli.history.HistoryCommand;
+import holdfast.cli.init.InitCommand;
 import holdfast.cli.inventory.InventoryCommand;
 import holdfast.cli.maintain.MaintainCommand;
 import holdfast.cli.notify.NotifyCommand;

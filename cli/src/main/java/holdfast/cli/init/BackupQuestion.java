@@ -38,6 +38,6 @@ final class BackupQuestion {
                 .optional(
                         "Destination of the configuration backups (DIRECTORY on another disk or storage, or USER@HOST:DIRECTORY)",
                         proposed,
-                        answer -> PolicyOptions.target("", answer));
+                        answer -> Answers.target("", answer));
     }
 }

@@ -30,13 +30,13 @@ import java.util.Objects;
 import java.util.Optional;
 
 /** Tests the policy's backup destination from the nodes, and prints what is missing. Changes nothing. */
-public record BackupTrial(SshOptionGroup ssh, Notices notices, Terminal terminal) {
+record BackupTrial(SshOptionGroup ssh, Notices notices, Terminal terminal) {
 
     private static final int FORKS = 8;
     private static final Duration LIMIT = Duration.ofSeconds(40);
 
     /** Tests on the surveyed hosts that have a destination. */
-    public void run(Fleet fleet, Survey survey) throws InterruptedException {
+    void run(Fleet fleet, Survey survey) throws InterruptedException {
         Policies written = Policies.read(fleet.policies(), new Problems());
         Map<String, BackupTarget> targets = new HashMap<>();
         for (Host host : survey.hosts()) {
@@ -49,7 +49,7 @@ public record BackupTrial(SshOptionGroup ssh, Notices notices, Terminal terminal
     }
 
     /** Tests a destination that the operator has entered. */
-    public boolean isUsable(Survey survey, BackupTarget target) {
+    boolean isUsable(Survey survey, BackupTarget target) {
         Map<String, BackupTarget> targets = new HashMap<>();
         survey.hosts().forEach(host -> targets.put(host.name(), target));
         try {

@@ -19,7 +19,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Discovers clusters for a project's own inventory, and saves their host keys. */
-public record ClusterDiscovery(
+record ClusterDiscovery(
         Project project,
         @Nullable Path knownHosts,
         ClusterReader reader,
@@ -31,8 +31,7 @@ public record ClusterDiscovery(
      *
      * @param replacesKeys whether to discard the host keys that the project has
      */
-    public Optional<Discovered> read(MemberAddress member, boolean replacesKeys)
-            throws IOException, InterruptedException {
+    Optional<Discovered> read(MemberAddress member, boolean replacesKeys) throws IOException, InterruptedException {
         OutputFile own = new OutputFile("--known-hosts", keys()).check(true);
         boolean hasOtherCluster = !replacesKeys && project.isStarted();
         // Only this login prompts for a host key. The keys of the other members must match the cluster's.
@@ -53,7 +52,7 @@ public record ClusterDiscovery(
     }
 
     /** Returns the inventory of a project's first cluster. */
-    public String inventory(Discovered found) {
+    String inventory(Discovered found) {
         return found.sharedInventory(
                 reader.notices().environment().now(),
                 Version.number(),
@@ -62,7 +61,7 @@ public record ClusterDiscovery(
     }
 
     /** Returns the entry of a further cluster. */
-    public Discovered.Addition addition(Discovered found, Inventory present, Optional<String> user) {
+    Discovered.Addition addition(Discovered found, Inventory present, Optional<String> user) {
         Set<String> taken = new HashSet<>(present.groups().keySet());
         present.hosts().forEach(host -> taken.add(host.name()));
         return found.addition(
@@ -74,7 +73,7 @@ public record ClusterDiscovery(
                 user);
     }
 
-    public static Path defaultKnownHosts() {
+    static Path defaultKnownHosts() {
         return Path.of(System.getProperty("user.home", ""), ".ssh", "known_hosts");
     }
 

@@ -15,7 +15,7 @@ import java.util.function.BiPredicate;
  * @param offersSummary whether the questions about mail follow, and no option decides on the summary
  * @param operator present if holdfast runs on a node
  */
-public record Dialog(
+record Dialog(
         Prompts prompts,
         LocalDate today,
         Duration elapsed,

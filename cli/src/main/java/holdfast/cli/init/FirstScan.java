@@ -12,10 +12,10 @@ import java.io.PrintStream;
 import java.util.List;
 
 /** Scans a new project, and approves that run as its baseline if it is complete. */
-public record FirstScan(Baseline baseline, ScanCommand scan, PrintStream out) {
+record FirstScan(Baseline baseline, ScanCommand scan, PrintStream out) {
 
     /** Returns the exit code. */
-    public int run(Fleet fleet, String why) throws InterruptedException {
+    int run(Fleet fleet, String why) throws InterruptedException {
         int scanned = scan.call();
         out.println("");
         Run run = baseline.last(fleet.sources())

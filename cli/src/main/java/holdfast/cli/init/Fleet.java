@@ -16,10 +16,10 @@ import java.util.stream.Stream;
  * @param hosts those within the project's limit
  * @param isAdopted whether the inventory is the user's own, which init never edits
  */
-public record Fleet(List<String> sources, List<Path> policies, List<Host> hosts, boolean isAdopted) {
+record Fleet(List<String> sources, List<Path> policies, List<Host> hosts, boolean isAdopted) {
 
     /** Whether a host is reached as root, and its policy names no other account that a fix of sshd can verify. */
-    public boolean dependsOnRoot() {
+    boolean dependsOnRoot() {
         Policies written = Policies.read(policies, new Problems());
         return hosts.stream()
                 .anyMatch(host -> host.target(Login.NONE).user().equals(Optional.of("root"))

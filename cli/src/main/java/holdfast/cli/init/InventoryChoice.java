@@ -5,11 +5,9 @@ import holdfast.base.problem.ProblemsException;
 import holdfast.base.process.Subprocess;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
-import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Prompts;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.options.AnsibleOptions;
 import holdfast.cli.options.InventoryOptions;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
@@ -27,70 +25,41 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 
-/** The inventory options of {@code init}, and the selection of the Proxmox VE hosts in an existing inventory. */
-public final class InventoryChoice {
+/** Loads an inventory for {@code init}, and selects the Proxmox VE hosts in an existing one. */
+record InventoryChoice(InventorySourceOptions given) {
 
     static final Pattern USUAL_GROUP =
             Pattern.compile("(?i)(proxmox|pve)([_-]?(ve|nodes|hosts|servers|clusters?))?|hypervisors?");
 
-    @Option(
-            names = {"-i", "--inventory"},
-            paramLabel = "SOURCE",
-            description =
-                    "Existing inventory file, directory or script (repeatable; default in a terminal: that of ansible.cfg)")
-    @NotRepeated
-    public List<String> sources = new ArrayList<>();
-
-    @Option(
-            names = {"-l", "--limit"},
-            paramLabel = "PATTERN",
-            description =
-                    "Hosts of that inventory to connect to; stored as the project's limit, without the hosts that are not Proxmox VE")
-    @NotRepeated
-    public @Nullable String limit;
-
-    @Option(
-            names = {"-e", "--extra-vars"},
-            paramLabel = "VARS",
-            description =
-                    "Variables as key=value or @FILE; they override the inventory, and are not stored (repeatable)")
-    @NotRepeated
-    public List<String> extraVars = new ArrayList<>();
-
-    @Mixin
-    public AnsibleOptions ansible = new AnsibleOptions();
-
-    public Inventory load(List<String> from, List<Path> policies, boolean isTrusted) {
-        InventoryContext context = ansible.inventoryContext(/* forInventory= */ false);
-        Inventory loaded = Inventory.load(from, extraVars, policies, isTrusted ? context : context.untrusted());
-        ansible.vault.promptFor(loaded, isTrusted ? context.ansible() : AnsibleConfig.NONE);
+    Inventory load(List<String> from, List<Path> policies, boolean isTrusted) {
+        InventoryContext context = given.ansible.inventoryContext(/* forInventory= */ false);
+        Inventory loaded = Inventory.load(from, given.extraVars, policies, isTrusted ? context : context.untrusted());
+        given.ansible.vault.promptFor(loaded, isTrusted ? context.ansible() : AnsibleConfig.NONE);
         return loaded;
     }
 
     /** Returns the options of a command that reads the fleet. An inventory that the command line names is trusted. */
-    public InventoryOptions options(Environment environment, Fleet fleet, boolean isTrusted) {
+    InventoryOptions options(Environment environment, Fleet fleet, boolean isTrusted) {
         InventoryOptions options = new InventoryOptions(environment);
         options.sources = fleet.sources();
-        options.ansible = ansible;
-        options.use(fleet.policies(), extraVars);
-        options.trust(isTrusted || !sources.isEmpty(), isTrusted);
+        options.ansible = given.ansible;
+        options.use(fleet.policies(), given.extraVars);
+        options.trust(isTrusted || !given.sources.isEmpty(), isTrusted);
         return options;
     }
 
-    /** Validates the sources, and prompts before a program of the repository runs. */
-    public void confirmSources(Project project, Prompts prompts) throws IOException {
-        if (!prompts.enabled() && (sources.isEmpty() || limit == null)) {
+    /** Returns the validated sources, and prompts before a program of the repository runs. */
+    List<String> confirmSources(Project project, Prompts prompts) throws IOException {
+        if (!prompts.enabled() && (given.sources.isEmpty() || given.limit == null)) {
             throw new UsageError(
                     "without prompts, init needs both the inventory and the hosts to connect to, for example: holdfast init -i hosts.ini -l proxmox");
         }
-        sources = sources.isEmpty() ? ansible.configuration().inventory() : sources;
+        List<String> sources =
+                given.sources.isEmpty() ? given.ansible.configuration().inventory() : given.sources;
         Path directory = project.directory().toAbsolutePath().normalize();
         if (Files.exists(Path.of("ansible.cfg"))
-                && !ansible.noConfig
+                && !given.ansible.noConfig
                 && !directory.equals(Path.of("").toAbsolutePath())) {
             throw new UsageError(
                     "commands in %s would not read this directory's ansible.cfg; omit -d, or add --no-ansible-config"
@@ -102,13 +71,14 @@ public final class InventoryChoice {
                     "the inventory is outside %s, so its limit would not apply from here; run init in that directory, without -d"
                             .formatted(project.directory()));
         }
-        confirmPrograms(project, prompts);
+        confirmPrograms(sources, project, prompts);
+        return sources;
     }
 
     /** Prompts before an inventory script or a vault password script runs. */
-    public void confirmPrograms(Project project, Prompts prompts) throws IOException {
+    void confirmPrograms(List<String> sources, Project project, Prompts prompts) throws IOException {
         Path directory = project.directory().toAbsolutePath().normalize();
-        List<Path> files = new ArrayList<>(ansible.configuration().vaultIds().stream()
+        List<Path> files = new ArrayList<>(given.ansible.configuration().vaultIds().stream()
                 .map(AnsibleConfig.VaultId::file)
                 .toList());
         for (Path source : sources.stream().map(Path::of).filter(Files::exists).toList()) {
@@ -137,8 +107,10 @@ public final class InventoryChoice {
         }
     }
 
-    /** Returns the hosts to connect to. */
-    public List<Host> choose(Inventory inventory, Prompts prompts) {
+    /** The hosts to connect to, and the pattern that selects them. */
+    record Selection(String pattern, List<Host> hosts) {}
+
+    Selection choose(List<String> sources, Inventory inventory, Prompts prompts) {
         Map<String, List<String>> groups = HostGroups.of(inventory.hosts());
         if (prompts.enabled()) {
             groups.put("all", names(inventory.hosts()));
@@ -148,8 +120,8 @@ public final class InventoryChoice {
                     .out()
                     .println(Clean.line("  " + name + " ".repeat(width + 2 - name.length()) + Plural.list(hosts, 6))));
         }
-        List<Host> hosts = limit != null
-                ? select(inventory, limit)
+        Selection selection = given.limit != null
+                ? select(inventory, given.limit)
                 : prompts.value(
                         "Proxmox VE hosts (groups or names, separated by commas)",
                         groups.keySet().stream()
@@ -166,14 +138,14 @@ public final class InventoryChoice {
         if (prompts.enabled()
                 && !prompts.confirm(
                         "Connect to %s, without changing anything?"
-                                .formatted(Clean.line(Plural.list(names(hosts), 12))),
+                                .formatted(Clean.line(Plural.list(names(selection.hosts()), 12))),
                         true)) {
             throw new UsageError("no host was contacted; run init again to select other hosts");
         }
-        return hosts;
+        return selection;
     }
 
-    private List<Host> select(Inventory inventory, String pattern) {
+    private Selection select(Inventory inventory, String pattern) {
         if (pattern.isBlank()) {
             throw new UsageError("name at least one group or host; those without Proxmox VE are then left out");
         }
@@ -184,20 +156,19 @@ public final class InventoryChoice {
             if (hosts.isEmpty()) {
                 throw new UsageError("none of these hosts uses SSH; select the Proxmox VE hosts");
             }
-            limit = pattern;
-            return hosts;
+            return new Selection(pattern, hosts);
         } catch (ProblemsException e) {
-            throw limit != null
+            throw given.limit != null
                     ? e
                     : new UsageError(e.problems().stream().map(Problem::message).collect(Collectors.joining("; ")));
         }
     }
 
     /** Returns the limit to store: the user's selection, without its other hosts. */
-    public String limitFor(Inventory inventory, List<Host> hosts) {
+    static String limitFor(Inventory inventory, String limit, List<Host> hosts) {
         List<String> kept = names(hosts);
         // A file of names may be missing in a clone, and in the timer's directory.
-        if (limit == null || limit.contains("@") || namesOnlyHosts(inventory, limit)) {
+        if (limit.contains("@") || namesOnlyHosts(inventory, limit)) {
             return String.join(",", kept);
         }
         String separator = limit.contains(",") ? "," : ":";
@@ -214,7 +185,7 @@ public final class InventoryChoice {
     }
 
     /** Whether a pattern cannot select a node that is added later. */
-    public static boolean namesOnlyHosts(Inventory inventory, String pattern) {
+    static boolean namesOnlyHosts(Inventory inventory, String pattern) {
         return names(inventory.hosts()).containsAll(List.of(pattern.split("[\\s,:]+")));
     }
 
@@ -227,12 +198,13 @@ public final class InventoryChoice {
     }
 
     /** Returns the hosts of an existing project that {@code -l} selects. */
-    public List<Host> within(Fleet fleet, Inventory inventory, Project project) {
-        if (limit == null) {
+    List<Host> within(Fleet fleet, Inventory inventory, Project project) {
+        if (given.limit == null) {
             return fleet.hosts();
         }
-        List<Host> hosts =
-                inventory.select(limit).stream().filter(fleet.hosts()::contains).toList();
+        List<Host> hosts = inventory.select(given.limit).stream()
+                .filter(fleet.hosts()::contains)
+                .toList();
         if (hosts.isEmpty()) {
             throw new UsageError(
                     "--limit selects no host of this project; add these hosts to the limit in %s, and run init again. An installed timer keeps the old limit until you run: holdfast schedule install"

@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Prompts for what a failed login lacks, so that {@code init} can continue without further options. */
-public final class LoginQuestions {
+final class LoginQuestions {
 
     /** A third wrong password can lock the account (pam_faillock). */
     private static final int MAX_PASSWORDS = 2;
@@ -32,7 +32,7 @@ public final class LoginQuestions {
      */
     record Failure(String host, NodeException error, boolean lacksUser) {}
 
-    public LoginQuestions(SshOptionGroup ssh, Prompts prompts) {
+    LoginQuestions(SshOptionGroup ssh, Prompts prompts) {
         this.ssh = ssh;
         this.prompts = prompts;
         this.sshPasswords = ssh.askPassword ? 1 : 0;

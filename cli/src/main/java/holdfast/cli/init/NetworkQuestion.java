@@ -111,14 +111,14 @@ record NetworkQuestion(
         return prompts.optional(
                         "Admin networks, such as 203.0.113.0/24",
                         wasDeclined ? Optional.empty() : own,
-                        answer -> PolicyOptions.words(answer).stream()
+                        answer -> Answers.words(answer).stream()
                                 .map(this::network)
                                 .toList())
                 .orElse(List.of());
     }
 
     private String network(String word) {
-        String network = PolicyOptions.network("", word);
+        String network = Answers.network("", word);
         if (operator.isPresent()
                 && Cidr.parse(network).filter(operator.get().run()::isInside).isPresent()) {
             throw new UsageError(

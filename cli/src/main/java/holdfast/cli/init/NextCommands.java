@@ -18,12 +18,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The commands that follow {@code init}, with the options that the settings do not supply. */
-public record NextCommands(SshOptionGroup ssh, StoreOptions store, InventoryChoice inventory, PrintStream out) {
+record NextCommands(SshOptionGroup ssh, StoreOptions store, InventorySourceOptions inventory, PrintStream out) {
 
     private static final String SUDO_CREDENTIAL = "/etc/holdfast-sudo.cred";
 
     /** On a node, no fix installs holdfast's own key, because the administrator account gets only the operator's. */
-    public void print(Project project, Fleet fleet, Survey survey, boolean runsOnNode) {
+    void print(Project project, Fleet fleet, Survey survey, boolean runsOnNode) {
         List<String> fix = new ArrayList<>(List.of("fix"));
         boolean trusted = Trust.covers(project.settings());
         if (!trusted && !fleet.isAdopted()) {

@@ -27,12 +27,11 @@ import java.util.Set;
  * @param nodeKeys the fingerprints of the keys that are never the operator's
  * @param passwordUsers the accounts with root access whose password sshd accepts
  */
-public record OperatorSurvey(LocalRun run, List<PublicKeyLine> keys, Set<String> nodeKeys, List<String> passwordUsers) {
+record OperatorSurvey(LocalRun run, List<PublicKeyLine> keys, Set<String> nodeKeys, List<String> passwordUsers) {
     private static final int FORKS = 32;
 
     /** Returns empty on any other machine. */
-    public static Optional<OperatorSurvey> of(Survey survey, SshOptionGroup ssh, Notices notices)
-            throws InterruptedException {
+    static Optional<OperatorSurvey> of(Survey survey, SshOptionGroup ssh, Notices notices) throws InterruptedException {
         if (survey.isEmpty() || Controller.ifProxmox().isEmpty()) {
             return Optional.empty();
         }

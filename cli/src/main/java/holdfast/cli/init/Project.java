@@ -26,40 +26,40 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The directory that {@code init} sets up. Each file is written atomically, so an existing one is complete. */
-public record Project(Path directory) {
+record Project(Path directory) {
 
     private static final String SEED = "# holdfast init started from ";
 
     private static final String SETTINGS_HEADER =
             "# Default options for holdfast in this directory. To show the effective settings: holdfast config\n";
 
-    public Path inventory() {
+    Path inventory() {
         return directory.resolve("fleet.yml").normalize();
     }
 
     /** Returns the inventory that init writes, as the sources of a command. */
-    public List<String> sources() {
+    List<String> sources() {
         return List.of(inventory().toString());
     }
 
-    public Path policy() {
+    Path policy() {
         return directory.resolve("policy.yml").normalize();
     }
 
-    public Path settings() {
+    Path settings() {
         return directory.resolve(Settings.PROJECT).normalize();
     }
 
-    public Path sshConfig() {
+    Path sshConfig() {
         return directory.resolve("fleet.ssh_config").normalize();
     }
 
-    public Path knownHosts() {
+    Path knownHosts() {
         return directory.resolve("fleet.known_hosts").normalize();
     }
 
     /** Adds the patterns of personal files and secrets that .gitignore lacks, and returns the file if it changed. */
-    public Optional<Path> ignorePersonalFiles() throws IOException {
+    Optional<Path> ignorePersonalFiles() throws IOException {
         Path file = directory.resolve(".gitignore").normalize();
         String text = Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
         String missing = Stream.of(
@@ -76,7 +76,7 @@ public record Project(Path directory) {
     }
 
     /** Creates the directory if it is missing. */
-    public void create() throws IOException {
+    void create() throws IOException {
         if (Files.exists(directory) && !Files.isDirectory(directory)) {
             throw new UsageError("--directory: %s is not a directory".formatted(directory));
         }
@@ -87,12 +87,12 @@ public record Project(Path directory) {
     }
 
     /** Whether an earlier run completed the first step, the inventory. */
-    public boolean isStarted() throws IOException {
+    boolean isStarted() throws IOException {
         return Files.isRegularFile(inventory()) && inventoryText().contains("\n# Written by holdfast ");
     }
 
     /** Whether the inventory has a newly discovered cluster. A cloned node has the CA of its original. */
-    public boolean hasCluster(Discovered found, Inventory present) throws IOException {
+    boolean hasCluster(Discovered found, Inventory present) throws IOException {
         boolean hasAuthority =
                 found.roster().authority().map(inventoryText()::contains).orElse(true);
         for (Host host : present.hosts()) {
@@ -119,7 +119,7 @@ public record Project(Path directory) {
      *
      * @param policies the files that are kept
      */
-    public void add(Discovered.Addition cluster, Inventory present, List<Path> policies, Prompts prompts) {
+    void add(Discovered.Addition cluster, Inventory present, List<Path> policies, Prompts prompts) {
         EditedFile file = EditedFile.read(inventory());
         String extended = YamlEditor.add(file.text(), cluster.path(), cluster.yaml())
                 .orElseThrow(() -> new UsageError(
@@ -150,12 +150,12 @@ public record Project(Path directory) {
     }
 
     /** Whether init wrote the policy. In an Ansible repository, a playbook can have the same name. */
-    public boolean hasOwnPolicy() {
+    boolean hasOwnPolicy() {
         return Files.isRegularFile(policy()) && EditedFile.read(policy()).text().startsWith(PolicyDraft.HEADER);
     }
 
     /** Returns a path as the settings store it, so that it is valid in every clone. */
-    public String relative(Path file) {
+    String relative(Path file) {
         Path base = directory.toAbsolutePath().normalize();
         Path full = file.toAbsolutePath().normalize();
         return file.isAbsolute() && !full.startsWith(base)
@@ -164,13 +164,13 @@ public record Project(Path directory) {
     }
 
     /** Records the host that init started from, because the inventory has no other trace of an alias or a DNS name. */
-    public void recordSeed(String host) throws IOException {
+    void recordSeed(String host) throws IOException {
         EditedFile file = EditedFile.read(inventory());
         file.write(file.text().stripTrailing() + "\n" + SEED + host + "\n");
     }
 
     /** Whether a host is a name or an address in the inventory, or the host that init started from. */
-    public boolean hasHost(String host, Inventory present) throws IOException {
+    boolean hasHost(String host, Inventory present) throws IOException {
         return inventoryText().lines().anyMatch((SEED + host)::equalsIgnoreCase)
                 || present.hosts().stream()
                         .anyMatch(one -> one.name().equalsIgnoreCase(host)
@@ -181,25 +181,25 @@ public record Project(Path directory) {
     }
 
     /** Returns the text of the inventory; empty if there is none. */
-    public String inventoryText() throws IOException {
+    String inventoryText() throws IOException {
         return Files.isRegularFile(inventory()) ? Files.readString(inventory(), StandardCharsets.ISO_8859_1) : "";
     }
 
     /** Whether holdfast.yml was written by hand. Not even {@code --force} replaces such a file. */
-    public boolean hasForeignSettings() throws IOException {
+    boolean hasForeignSettings() throws IOException {
         return Files.isRegularFile(settings())
                 && !Files.readString(settings(), StandardCharsets.ISO_8859_1).startsWith(SETTINGS_HEADER);
     }
 
     /** Returns a name for the series that is the same in every clone, and that no other fleet has. */
-    public String newSeries() {
+    String newSeries() {
         String name = String.valueOf(directory.toAbsolutePath().normalize().getFileName());
         return "%s-%08x"
                 .formatted(name.matches("[A-Za-z0-9][\\w.-]{0,39}") ? name : "fleet", new SecureRandom().nextInt());
     }
 
     /** Returns the text of holdfast.yml. */
-    public String settingsText(List<String> sources, Map<SettingKey, String> settings) {
+    String settingsText(List<String> sources, Map<SettingKey, String> settings) {
         List<String> stored = sources.stream()
                 .map(source -> source.contains(",") ? source : relative(Path.of(source)))
                 .toList();
@@ -211,7 +211,7 @@ public record Project(Path directory) {
     }
 
     /** Returns an SSH configuration that adds a file of host keys to the given configuration, or to the default one. */
-    public static String sshConfigText(Path knownHosts, Optional<Path> configuration) {
+    static String sshConfigText(Path knownHosts, Optional<Path> configuration) {
         return """
                 # Written by holdfast init: your SSH configuration, and the host keys of this fleet.
                 GlobalKnownHostsFile /etc/ssh/ssh_known_hosts "%s"

@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Determines the state of a project, and reads the files that {@code init} keeps. */
-public final class ProjectReader {
+final class ProjectReader {
 
     private final Project project;
     private final InventoryChoice inventory;
@@ -29,10 +29,20 @@ public final class ProjectReader {
     private final Settings stored;
 
     /** Whether the files that the settings name may run programs. */
-    private boolean isTrusted = true;
+    private final boolean isTrusted;
 
-    public ProjectReader(
-            Project project, InventoryChoice inventory, Baseline baseline, boolean force, boolean namesHosts) {
+    ProjectReader(Project project, InventoryChoice inventory, Baseline baseline, boolean force, boolean namesHosts) {
+        this(project, inventory, baseline, force, namesHosts, /* isTrusted= */ true);
+    }
+
+    private ProjectReader(
+            Project project,
+            InventoryChoice inventory,
+            Baseline baseline,
+            boolean force,
+            boolean namesHosts,
+            boolean isTrusted) {
+        this.isTrusted = isTrusted;
         this.project = project;
         this.inventory = inventory;
         this.baseline = baseline;
@@ -43,7 +53,7 @@ public final class ProjectReader {
     }
 
     /** What init has to do. */
-    public enum State {
+    enum State {
         /** Nothing is written yet, or --force discards it. */
         NEW,
         /** The user has an inventory, but no settings name it. */
@@ -56,7 +66,7 @@ public final class ProjectReader {
         EXTENDED
     }
 
-    public State state(List<MemberAddress> seeds) throws IOException {
+    State state(List<MemberAddress> seeds) throws IOException {
         if (seeds.isEmpty()) {
             return isConfigured() ? State.COMPLETE : State.NEW_WITH_INVENTORY;
         }
@@ -70,16 +80,16 @@ public final class ProjectReader {
         return undiscovered(seeds).isEmpty() ? State.COMPLETE : State.EXTENDED;
     }
 
-    public boolean isConfigured() {
+    boolean isConfigured() {
         return !stored(SettingKey.INVENTORY).isEmpty()
                 && !stored(SettingKey.POLICY).isEmpty();
     }
 
-    public boolean namesInventory() {
-        return !inventory.sources.isEmpty() || inventory.ansible.namesInventoryHere();
+    boolean namesInventory() {
+        return !inventory.given().sources.isEmpty() || inventory.given().ansible.namesInventoryHere();
     }
 
-    public void requireOwnInventory() throws IOException {
+    void requireOwnInventory() throws IOException {
         List<String> sources = stored(SettingKey.INVENTORY);
         if (!stored(SettingKey.LIMIT).isEmpty()
                 || (!sources.isEmpty()
@@ -90,14 +100,14 @@ public final class ProjectReader {
                     "this project uses the inventory %s, which init does not edit; add the hosts there and to the limit in %s, then run: holdfast init"
                             .formatted(String.join(", ", sources), project.settings()));
         }
-        if (!inventory.extraVars.isEmpty()) {
+        if (!inventory.given().extraVars.isEmpty()) {
             throw new UsageError(
                     "-e applies to an existing inventory, and a discovery would store its values; use -i SOURCE in place of the hosts, or omit -e");
         }
     }
 
     /** Until there is a baseline, host keys may be missing. After a fix, a known member may refuse the given user. */
-    public List<MemberAddress> undiscovered(List<MemberAddress> seeds) throws IOException {
+    List<MemberAddress> undiscovered(List<MemberAddress> seeds) throws IOException {
         if (!Files.exists(project.policy()) || !baseline.exists(project.sources())) {
             return seeds;
         }
@@ -111,11 +121,11 @@ public final class ProjectReader {
         return unknown;
     }
 
-    public Fleet ownFleet() {
+    Fleet ownFleet() {
         return fleet(project.sources(), load(project.sources()).select(), /* isAdopted= */ false);
     }
 
-    public Fleet storedFleet(List<String> sources, Inventory loaded) throws IOException {
+    Fleet storedFleet(List<String> sources, Inventory loaded) throws IOException {
         List<String> limit = stored(SettingKey.LIMIT);
         return fleet(
                 sources,
@@ -123,7 +133,7 @@ public final class ProjectReader {
                 !limit.isEmpty() || !isOwn(sources) || !project.isStarted());
     }
 
-    public List<String> stored(SettingKey key) {
+    List<String> stored(SettingKey key) {
         return stored.get(key)
                 .filter(setting -> setting.level() == Setting.Level.PROJECT)
                 .map(Setting::values)
@@ -131,22 +141,23 @@ public final class ProjectReader {
     }
 
     /** Returns the policy files that exist and are kept. */
-    public List<Path> policies() {
+    List<Path> policies() {
         List<Path> named = stored(SettingKey.POLICY).stream().map(Path::of).toList();
         boolean usesNamed = !named.isEmpty() && (!namesHosts || isOwn(stored(SettingKey.INVENTORY)));
         List<Path> files = usesNamed ? named : List.of(project.policy());
         return force || !Files.exists(files.getFirst()) ? List.of() : files;
     }
 
-    public Inventory load(List<String> sources) {
-        return inventory.load(sources, policies(), isTrusted || !inventory.sources.isEmpty());
+    Inventory load(List<String> sources) {
+        return inventory.load(
+                sources, policies(), isTrusted || !inventory.given().sources.isEmpty());
     }
 
-    public Fleet fleet(List<String> sources, List<Host> hosts, boolean isAdopted) {
+    Fleet fleet(List<String> sources, List<Host> hosts, boolean isAdopted) {
         return new Fleet(sources, policyFiles(), hosts, isAdopted);
     }
 
-    public List<Path> policyFiles() {
+    List<Path> policyFiles() {
         return policies().isEmpty() ? List.of(project.policy()) : policies();
     }
 
@@ -154,19 +165,20 @@ public final class ProjectReader {
         return isSame(sources, project.sources());
     }
 
-    public static boolean isSame(List<String> sources, List<String> others) {
+    static boolean isSame(List<String> sources, List<String> others) {
         return Settings.real(sources).equals(Settings.real(others));
     }
 
-    /** Applies the user's trust: the settings may come from another person, and can name programs. */
-    public void confirmStoredFiles(Prompts prompts) throws IOException {
-        isTrusted = Trust.covers(project.settings());
-        if (!isTrusted && !inventory.sources.isEmpty()) {
-            inventory.confirmPrograms(project, prompts);
+    /** Returns a reader that applies the user's trust: the settings may come from another person, and can name programs. */
+    ProjectReader withUsersTrust(Prompts prompts) throws IOException {
+        boolean isCovered = Trust.covers(project.settings());
+        if (!isCovered && !inventory.given().sources.isEmpty()) {
+            inventory.confirmPrograms(inventory.given().sources, project, prompts);
         }
+        return new ProjectReader(project, inventory, baseline, force, namesHosts, isCovered);
     }
 
-    public boolean isTrusted() {
+    boolean isTrusted() {
         return isTrusted;
     }
 }

@@ -23,9 +23,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Turns the options of {@code init} into the files of a project. */
-public record ProjectWriter(boolean force, SshOptionGroup ssh, PrintStream out) {
+record ProjectWriter(boolean force, SshOptionGroup ssh, PrintStream out) {
 
-    public void useKnownHosts(Project project, @Nullable Path knownHosts) {
+    void useKnownHosts(Project project, @Nullable Path knownHosts) {
         Optional<Path> configuration = ssh.configuration();
         // SSH reads only the files of host keys that its configuration names.
         if (knownHosts != null && !isSame(knownHosts, ClusterDiscovery.defaultKnownHosts())) {
@@ -37,7 +37,7 @@ public record ProjectWriter(boolean force, SshOptionGroup ssh, PrintStream out) 
         }
     }
 
-    public Map<SettingKey, String> settings(Project project, List<String> sources, Baseline baseline) {
+    Map<SettingKey, String> settings(Project project, List<String> sources, Baseline baseline) {
         StoreOptions store = baseline.store();
         Map<SettingKey, String> settings = new EnumMap<>(SettingKey.class);
         // An inventory that has been scanned keeps its series.
@@ -55,7 +55,7 @@ public record ProjectWriter(boolean force, SshOptionGroup ssh, PrintStream out) 
     }
 
     /** Whether a file is to be written. An existing one is kept, unless {@code --force} was given. */
-    public boolean isMissing(Path file) {
+    boolean isMissing(Path file) {
         if (force || !Files.exists(file)) {
             return true;
         }
@@ -63,22 +63,22 @@ public record ProjectWriter(boolean force, SshOptionGroup ssh, PrintStream out) 
         return false;
     }
 
-    public void kept(Path file) {
+    void kept(Path file) {
         out.println("left %s unchanged".formatted(file));
     }
 
-    public void write(Path file, String text) {
+    void write(Path file, String text) {
         new OutputFile("--directory", file).write(text, force);
         out.println("wrote " + file);
     }
 
     /** Returns the values of a file that {@code --force} is about to replace. */
-    public List<YamlEditor.Leaf> replaced(Path file) {
+    List<YamlEditor.Leaf> replaced(Path file) {
         return force ? leaves(file) : List.of();
     }
 
     /** Lists the earlier values that a file no longer has. Those of the inventory, the settings and vars may be secret. */
-    public void listDropped(Project project, Path file, List<YamlEditor.Leaf> before) {
+    void listDropped(Project project, Path file, List<YamlEditor.Leaf> before) {
         Set<YamlEditor.Leaf> after = Set.copyOf(leaves(file));
         List<String> dropped = before.stream()
                 .filter(leaf -> !after.contains(leaf))

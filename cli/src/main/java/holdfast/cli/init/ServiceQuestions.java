@@ -171,7 +171,7 @@ record ServiceQuestions(Survey cluster, PolicyDraft draft, Prompts prompts) {
 
     private static Offer withSources(Offer offer, String sources) {
         if (!sources.equalsIgnoreCase("public")) {
-            return new Offer(offer.text(), offer.protocol(), offer.port(), PolicyOptions.sources(sources));
+            return new Offer(offer.text(), offer.protocol(), offer.port(), Answers.sources(sources));
         }
         if (offer.port() == OwnerServices.API) {
             throw new UsageError("the API must not be public; name the networks of its clients");

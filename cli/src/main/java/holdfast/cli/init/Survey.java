@@ -53,7 +53,7 @@ import java.util.stream.Stream;
  * @param errors why the other nodes could not be read
  * @param others the hosts that are not Proxmox VE
  */
-public record Survey(List<Node> nodes, List<String> errors, List<String> others) {
+record Survey(List<Node> nodes, List<String> errors, List<String> others) {
 
     /** Proxmox VE mounts network storages and additional disks below /mnt/pve. */
     private static final Pattern STORAGE =
@@ -61,9 +61,9 @@ public record Survey(List<Node> nodes, List<String> errors, List<String> others)
 
     private static final int FORKS = 32;
 
-    public static final Survey NONE = new Survey(List.of(), List.of(), List.of());
+    static final Survey NONE = new Survey(List.of(), List.of(), List.of());
 
-    public Survey {
+    Survey {
         nodes = List.copyOf(nodes);
         errors = List.copyOf(errors);
     }
@@ -137,8 +137,7 @@ public record Survey(List<Node> nodes, List<String> errors, List<String> others)
      *
      * @param forPrompts whether to also read what only a prompt can approve
      */
-    public static Survey of(
-            List<Host> hosts, SshOptionGroup ssh, LoginQuestions logins, Notices notices, boolean forPrompts)
+    static Survey of(List<Host> hosts, SshOptionGroup ssh, LoginQuestions logins, Notices notices, boolean forPrompts)
             throws InterruptedException {
         Map<String, Survey> byHost = new LinkedHashMap<>();
         List<Host> remaining = hosts;
@@ -254,7 +253,7 @@ public record Survey(List<Node> nodes, List<String> errors, List<String> others)
     }
 
     /** Returns the hosts of the entire inventory for each cluster and standalone node. */
-    public List<ClusterHosts> clusterHosts(Inventory inventory) {
+    List<ClusterHosts> clusterHosts(Inventory inventory) {
         Set<String> read = views().keySet();
         return clusters().stream()
                 .map(cluster -> ClusterHosts.of(cluster.views(), read, inventory))
@@ -305,7 +304,7 @@ public record Survey(List<Node> nodes, List<String> errors, List<String> others)
     }
 
     /** Returns the clusters that have members which were not selected. */
-    public List<String> partialClusters() {
+    List<String> partialClusters() {
         return clusters().stream()
                 .filter(cluster ->
                         cluster.nodes.getFirst().place().members() > cluster.nodes.size() + cluster.errors.size())
@@ -313,7 +312,7 @@ public record Survey(List<Node> nodes, List<String> errors, List<String> others)
                 .toList();
     }
 
-    public boolean isEmpty() {
+    boolean isEmpty() {
         return nodes.isEmpty();
     }
 
@@ -420,7 +419,7 @@ public record Survey(List<Node> nodes, List<String> errors, List<String> others)
     }
 
     /** Returns the hosts on which holdfast became root with sudo. */
-    public List<Host> sudoHosts() {
+    List<Host> sudoHosts() {
         return nodes.stream()
                 .filter(node -> !node.login().user().equals("root"))
                 .map(node -> node.place().host())

@@ -623,4 +623,9 @@ public final class SshOptionGroup implements SettingsAware {
             }
         };
     }
+
+    /** Whether {@code --host-keys} says how to handle an unknown host key. */
+    public boolean hasHostKeyRule() {
+        return hostKeys != null;
+    }
 }

@@ -118,19 +118,18 @@ final class OperatorQuestionsTest {
                 Set.of(OF_NODE.fingerprint()),
                 passwordUsers);
         Path file = directory.resolve("policy.yml");
-        PolicyOptions.Chosen chosen = CommandLine.populateCommand(new PolicyOptions(), options)
-                .policy(
+        PolicyDecisions chosen = new PolicyQuestions(
+                        CommandLine.populateCommand(new PolicyOptions(), options),
                         new Fleet(List.of(), List.of(file), List.of(HOST), false),
-                        survey(),
                         present,
-                        present.isEmpty(),
                         new Dialog(
                                 Prompts.of(terminal, options.length > 0),
                                 LocalDate.of(2027, 1, 1),
                                 Duration.ofSeconds(30),
                                 (nodes, target) -> true,
                                 false,
-                                Optional.of(operator)));
+                                Optional.of(operator)))
+                .decide(survey(), present.isEmpty());
         assertThat(keyAnswers).isEmpty();
         assertThat(networkAnswers).isEmpty();
         Problems problems = new Problems();

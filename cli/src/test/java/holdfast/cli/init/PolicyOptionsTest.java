@@ -73,7 +73,7 @@ final class PolicyOptionsTest {
     private boolean isAdopted;
     private List<String> down = List.of();
     private Optional<String> present = Optional.empty();
-    private PolicyOptions.Chosen chosen = new PolicyOptions.Chosen("", Optional.empty(), List.of(), true, false);
+    private PolicyDecisions chosen = new PolicyDecisions("", Optional.empty(), List.of(), true, false);
 
     private String routineAnswer = "n";
     private String listAnswer = "n";
@@ -155,19 +155,18 @@ final class PolicyOptionsTest {
                                 down.stream().map(name -> place(name).host()))
                         .toList(),
                 isAdopted);
-        chosen = CommandLine.populateCommand(new PolicyOptions(), options)
-                .policy(
+        chosen = new PolicyQuestions(
+                        CommandLine.populateCommand(new PolicyOptions(), options),
                         fleet,
-                        survey,
                         present,
-                        present.isEmpty(),
                         new Dialog(
                                 Prompts.of(terminal, answers.isEmpty()),
                                 DAY,
                                 Duration.ofSeconds(30),
                                 (nodes, target) -> isUsable.test(target),
                                 false,
-                                Optional.empty()));
+                                Optional.empty()))
+                .decide(survey, present.isEmpty());
         String text = chosen.text();
         assertThat(remaining).isExhausted();
         Problems problems = new Problems();

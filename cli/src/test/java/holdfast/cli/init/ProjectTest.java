@@ -128,8 +128,7 @@ final class ProjectTest {
         Path file = Files.writeString(
                 directory.resolve("hosts"), "[dell]\npve[1:2]\n[proxmox]\npve[1:2]\nbackup1\n[guests]\nweb\n");
         Inventory inventory = Inventory.load(List.of(file.toString()));
-        InventoryChoice choice = new InventoryChoice();
-        choice.limit = selection;
-        assertThat(choice.limitFor(inventory, inventory.select("dell"))).isEqualTo(stored);
+        assertThat(InventoryChoice.limitFor(inventory, selection, inventory.select("dell")))
+                .isEqualTo(stored);
     }
 }

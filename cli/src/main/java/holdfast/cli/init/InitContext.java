@@ -1,0 +1,56 @@
+package holdfast.cli.init;
+
+import holdfast.cli.console.Environment;
+import holdfast.cli.console.Notices;
+import holdfast.cli.console.Prompts;
+import holdfast.cli.console.Terminal;
+import holdfast.cli.history.Baseline;
+import holdfast.cli.options.SshOptionGroup;
+import holdfast.cli.settings.Trust;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/** What every stage of {@code init} works with. */
+record InitContext(InitOptions options, Project project, Prompts prompts, Environment environment) {
+    SshOptionGroup ssh() {
+        return options.ssh;
+    }
+
+    InventoryChoice inventory() {
+        return new InventoryChoice(options.inventory);
+    }
+
+    Notices notices() {
+        return new Notices(environment, /* quiet= */ false);
+    }
+
+    Baseline baseline() {
+        return new Baseline(options.store, notices());
+    }
+
+    ProjectWriter writer() {
+        return new ProjectWriter(
+                options.force, options.ssh, environment.terminal().out());
+    }
+
+    BackupTrial backupTrial() {
+        return new BackupTrial(options.ssh, notices(), environment.terminal());
+    }
+
+    Terminal screen() {
+        return options.colours.off ? environment.terminal().withoutColour() : environment.terminal();
+    }
+
+    void println(String line) {
+        environment.terminal().out().println(line);
+    }
+
+    /** Adds the project to the user's trusted ones, if the option or the operator says so. */
+    void offerTrust(boolean isProposed) throws IOException {
+        Path settings = project.settings();
+        if (!Trust.covers(settings)
+                && (options.trust != null ? options.trust : prompts.confirm(Trust.question(settings), isProposed))) {
+            println(Trust.add(settings));
+        }
+    }
+}

@@ -1,0 +1,110 @@
+package holdfast.cli.init;
+
+import holdfast.cli.arguments.NotRepeated;
+import holdfast.cli.console.Environment;
+import holdfast.cli.console.Prompts;
+import holdfast.cli.inventory.AddressOption;
+import holdfast.cli.options.ColourOption;
+import holdfast.cli.options.SshOptionGroup;
+import holdfast.cli.options.StoreOptions;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** All options of {@code init}. */
+final class InitOptions {
+    @Parameters(
+            arity = "0..*",
+            paramLabel = "[USER@]HOST[:PORT]",
+            description =
+                    "One member of each cluster, and each standalone node: host name, address or SSH config alias")
+    List<String> members = new ArrayList<>();
+
+    @Mixin
+    InventorySourceOptions inventory = new InventorySourceOptions();
+
+    @Option(
+            names = {"-d", "--directory"},
+            paramLabel = "DIR",
+            description = "Output directory, created if missing (default: current directory)")
+    @NotRepeated
+    @Nullable
+    Path directory;
+
+    @Mixin
+    PolicyOptions policy = new PolicyOptions();
+
+    @Mixin
+    MailOptions mail = new MailOptions();
+
+    // picocli's annotation processor does not accept a negatable field of type @Nullable Boolean.
+    @Option(
+            names = "--trust",
+            negatable = true,
+            description =
+                    "Add the directory to the trust setting in your config.yml, so that all settings in its holdfast.yml apply")
+    @NotRepeated
+    void setTrust(boolean value) {
+        trust = value;
+    }
+
+    @Nullable
+    Boolean trust;
+
+    @Option(
+            names = "--known-hosts",
+            paramLabel = "FILE",
+            description = "Add the verified host keys to FILE (default: ~/.ssh/known_hosts)")
+    @NotRepeated
+    @Nullable
+    Path knownHosts;
+
+    @Option(names = "--why", paramLabel = "TEXT", description = "Reason for approving the first run as the baseline")
+    @NotRepeated
+    String why = "initial baseline, created by holdfast init";
+
+    @Option(
+            names = {"-y", "--yes"},
+            description = "Do not prompt; record only the values given as options")
+    @NotRepeated
+    boolean yes;
+
+    @Option(
+            names = "--force",
+            description = "Write the files again, and list the entries that this drops; an existing baseline stays")
+    @NotRepeated
+    boolean force;
+
+    @Mixin
+    AddressOption addresses = new AddressOption();
+
+    @Mixin
+    SshOptionGroup ssh;
+
+    @Mixin
+    StoreOptions store;
+
+    @Mixin
+    ColourOption colours = new ColourOption();
+
+    InitOptions(Environment environment) {
+        this.ssh = new SshOptionGroup(environment);
+        inventory.ansible.vault.promptIn(environment);
+    }
+
+    /** Validates the options before any node is contacted. */
+    void validate(Prompts prompts) {
+        ssh.validate();
+        policy.validate();
+        addresses.byNode();
+        mail.validate(prompts);
+        if (!store.none()) {
+            // An invalid address may contain a password, which must not be written to the settings.
+            store.address();
+        }
+    }
+}

@@ -1,0 +1,62 @@
+package holdfast.cli.init;
+
+import holdfast.base.problem.ProblemsException;
+import holdfast.base.yaml.YamlEditor;
+import holdfast.cli.console.EditedFile;
+import holdfast.cli.console.UsageError;
+import holdfast.cli.options.InventoryOptions;
+import holdfast.cli.scan.WaiveCommand;
+import java.util.List;
+
+/** The first part of the third stage of {@code init}: writes the policy and its waivers. */
+record PolicyWriter(InitContext init, Surveyed surveyed) {
+    /** Returns false if a waiver could not be added. */
+    boolean write(Decided decided) throws InterruptedException {
+        if (decided.decisions().isEmpty()) {
+            return true;
+        }
+        PolicyDecisions decisions = decided.decisions().get();
+        Project project = init.project();
+        List<YamlEditor.Leaf> before = init.writer().replaced(project.policy());
+        if (decided.file().isPresent()) {
+            update(decided.file().get(), decisions.text());
+        } else {
+            init.writer().write(project.policy(), decisions.text());
+        }
+        boolean hasAllWaivers = true;
+        for (PolicyDecisions.Waived waived : decisions.waivers()) {
+            hasAllWaivers &= waive(waived);
+        }
+        init.writer().listDropped(project, project.policy(), before);
+        return hasAllWaivers;
+    }
+
+    private void update(EditedFile file, String text) {
+        if (file.text().equals(text)) {
+            init.println("added nothing to " + init.project().relative(file.path()));
+            return;
+        }
+        if (!file.equals(EditedFile.read(file.path()))) {
+            throw new UsageError(
+                    "%s was modified during the prompts, and is left unchanged; run init again".formatted(file.path()));
+        }
+        file.write(text);
+        init.println("updated " + init.project().relative(file.path()));
+    }
+
+    private boolean waive(PolicyDecisions.Waived waived) throws InterruptedException {
+        InventoryOptions hosts = init.inventory()
+                .options(init.environment(), surveyed.fleet(), surveyed.files().isTrusted());
+        hosts.limit = String.join(",", waived.hosts());
+        try {
+            WaiveCommand.of(init.environment(), hosts, init.ssh(), init.options().store, waived.waiver())
+                    .call();
+            return true;
+        } catch (UsageError | ProblemsException e) {
+            init.notices().error(String.valueOf(e.getMessage()));
+            init.println(
+                    "warning: the tokens are not waived, so holdfast fix sets their expiry date; resolve the error, then run init again");
+            return false;
+        }
+    }
+}
