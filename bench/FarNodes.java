@@ -1,7 +1,7 @@
 import holdfast.lab.embedded.CertificateAuthority;
 import holdfast.lab.embedded.CommandInput;
-import holdfast.lab.embedded.SimulatedCluster;
-import holdfast.lab.embedded.SimulatedNode;
+import holdfast.lab.embedded.EmbeddedCluster;
+import holdfast.lab.embedded.EmbeddedNode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -114,8 +114,8 @@ public final class FarNodes {
     private static Map<String, Node> nodes(Path directory, int count, String program) throws Exception {
         Map<String, Node> nodes = new LinkedHashMap<>();
         Random random = new Random(20);
-        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
-            cluster.nodes().forEach(SimulatedNode::record);
+        try (EmbeddedCluster<EmbeddedNode> cluster = EmbeddedCluster.healthy(3)) {
+            cluster.nodes().forEach(EmbeddedNode::record);
             List<Map<String, byte[]>> recorded = List.of();
             // A probe can time out on a busy machine, so the scan is repeated.
             for (int attempt = 0;
@@ -142,7 +142,7 @@ public final class FarNodes {
                     cluster.directory().resolve("id_ed25519"),
                     directory.resolve("key"),
                     StandardCopyOption.REPLACE_EXISTING);
-            SimulatedNode.Exchange exchange = last(cluster.node(1));
+            EmbeddedNode.Exchange exchange = last(cluster.node(1));
             Files.writeString(directory.resolve("command"), exchange.line() + "\n", StandardCharsets.ISO_8859_1);
             writeAsSent(exchange.input(), directory.resolve("input"));
             String root = cluster.node(1).read("/etc/pve/pve-root-ca.pem");
@@ -151,7 +151,7 @@ public final class FarNodes {
                 if (i % 3 == 0) {
                     authority = new CertificateAuthority("c" + i / 3);
                 }
-                SimulatedNode original = cluster.node(1 + i % 3);
+                EmbeddedNode original = cluster.node(1 + i % 3);
                 String name = "c%dn%d".formatted(i / 3, 1 + i % 3);
                 Map<String, String> other = Map.of(
                         root,
@@ -203,7 +203,7 @@ public final class FarNodes {
         }
     }
 
-    private static SimulatedNode.Exchange last(SimulatedNode node) {
+    private static EmbeddedNode.Exchange last(EmbeddedNode node) {
         return node.exchanges().stream()
                 .filter(one ->
                         one.printed().contains(" index\n") && one.printed().endsWith(" end\n"))
@@ -300,7 +300,7 @@ public final class FarNodes {
         SshServer server = SshServer.setUpDefaultServer();
         server.setHost("127.0.0.1");
         server.setPort(0);
-        var key = SimulatedNode.newKey();
+        var key = EmbeddedNode.newKey();
         server.setKeyPairProvider(KeyPairProvider.wrap(key));
         // The server runs no commands and only replays output, so it accepts any key.
         server.setPublickeyAuthenticator((user, any, session) -> true);

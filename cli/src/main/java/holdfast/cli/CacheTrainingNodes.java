@@ -4,7 +4,8 @@ import holdfast.base.process.Subprocess;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Version;
-import holdfast.lab.embedded.SimulatedCluster;
+import holdfast.lab.embedded.EmbeddedCluster;
+import holdfast.lab.embedded.EmbeddedNode;
 import holdfast.output.store.Store;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -38,8 +39,9 @@ public final class CacheTrainingNodes {
         Store.unpackLibrary(cache.resolve("sqlite"));
         Path history = cache.resolve("history");
         int code;
-        try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
+        try (EmbeddedCluster<EmbeddedNode> cluster = EmbeddedCluster.healthy(3)) {
             cluster.closeAtExit();
+            cluster.addDemoFaults();
             List<String> command = new ArrayList<>(List.of(args).subList(1, args.length));
             command.add(cluster.inventory().toString());
             command.add(cluster.sshConfig().toString());

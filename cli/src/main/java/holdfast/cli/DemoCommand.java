@@ -8,7 +8,8 @@ import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.ColourOption;
 import holdfast.cli.settings.Settings;
-import holdfast.lab.embedded.SimulatedCluster;
+import holdfast.lab.embedded.EmbeddedCluster;
+import holdfast.lab.embedded.EmbeddedNode;
 import holdfast.output.store.ExecutableDirectory;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -57,8 +58,9 @@ final class DemoCommand implements Callable<Integer> {
         System.setProperty(Settings.PROPERTY, "none");
         String program = ProgramName.asTyped();
         prepare();
-        try (SimulatedCluster cluster = SimulatedCluster.start(3).withoutTcpDelays()) {
+        try (EmbeddedCluster<EmbeddedNode> cluster = EmbeddedCluster.healthy(3)) {
             cluster.closeAtExit();
+            cluster.nodes().forEach(EmbeddedNode::disableTcpDelays);
 
             List<String> where = List.of(
                     "-i",
@@ -77,7 +79,8 @@ final class DemoCommand implements Callable<Integer> {
                 options.add("--no-color");
             }
             if (keep) {
-                return keepRunning(program, where, options, cluster.withDemoFaults());
+                cluster.addDemoFaults();
+                return keepRunning(program, where, options, cluster);
             }
             if (!new DemoTour(environment.with(colours.off ? terminal.withoutColour() : terminal), cluster, options)
                     .run()) {
@@ -89,7 +92,8 @@ final class DemoCommand implements Callable<Integer> {
         }
     }
 
-    private int keepRunning(String program, List<String> where, List<String> options, SimulatedCluster cluster)
+    private int keepRunning(
+            String program, List<String> where, List<String> options, EmbeddedCluster<EmbeddedNode> cluster)
             throws InterruptedException {
         terminal.out().println("This is a real scan, over SSH, of three simulated nodes with deliberate faults.");
         terminal.out().println();
@@ -110,7 +114,7 @@ final class DemoCommand implements Callable<Integer> {
     }
 
     private static void prepare() throws InterruptedException {
-        if (!SimulatedCluster.hasPerlLibrary()) {
+        if (!EmbeddedCluster.hasPerlLibrary()) {
             throw new UsageError(
                     "cannot start the demo: the simulated nodes require Perl's standard library (real scans do not). On Debian: apt install perl");
         }
@@ -122,7 +126,8 @@ final class DemoCommand implements Callable<Integer> {
         }
     }
 
-    private void suggest(String program, String scanCommand, List<String> where, SimulatedCluster cluster) {
+    private void suggest(
+            String program, String scanCommand, List<String> where, EmbeddedCluster<EmbeddedNode> cluster) {
         terminal.out().println("The nodes keep running until you press Ctrl-C. Try these in another terminal:");
         terminal.out().println("  %s -v".formatted(scanCommand));
 

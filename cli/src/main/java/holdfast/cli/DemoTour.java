@@ -3,9 +3,8 @@ package holdfast.cli;
 import holdfast.base.problem.ExitCode;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Terminal;
-import holdfast.lab.embedded.Fault;
-import holdfast.lab.embedded.SimulatedCluster;
-import holdfast.lab.embedded.SimulatedNode;
+import holdfast.lab.embedded.EmbeddedCluster;
+import holdfast.lab.embedded.EmbeddedNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,12 +16,12 @@ import java.util.List;
  *
  * @param options those that every command gets, and that are not printed
  */
-record DemoTour(Environment environment, SimulatedCluster cluster, List<String> options) {
+record DemoTour(Environment environment, EmbeddedCluster<EmbeddedNode> cluster, List<String> options) {
     private static final String FIX = "fix --tags sshd,firewall --yes";
 
     /** Returns whether each command ended as the text above it says. */
     boolean run() throws IOException {
-        SimulatedNode first = cluster.node(1);
+        EmbeddedNode first = cluster.node(1);
         first.file(
                         "/etc/ssh/sshd_config",
                         first.read("/etc/ssh/sshd_config")
@@ -38,12 +37,13 @@ record DemoTour(Environment environment, SimulatedCluster cluster, List<String> 
                 "Real commands, over SSH, against three simulated nodes on this machine.", "scan", ExitCode.NEGATIVE)) {
             return false;
         }
-        first.fault(new Fault.While("/etc/ssh/sshd_config.d/00-holdfast-*", new Fault.RefuseLogins()));
+        first.refuseLoginsWhile(
+                () -> !first.matching("/etc/ssh/sshd_config.d/00-holdfast-*").isEmpty());
         boolean isRolledBack = step(
                 "Try one fix. The demo makes pve1 refuse new logins after the change.",
                 "fix --tags sshd --yes",
                 ExitCode.CHANGE_FAILED);
-        first.withoutFaults();
+        first.refuseLoginsWhile(() -> false);
         return isRolledBack
                 && step("pve1 behaves normally again. Fix SSH and the firewall.", FIX, ExitCode.OK)
                 && step("A second run changes nothing.", FIX, ExitCode.OK)

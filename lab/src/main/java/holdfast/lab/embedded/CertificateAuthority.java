@@ -61,7 +61,7 @@ public final class CertificateAuthority {
                 new GeneralName(GeneralName.dNSName, node),
                 new GeneralName(GeneralName.dNSName, "localhost"),
                 new GeneralName(GeneralName.iPAddress, "127.0.0.1"),
-                new GeneralName(GeneralName.iPAddress, SimulatedCluster.address(node)));
+                new GeneralName(GeneralName.iPAddress, EmbeddedCluster.address(node)));
     }
 
     /** A certificate and its private key, for a local server. */

@@ -25,7 +25,7 @@ final class HealthyNode {
     }
 
     /** Populates a node with the files and command output of member {@code number} of a group. */
-    static void populate(SimulatedNode node, int number, Group group, CertificateAuthority authority, Instant started) {
+    static void populate(EmbeddedNode node, int number, Group group, CertificateAuthority authority, Instant started) {
         String name = node.name();
         int size = group.size();
         String certificate = authority.issue(name, Duration.ofDays(700));
@@ -159,7 +159,7 @@ final class HealthyNode {
                 .file(
                         "/state/chrony-tracking",
                         "C0000201,192.0.2.1,3,%s,0.000120607,-0.000002548,0.000002548,2.177,0.000,0.130,0.000103666,0.000543171,64.0,Normal\n"
-                                .formatted(SimulatedCluster.seconds(started)))
+                                .formatted(EmbeddedCluster.seconds(started)))
                 .file("/state/chrony-sources", "^,*,192.0.2.1,2,6,377,12,0.000001,0.000002,0.000500\n");
         node.file("/etc/systemd/system/timers.target.wants/holdfast-backup.timer", "")
                 .file(
@@ -186,7 +186,7 @@ final class HealthyNode {
     }
 
     /** Writes apt's sources and lists, as after an update. */
-    private static void updates(SimulatedNode node) {
+    private static void updates(EmbeddedNode node) {
         String lists = "/var/lib/apt/lists/";
         node.file("/proc/1/cgroup", "0::/init.scope\n")
                 .file("/proc/1/maps", "")
@@ -202,7 +202,7 @@ final class HealthyNode {
     }
 
     /** Writes the contents of the cluster file system: guests, HA state, and the members' pinned host keys. */
-    private static void share(SimulatedNode node, Group group, long now) {
+    private static void share(EmbeddedNode node, Group group, long now) {
         StringBuilder guests = new StringBuilder();
         StringBuilder online = new StringBuilder();
         StringBuilder backups = new StringBuilder();

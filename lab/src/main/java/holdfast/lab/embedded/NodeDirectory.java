@@ -222,7 +222,7 @@ final class NodeDirectory {
         return List.of(realProgram("perl").toString(), "-I" + root.resolve("bin/perl5"));
     }
 
-    private static Path realProgram(String name) throws IOException {
+    static Path realProgram(String name) throws IOException {
         return found(name)
                 .orElseThrow(() -> new IOException(
                         "simulated nodes require %s, which is not installed on this machine".formatted(name)));
@@ -254,48 +254,7 @@ final class NodeDirectory {
         Files.createSymbolicLink(link, Path.of(target));
     }
 
-    /** Replaces all files under a directory with FIFOs that have no writer, or restores the files. */
-    void hang(String path, boolean hung) throws IOException {
-        Path directory = at(path);
-        Path kept = root.resolve("state/hung");
-        if (hung == Files.exists(kept)) {
-            return;
-        }
-        if (!hung) {
-            removeAll(directory);
-            Files.move(kept, directory);
-            return;
-        }
-        Files.move(directory, kept);
-        try (Stream<Path> all = Files.walk(kept)) {
-            for (Path from : all.toList()) {
-                Path to = directory.resolve(kept.relativize(from));
-                if (Files.isSymbolicLink(from)) {
-                    Files.createSymbolicLink(to, Files.readSymbolicLink(from));
-                } else if (Files.isDirectory(from)) {
-                    Files.createDirectory(to);
-                } else {
-                    pipe(to);
-                }
-            }
-        }
-    }
-
-    private static void pipe(Path path) throws IOException {
-        try {
-            if (new ProcessBuilder(realProgram("mkfifo").toString(), path.toString())
-                            .start()
-                            .waitFor()
-                    != 0) {
-                throw new IOException("failed to create a FIFO at " + path);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException(e);
-        }
-    }
-
-    private static void removeAll(Path directory) throws IOException {
+    static void removeAll(Path directory) throws IOException {
         try (Stream<Path> all = Files.walk(directory)) {
             for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(path);
