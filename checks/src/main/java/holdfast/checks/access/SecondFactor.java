@@ -27,8 +27,11 @@ import holdfast.model.policy.SecondFactorRule;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** Without a second factor, a password alone gives full use of the account from anywhere that can reach port 8006. */
 @CheckInfo(
@@ -67,85 +70,111 @@ public final class SecondFactor implements AccessCheck {
         };
     }
 
+    /** How a user stands to the policy's rule. */
+    private enum Standing {
+        /** The rule does not apply, or the user cannot log in. */
+        NOT_CONCERNED,
+        /** The policy exempts the user, who has no second factor. */
+        EXEMPTED,
+        /** The provider, and not Proxmox VE, would have to require the factor. */
+        OPENID,
+        SECURED,
+        /** Only used-up recovery keys remain, so the user cannot log in. */
+        EXHAUSTED,
+        /** The realm requires a factor that the user lacks, so the user cannot log in. */
+        LOCKED_OUT,
+        /** A password is enough to log in. */
+        UNPROTECTED,
+        /** There is no second factor, and it is unknown whether there is a password. */
+        UNSURE
+    }
+
     private static Verdict evaluate(Access access, Policy policy, SecondFactors factors) {
+        SecondFactorRule rule = policy.get(PolicyKeys.ACCESS_SECOND_FACTOR);
         PrivilegeEscalation elevation = new PrivilegeEscalation(access);
+        Map<Standing, List<String>> users = new EnumMap<>(Standing.class);
         List<Violation> violations = new ArrayList<>();
-        List<String> unsure = new ArrayList<>();
-        List<String> openIdUsers = new ArrayList<>();
-        List<String> lockedOut = new ArrayList<>();
-        List<String> exempted = new ArrayList<>();
-        List<String> exhausted = new ArrayList<>();
-        int secured = 0;
         for (User user : access.config().users().values()) {
-            boolean administrator = elevation.isAdministrator(Principal.user(user.id()));
-            if (!user.isActive(access.now())
-                    || (policy.get(PolicyKeys.ACCESS_SECOND_FACTOR) == SecondFactorRule.ADMINISTRATORS
-                            && !administrator)) {
-                continue;
-            }
-            if (policy.get(PolicyKeys.ACCESS_WITHOUT_SECOND_FACTOR).contains(user.id())) {
-                if (!factors.of(user.id()).active(access.hasWebauthn())) {
-                    exempted.add(user.id());
-                }
-                continue;
-            }
-            Optional<Realm> realm = access.files().realm(user.realm());
-            if (realm.isPresent() && realm.get().type().equals("openid")) {
-                openIdUsers.add(user.id());
-            } else if (access.canLogIn(user)) {
-                boolean enforced = realm.flatMap(Realm::requiredFactor).isPresent();
-                // Keys in the user's own record apply only in a realm that enforces TFA (pve-access-control,
-                // AccessControl.pm, add_old_keys_to_realm_tfa).
-                if (factors.of(user.id()).active(access.hasWebauthn()) || (user.legacyKeys() && enforced)) {
-                    secured++;
-                } else if (factors.of(user.id()).isExhausted(access.hasWebauthn())) {
-                    exhausted.add(user.id());
-                } else if (enforced) {
-                    lockedOut.add(user.id());
-                } else if (isLoginKnown(access, user)) {
-                    violations.add(violationOf(access, user, administrator, factors));
-                } else {
-                    unsure.add(user.id());
+            boolean isAdministrator = elevation.isAdministrator(Principal.user(user.id()));
+            if (user.isActive(access.now()) && (isAdministrator || rule == SecondFactorRule.EVERYBODY)) {
+                Standing standing = standingOf(access, policy, factors, user);
+                users.computeIfAbsent(standing, first -> new ArrayList<>()).add(user.id());
+                if (standing == Standing.UNPROTECTED) {
+                    violations.add(violationOf(access, user, isAdministrator, factors));
                 }
             }
         }
-        String remark = (lockedOut.isEmpty()
-                        ? ""
-                        : "; %s no second factor and cannot log in, because the realm enforces TFA"
-                                .formatted(names(lockedOut) + Plural.of(lockedOut.size(), " has", " have")))
-                + (exhausted.isEmpty()
-                        ? ""
-                        : "; %s cannot log in: see access.locked-second-factor".formatted(names(exhausted)))
-                + (openIdUsers.isEmpty()
-                        ? ""
-                        : "; %s through OpenID, where the provider must enforce TFA"
-                                .formatted(names(openIdUsers) + Plural.of(openIdUsers.size(), " logs in", " log in")));
+        Function<Standing, List<String>> with = standing -> users.getOrDefault(standing, List.of());
+        List<String> remarks =
+                remarks(with.apply(Standing.LOCKED_OUT), with.apply(Standing.EXHAUSTED), with.apply(Standing.OPENID));
         if (!violations.isEmpty()) {
             Verdict.Fail fail = failFor("users without two-factor authentication", violations)
-                    .expected(
-                            policy.get(PolicyKeys.ACCESS_SECOND_FACTOR) == SecondFactorRule.EVERYBODY
-                                    ? "two-factor authentication for every user who can log in"
-                                    : "two-factor authentication for every administrator")
-                    .comparedOn(
-                            "required-for",
-                            policy.get(PolicyKeys.ACCESS_SECOND_FACTOR).name())
-                    .comparedOn("locked-out", lockedOut)
-                    .comparedOn("openid", openIdUsers);
-            return remark.isEmpty() ? fail : fail.alsoEvidence(List.of(remark.substring(2)));
+                    .expected("two-factor authentication for every "
+                            + (rule == SecondFactorRule.EVERYBODY ? "user who can log in" : "administrator"))
+                    .comparedOn("required-for", rule.name())
+                    .comparedOn("locked-out", with.apply(Standing.LOCKED_OUT))
+                    .comparedOn("openid", with.apply(Standing.OPENID));
+            return remarks.isEmpty() ? fail : fail.alsoEvidence(List.of(String.join("; ", remarks)));
         }
-        if (!unsure.isEmpty()) {
-            return unknown("cannot determine whether %s can log in with a password", names(unsure));
+        if (users.containsKey(Standing.UNSURE)) {
+            return unknown(
+                    "cannot determine whether %s can log in with a password", names(with.apply(Standing.UNSURE)));
         }
-        return pass(
-                        "%s%s",
-                        secured == 0
-                                ? "no user who is required to use TFA can log in without it"
-                                : count(
-                                        secured,
-                                        "user requires TFA and has it set up",
-                                        "users require TFA and have it set up"),
-                        remark)
-                .exempting(PolicyKeys.ACCESS_WITHOUT_SECOND_FACTOR, exempted);
+        int secured = with.apply(Standing.SECURED).size();
+        List<String> sentences = new ArrayList<>(remarks);
+        sentences.addFirst(
+                secured == 0
+                        ? "no user who is required to use TFA can log in without it"
+                        : count(
+                                secured,
+                                "user requires TFA and has it set up",
+                                "users require TFA and have it set up"));
+        return pass("%s", String.join("; ", sentences))
+                .exempting(PolicyKeys.ACCESS_WITHOUT_SECOND_FACTOR, with.apply(Standing.EXEMPTED));
+    }
+
+    private static Standing standingOf(Access access, Policy policy, SecondFactors factors, User user) {
+        boolean hasFactor = factors.of(user.id()).active(access.hasWebauthn());
+        if (policy.get(PolicyKeys.ACCESS_WITHOUT_SECOND_FACTOR).contains(user.id())) {
+            return hasFactor ? Standing.NOT_CONCERNED : Standing.EXEMPTED;
+        }
+        Optional<Realm> realm = access.files().realm(user.realm());
+        if (realm.isPresent() && realm.get().type().equals("openid")) {
+            return Standing.OPENID;
+        }
+        if (!access.canLogIn(user)) {
+            return Standing.NOT_CONCERNED;
+        }
+        boolean isEnforced = realm.flatMap(Realm::requiredFactor).isPresent();
+        // Keys in the user's own record apply only in a realm that enforces TFA (pve-access-control,
+        // AccessControl.pm, add_old_keys_to_realm_tfa).
+        if (hasFactor || (user.legacyKeys() && isEnforced)) {
+            return Standing.SECURED;
+        }
+        if (factors.of(user.id()).isExhausted(access.hasWebauthn())) {
+            return Standing.EXHAUSTED;
+        }
+        if (isEnforced) {
+            return Standing.LOCKED_OUT;
+        }
+        return isLoginKnown(access, user) ? Standing.UNPROTECTED : Standing.UNSURE;
+    }
+
+    /** Describes the users who are no violation, although they have no usable second factor. */
+    private static List<String> remarks(List<String> lockedOut, List<String> exhausted, List<String> withOpenId) {
+        List<String> remarks = new ArrayList<>();
+        if (!lockedOut.isEmpty()) {
+            remarks.add("%s %s no second factor and cannot log in, because the realm enforces TFA"
+                    .formatted(names(lockedOut), Plural.of(lockedOut.size(), "has", "have")));
+        }
+        if (!exhausted.isEmpty()) {
+            remarks.add("%s cannot log in: see access.locked-second-factor".formatted(names(exhausted)));
+        }
+        if (!withOpenId.isEmpty()) {
+            remarks.add("%s %s in through OpenID, where the provider must enforce TFA"
+                    .formatted(names(withOpenId), Plural.of(withOpenId.size(), "logs", "log")));
+        }
+        return remarks;
     }
 
     /** In the pve realm, only users with a password can log in. Without the list of passwords, that is unknown. */
@@ -156,19 +185,14 @@ public final class SecondFactor implements AccessCheck {
     private static Violation violationOf(Access access, User user, boolean administrator, SecondFactors factors) {
         boolean hasFactors = !factors.of(user.id()).factors().isEmpty();
         boolean hasKey = factors.of(user.id()).has("webauthn");
+        String cause = hasFactors ? "all second factors are disabled" : "no second factor";
+        if (hasKey) {
+            cause = "only a WebAuthn key, and datacenter.cfg has no webauthn setting; " + Webauthn.WITHOUT_SETTING;
+        }
         return violation(
                 Fault.of(hasFactors ? "tfa-unusable" : "tfa-missing", user.id()).with("administrator", administrator),
                 user.id(),
-                line(
-                        user.line(),
-                        "user %s%s: %s"
-                                .formatted(
-                                        user.id(),
-                                        administrator ? " (administrator)" : "",
-                                        hasKey
-                                                ? "only a WebAuthn key, and datacenter.cfg has no webauthn setting; "
-                                                        + Webauthn.WITHOUT_SETTING
-                                                : hasFactors ? "all second factors are disabled" : "no second factor")),
+                line(user.line(), "user %s%s: %s".formatted(user.id(), administrator ? " (administrator)" : "", cause)),
                 advice(access, user, hasKey).toArray(CharSequence[]::new));
     }
 

@@ -1,6 +1,7 @@
 package holdfast.model.fact.linux;
 
 import holdfast.base.text.Shell;
+import holdfast.model.fact.Condition;
 import holdfast.model.fact.Deviation;
 import holdfast.model.fact.Observation;
 import holdfast.model.fact.linux.SettingRow.Kind;
@@ -50,40 +51,28 @@ record SettingFix(SettingValues values) {
             + " my $keys = PVE::VZDump::Common::get_confdesc(); delete $_->{requires} for values %$keys;"
             + " PVE::JSONSchema::parse_config({type => q(object), properties => $keys}, q(vzdump.conf), shift)";
 
+    /** Returns the fix, or the first reason why one global line in holdfast's file would not have the required effect. */
     Remedy remedy(List<Deviation> deviations) {
         SettingSource source = values.source();
         String name = values.name();
         if (values.of(Kind.TARGET).isEmpty()) {
             return withoutTarget();
         }
-        if ((source.syntax() == Syntax.SUDOERS && !SAFE_IN_SUDOERS.contains(name))
-                || (source.syntax() == Syntax.SYSTEMD && name.contains("Watchdog"))) {
+        if (canCutOffAccess()) {
             return manually("a change of %s can cut off access to the node".formatted(name));
         }
-        Optional<Observation> scoped = deviations.stream()
-                .flatMap(deviation -> deviation.found().stream())
-                .filter(found -> !found.value("scope").equals(Reading.known(SettingValues.GLOBAL)))
-                .findFirst();
+        Optional<Observation> scoped = firstScoped(deviations);
         if (scoped.isPresent()) {
             return Remedy.refused(
                     "%s overrides the global setting".formatted(scoped.get().label()),
                     "change or remove it (%s)".formatted(scoped.get().origin()));
         }
-        Optional<String> value = sufficientDefault(deviations.getFirst())
-                .or(() -> wanted(deviations.getFirst()))
-                .flatMap(values.key().form()::written)
-                .filter(WRITABLE.asMatchPredicate());
+        Optional<String> value = valueToWrite(deviations.getFirst());
         if (value.isEmpty()) {
             return manually("the check gives no value for %s that can be written to %s".formatted(name, source.name()));
         }
-        SettingRow target = values.of(Kind.TARGET).getLast();
         List<String> lines = lines(value.get());
-        // A flag cannot be turned off by a later line.
-        Optional<SettingRow> winner = values.lines("").reversed().stream()
-                .filter(line -> lines.isEmpty()
-                        ? !line.file().equals(target.file())
-                        : values.rows().lastIndexOf(line) > values.rows().lastIndexOf(target))
-                .findFirst();
+        Optional<SettingRow> winner = overridingLine(/* turnsFlagOff= */ lines.isEmpty());
         if (winner.isPresent()) {
             return Remedy.refused(
                     "%s in %s overrides holdfast's drop-in file"
@@ -93,29 +82,74 @@ record SettingFix(SettingValues values) {
         return noted(steps(lines), value.get());
     }
 
-    /** The bound of a condition can be weaker than the default that the program will have once it is in use. */
-    private Optional<String> sufficientDefault(Deviation deviation) {
-        return values.key()
-                .preset()
-                .flatMap(values.key().form()::parse)
-                .filter(preset -> deviation.found().isEmpty()
-                        && !deviation.conditions().isEmpty()
-                        && deviation.conditions().stream()
-                                .allMatch(one -> one.attribute().name().equals("value")
-                                        && one.test(preset).orElse(false)));
+    private boolean canCutOffAccess() {
+        Syntax syntax = values.source().syntax();
+        return (syntax == Syntax.SUDOERS && !SAFE_IN_SUDOERS.contains(values.name()))
+                || (syntax == Syntax.SYSTEMD && values.name().contains("Watchdog"));
     }
 
-    private static Optional<String> wanted(Deviation deviation) {
-        if (deviation.attributes().equals(Set.of("configured"))
-                && deviation.wanted("configured").equals(Optional.of("true"))) {
+    /** Returns a wrong value that applies only to one user, command or section. A global line would not replace it. */
+    private static Optional<Observation> firstScoped(List<Deviation> deviations) {
+        return deviations.stream()
+                .flatMap(deviation -> deviation.found().stream())
+                .filter(found -> !found.value("scope").equals(Reading.known(SettingValues.GLOBAL)))
+                .findFirst();
+    }
+
+    /** Returns the last global line that would still decide the value after the fix. */
+    private Optional<SettingRow> overridingLine(boolean turnsFlagOff) {
+        // The rows are in the order in which the program reads them, and the target marks the place of holdfast's line.
+        SettingRow target = values.of(Kind.TARGET).getLast();
+        for (SettingRow line : values.lines("").reversed()) {
+            // A flag is on if any file names it, and the fix edits only one file. For other keys, the last line wins.
+            boolean overrides = turnsFlagOff
+                    ? !line.file().equals(target.file())
+                    : values.rows().lastIndexOf(line) > values.rows().lastIndexOf(target);
+            if (overrides) {
+                return Optional.of(line);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns the value in the file's syntax; empty if the check implies none, or if it cannot be written safely. */
+    private Optional<String> valueToWrite(Deviation deviation) {
+        // The default comes first, because the bound of a condition can be weaker than it.
+        Optional<String> value = sufficientDefault(deviation).or(() -> requiredValue(deviation));
+        return value.flatMap(values.key().form()::written).filter(WRITABLE.asMatchPredicate());
+    }
+
+    /** For a setting that was not found, returns the program's default if that meets all conditions. */
+    private Optional<String> sufficientDefault(Deviation deviation) {
+        Optional<String> preset = values.key().preset().flatMap(values.key().form()::parse);
+        if (preset.isEmpty()
+                || deviation.found().isPresent()
+                || deviation.conditions().isEmpty()) {
+            return Optional.empty();
+        }
+        for (Condition condition : deviation.conditions()) {
+            boolean isMet = condition.attribute().name().equals("value")
+                    && condition.test(preset.get()).orElse(false);
+            if (!isMet) {
+                return Optional.empty();
+            }
+        }
+        return preset;
+    }
+
+    private static Optional<String> requiredValue(Deviation deviation) {
+        boolean onlyNeedsLine = deviation.attributes().equals(Set.of("configured"))
+                && deviation.wanted("configured").equals(Optional.of("true"));
+        if (onlyNeedsLine) {
+            // The present value is right, and the check requires that a file sets it.
             return deviation.found().flatMap(found -> found.value("value").toOptional());
         }
-        List<String> changed = Stream.of("value", "mode", "words")
+        // These attributes are forms of the same value. If several must change, the check must give a value for each.
+        List<String> wrong = Stream.of("value", "mode", "words")
                 .filter(deviation.attributes()::contains)
                 .toList();
-        return changed.stream().allMatch(deviation.wanted()::containsKey)
-                ? changed.stream().findFirst().flatMap(deviation::wanted)
-                : Optional.empty();
+        boolean isDerivable = !wrong.isEmpty() && deviation.wanted().keySet().containsAll(wrong);
+        return isDerivable ? deviation.wanted(wrong.getFirst()) : Optional.empty();
     }
 
     private Remedy withoutTarget() {
