@@ -169,11 +169,12 @@ public final class FixCommand implements Callable<Integer> {
         Inventory loaded = named.load(inventory, available);
         List<Host> hosts = inventory.select(loaded);
         reconcile.validate(loaded, hosts);
-        review.load(
-                fixing.confirmation().isDryRun(),
-                resume != null,
-                hosts.stream().map(Host::name).toList(),
-                host -> inventory.limit != null && loaded.host(host).isPresent());
+        review.validate(fixing.confirmation().isDryRun(), resume != null);
+        Optional<SavedPlan> saved = Optional.ofNullable(review.plan)
+                .map(file -> SavedPlan.read(
+                        file,
+                        hosts.stream().map(Host::name).toList(),
+                        host -> inventory.limit != null && loaded.host(host).isPresent()));
         CheckRegistry registry = selection.withFrameworks(available, hosts, sources);
         List<Check<?>> checks = sources.select(selection, registry, inventory.sources, notices);
         List<String> quorumOverrides = fixing.overrides(screen);
@@ -207,13 +208,18 @@ public final class FixCommand implements Callable<Integer> {
                     Operator.name(),
                     Operator.machine());
             try (Archive archive = run.fleet().openArchive()) {
-                return fix(run, archive, request, registry, files);
+                return fix(run, archive, request, registry, saved, files);
             }
         }
     }
 
     private int fix(
-            JournaledRun run, Archive archive, FixRequest request, CheckRegistry registry, List<ReportFile> files)
+            JournaledRun run,
+            Archive archive,
+            FixRequest request,
+            CheckRegistry registry,
+            Optional<SavedPlan> saved,
+            List<ReportFile> files)
             throws InterruptedException {
         FleetContext fleet = run.fleet();
         Scan scan = new Scan(
@@ -231,7 +237,7 @@ public final class FixCommand implements Callable<Integer> {
         ChangeReport report = new ChangeReport(run, options, fixing, registry);
         report.select(named);
         FixConsole console = new FixConsole(
-                run, scope(fleet, request), archive, request, registry, editor, report, options, fixing, review);
+                run, scope(fleet, request), archive, request, registry, editor, report, options, fixing, review, saved);
         FixWorkflow.Result<FixConsole.Shown> result = new FixWorkflow(
                         fleet.sessions(), scan, editor, request, archive.past(/* deep= */ false)::accessLedger)
                 .run(console);

@@ -32,6 +32,7 @@ import holdfast.operation.fix.Plan;
 import holdfast.operation.fix.PolicyDifferences;
 import holdfast.operation.fix.Rollout;
 import holdfast.operation.fix.TargetPlan;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -54,7 +55,8 @@ record FixConsole(
         ChangeReport report,
         RunOptions options,
         FixOptions fixing,
-        PlanOptions review)
+        PlanOptions review,
+        Optional<SavedPlan> savedPlan)
         implements FixWorkflow.Frontend<FixConsole.Shown> {
 
     /**
@@ -85,7 +87,7 @@ record FixConsole(
 
     @Override
     public void scanned(Scan.Result scan) {
-        review.requireEntire(scan, request.inventory());
+        savedPlan.ifPresent(plan -> plan.requireEntireClusters(scan, request.inventory()));
         scan.missedMembers(request.inventory()).forEach(run.fleet().notices());
         scan.expiringLogins().forEach(run.fleet().notices());
     }
@@ -93,7 +95,7 @@ record FixConsole(
     @Override
     public String retryCommand(Scan.Result scan) {
         // Nothing can be resumed if --limit left out the member that is down, or if a saved plan lacks it.
-        if (unreachable(scan).isEmpty() || review.involvesFile()) {
+        if (unreachable(scan).isEmpty() || review.plan != null || review.out != null) {
             return ProgramName.asTyped() + " fix";
         }
         return ProgramName.asTyped() + " fix --resume " + (fixing.confirmation().isDryRun() ? "RUN" : run.id());
@@ -126,10 +128,13 @@ record FixConsole(
         entries.propose(forAnsible.policyEntries());
         PlanDocument document = PlanDocuments.of(
                 run.id(), plan, before, registry, fixing.timer(fleet.sessions().factor()));
-        boolean differs = review.differs(document, before, registry, report.planView());
+        boolean differs =
+                savedPlan.isPresent() && savedPlan.get().differsFrom(document, before, registry, report.planView());
         // Recorded as a dry run, so that --resume cannot apply what was not reviewed.
         Confirmation confirmation = differs ? new Confirmation(true, false) : fixing.confirmation();
-        Optional<String> saved = review.save(document.withTexts(entries::placed));
+        Optional<Path> out = Optional.ofNullable(review.out);
+        out.ifPresent(file -> PlanFile.write(file, document.withTexts(entries::placed)));
+        Optional<String> saved = out.map(file -> "saved the plan to " + file);
         List<PlanLine> placedAdvice = advice.stream()
                 .map(line -> new PlanLine(line.label(), entries.placed(line.text(), line.hosts()), line.hosts()))
                 .toList();
@@ -195,7 +200,7 @@ record FixConsole(
                 exitCode(shown, before, result, selection), fixed.planned().differences(), done.plan());
         int code =
                 report.finish(done, result, done.exitCode(ofState), archive, files, () -> print(shown, before, result));
-        shown.saved().or(review::rest).ifPresent(fleet.notices());
+        shown.saved().or(() -> savedPlan.flatMap(SavedPlan::rest)).ifPresent(fleet.notices());
         shown.ansible().apply(shown.confirmed()).notices().forEach(fleet.notices());
         return code;
     }
@@ -205,12 +210,11 @@ record FixConsole(
             return unreachable(before).isEmpty() ? ExitCode.NEGATIVE : ExitCode.INCOMPLETE;
         }
         return review.isDetailed
-                ? review.exitCode(
-                        shown.document(),
-                        before,
-                        result,
-                        selection.namesChecks(),
-                        fixing.confirmation().isDryRun())
+                ? new DetailedExitCode(
+                                savedPlan,
+                                selection.namesChecks(),
+                                fixing.confirmation().isDryRun())
+                        .of(shown.document(), before, result)
                 : result.exitCode(options.failOn);
     }
 
@@ -222,7 +226,7 @@ record FixConsole(
         if (fixing.confirmation().isDryRun()) {
             report.dryRunOfFix(shown.done(), result, unknownResults(before), shown.advice());
         } else {
-            report.afterFix(shown.done(), result, unreachable(before), review.hasSavedPlan());
+            report.afterFix(shown.done(), result, unreachable(before), savedPlan.isPresent());
         }
     }
 

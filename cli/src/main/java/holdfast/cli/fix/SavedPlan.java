@@ -1,0 +1,101 @@
+package holdfast.cli.fix;
+
+import holdfast.audit.check.CheckRegistry;
+import holdfast.audit.result.Finding;
+import holdfast.audit.result.PlanDocument;
+import holdfast.audit.scan.Scan;
+import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
+import holdfast.cli.console.UsageError;
+import holdfast.inventory.Host;
+import holdfast.inventory.Inventory;
+import holdfast.operation.fix.Plan;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * The reviewed plan of {@code --plan}, with which a new plan is compared.
+ *
+ * @param reviewed its part for the selected hosts
+ * @param omitted the hosts that it has read, and that {@code --limit} leaves out
+ * @param pending those of them for which it has changes
+ */
+record SavedPlan(Path file, PlanDocument reviewed, List<String> omitted, List<String> pending) {
+    /**
+     * Reads the file, before any node is contacted.
+     *
+     * @param isLimitedOut whether a host that is not selected exists, and was left out on purpose
+     */
+    static SavedPlan read(Path file, List<String> selected, Predicate<String> isLimitedOut) {
+        PlanDocument all = PlanFile.read(file);
+        List<String> others =
+                all.hosts().stream().filter(host -> !selected.contains(host)).toList();
+        List<String> missing = others.stream().filter(isLimitedOut.negate()).toList();
+        if (!missing.isEmpty()) {
+            throw new UsageError(
+                    "--plan: %s is for hosts that are not selected (%s); use the inventory and options of its dry run; %s"
+                            .formatted(file, Clean.line(Plural.list(missing, 5), 300), PlanFile.TO_SAVE));
+        }
+        List<String> omitted =
+                others.stream().filter(host -> !all.unread().contains(host)).toList();
+        List<String> pending = all.targets().stream()
+                .flatMap(target -> target.hosts().stream())
+                .filter(omitted::contains)
+                .distinct()
+                .toList();
+        return new SavedPlan(file, all.forHosts(selected), omitted, pending);
+    }
+
+    /** The changes to the members of a cluster depend on each other, and were reviewed together. */
+    void requireEntireClusters(Scan.Result scan, Inventory inventory) {
+        List<String> members = omitted.isEmpty()
+                ? List.of()
+                : scan.clusterHosts(inventory).stream()
+                        .flatMap(cluster -> cluster.hosts().stream())
+                        .map(Host::name)
+                        .filter(omitted::contains)
+                        .toList();
+        if (!members.isEmpty()) {
+            throw new UsageError(
+                    "--plan applies only entire clusters, so nothing was changed; add %s to --limit, or leave out the other members too"
+                            .formatted(Clean.line(Plural.list(members, 10), 600)));
+        }
+    }
+
+    /** Returns a note on the part that was not selected. */
+    Optional<String> rest() {
+        if (pending.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                "--limit left out the changes to %s in %s; to apply what remains, repeat the command without it"
+                        .formatted(Clean.line(Plural.list(pending, 20), 1000), file));
+    }
+
+    /** Compares a new plan with this one, and prints any difference. */
+    boolean differsFrom(PlanDocument now, Scan.Result scan, CheckRegistry registry, PlanView view) {
+        Map<String, List<PlanLine>> differences = new PlanComparison(
+                        reviewed,
+                        now,
+                        (hosts, check) -> DetailedExitCode.findings(scan, hosts, check)
+                                .map(Finding::status)
+                                .toList(),
+                        target -> Plan.hostsOf(target, scan),
+                        check -> !registry.isBuiltIn(check))
+                .differences();
+        if (differences.isEmpty()) {
+            return false;
+        }
+        String version = reviewed.version().equals(now.version())
+                ? ""
+                : ", which holdfast %s saved".formatted(reviewed.version());
+        view.differences(
+                differences,
+                "The plan differs from %s%s, so nothing was changed. Review it again; %s"
+                        .formatted(file, version, PlanFile.TO_SAVE));
+        return true;
+    }
+}
