@@ -15,7 +15,6 @@ import holdfast.remote.remedy.Advice;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /** Adds planned and applied changes to the results that reports are built from. */
 final class Changes {
@@ -70,16 +69,16 @@ final class Changes {
     static List<AppliedChange> of(TargetPlan target, List<Outcome> outcomes) {
         Optional<Outcome> outcome =
                 outcomes.stream().filter(one -> one.plan().equals(target)).findFirst();
-        String checks = target.checks().stream()
+        List<String> checks = target.checks().stream()
                 .map(check -> check.check().id())
                 .distinct()
-                .collect(Collectors.joining(","));
+                .toList();
         AppliedChange.State state = outcome.map(one -> state(one.state())).orElse(AppliedChange.State.PLANNED);
         String message = outcome.map(Outcome::fullMessage).orElse("");
         if (target.stage() == Stage.INVENTORY) {
             PlannedCommand edit = target.commands().getFirst();
             return List.of(new AppliedChange(
-                    "host.admin-account",
+                    List.of("host.admin-account"),
                     edit.touches().getFirst(),
                     "edit",
                     "-%s\n+%s".formatted(edit.undo(), edit.command()),

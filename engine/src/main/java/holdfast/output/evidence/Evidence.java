@@ -126,7 +126,7 @@ public final class Evidence {
             if (period.contains(stored.startedAt())) {
                 Optional<Run> run = read(store, stored, corrupt);
                 if (run.isPresent()) {
-                    fleet.add(run.get(), stored.series().complete());
+                    fleet.add(run.get());
                     policies.add(fleet.scans.getLast(), store.policy(stored.id()));
                 }
                 mark(

@@ -84,7 +84,7 @@ final class FleetRecord {
     /** Takes the last scan before the period, which shows the failures that began earlier. */
     void precededBy(Run run) {
         for (Scope scope : Scope.of(run)) {
-            isPartOfCluster(scope, "");
+            rememberSize(scope);
             Map<String, CheckRecord.Observation> findings = before.computeIfAbsent(name(scope), key -> new HashMap<>());
             scope.findings().forEach(finding -> findings.put(finding.check(), seen(scope, run, finding)));
         }
@@ -94,90 +94,35 @@ final class FleetRecord {
         return new CheckRecord.Observation(name(scope), run.startedAt(), run.id(), finding);
     }
 
-    /**
-     * Adds the next run.
-     *
-     * @param series the series of the complete scans with the same frameworks
-     */
-    void add(Run run, Series series) {
+    /** Adds the next scan or fix of the period. */
+    void add(Run run) {
         Instant at = run.startedAt();
-        boolean isPartial = !run.context().series().equals(series);
-        Set<String> unread = Set.copyOf(run.unread());
-        scans.add(new Scan(run.id(), run.command(), at, run.context(), run.counts(), unread.size(), isPartial));
-        run.nodes().forEach(node -> add(node, period.index(Period.day(at))));
-        // A fix leaves out some checks, such as config.drift.
-        boolean hasAllChecks = !isPartial && run.command().equals("scan");
-        CheckRecord.Origin origin =
-                new CheckRecord.Origin(series, hasAllChecks, run.context(), Objects.requireNonNull(lost.lower(at)));
+        Series series = run.context().series();
+        scans.add(new Scan(
+                run.id(),
+                run.command(),
+                at,
+                run.context(),
+                run.counts(),
+                Set.copyOf(run.unread()).size(),
+                !series.isComplete()));
+        run.nodes().forEach(node -> recordNode(node, period.index(Period.day(at))));
         if (run.command().equals("fix")) {
-            addFixed(run);
+            recordChanges(run);
         }
-        Scope.of(run).forEach(scope -> add(scope, run, origin));
+        // A fix leaves out some checks, such as config.drift.
+        boolean hasAllChecks = series.isComplete() && run.command().equals("scan");
+        Instant lastLost = Objects.requireNonNull(lost.lower(at));
+        CheckRecord.Origin origin = new CheckRecord.Origin(series.complete(), hasAllChecks, run.context(), lastLost);
+        Scope.of(run).forEach(scope -> recordFindings(scope, run, origin));
         if (hasAllChecks) {
+            closeMissingFindings(run);
             lastWaivers.clear();
-            // A cluster has no findings if none of its members could be read.
-            Predicate<String> mayBeUnread =
-                    subject -> unread.contains(subject) || (!unread.isEmpty() && !nodes.containsKey(subject));
-            checks.values().forEach(check -> check.closeMissing(series, run.id(), at, mayBeUnread));
         }
-        Period today = new Period(Period.day(at), Period.day(at));
-        for (WaiverReview review : run.waivers()) {
-            lastWaivers.add(review.waiver());
-            waivers.merge(
-                    review.waiver(),
-                    new WaiverUse(today, review.state() == WaiverReview.State.USED ? review.findings() : 0),
-                    (known, now) -> new WaiverUse(
-                            new Period(known.days().from(), today.to()), Math.max(known.findings(), now.findings())));
-        }
+        run.waivers().forEach(review -> recordWaiver(review, Period.day(at)));
     }
 
-    private void addFixed(Run fix) {
-        idleFixes.add(fix.id());
-        for (Scope scope : Scope.of(fix)) {
-            List<AppliedChange> changes = scope.node()
-                    .map(NodeResult::changes)
-                    .or(() -> scope.clusterResult().map(ClusterResult::changes))
-                    .orElse(List.of());
-            if (changes.stream().anyMatch(change -> change.state() != AppliedChange.State.PLANNED)) {
-                idleFixes.remove(fix.id());
-            }
-            List<String> affected = new ArrayList<>(
-                    scope.clusterResult().map(ClusterResult::members).orElse(List.of()));
-            affected.add(name(scope));
-            changes.stream()
-                    .filter(change -> change.state() == AppliedChange.State.APPLIED)
-                    .flatMap(change -> Stream.of(change.check().split(", ?", -1)))
-                    .distinct()
-                    .flatMap(id -> fix.findings()
-                            .filter(finding -> finding.check().equals(id))
-                            .limit(1))
-                    .forEach(finding -> check(finding).addFixed(name(scope), affected, fix));
-        }
-    }
-
-    private CheckRecord check(Finding finding) {
-        return checks.computeIfAbsent(finding.check(), id -> new CheckRecord(finding, period));
-    }
-
-    private void add(Scope scope, Run run, CheckRecord.Origin origin) {
-        boolean isRead =
-                scope.node().map(node -> node.state() == NodeResult.State.OK).orElse(true);
-        boolean isPartOfCluster = isPartOfCluster(scope, run.context().limit());
-        Map<String, CheckRecord.Observation> earlier = before.getOrDefault(name(scope), Map.of());
-        for (Finding finding : scope.findings()) {
-            if (!isRead) {
-                check(finding).addUnread(seen(scope, run, finding), origin);
-            } else if (!isPartOfCluster || Result.of(finding).ignoringWaiver() == Result.FAILED) {
-                check(finding)
-                        .add(seen(scope, run, finding), origin, Optional.ofNullable(earlier.get(finding.check())));
-            }
-            if (finding.status() == Finding.Status.PASS && finding.evidence().isEmpty()) {
-                withoutValues.set(period.index(Period.day(run.startedAt())));
-            }
-        }
-    }
-
-    private void add(NodeResult result, int day) {
+    private void recordNode(NodeResult result, int day) {
         Node node = nodes.computeIfAbsent(result.name(), name -> new Node());
         if (result.state() == NodeResult.State.OK) {
             node.read.set(day);
@@ -189,14 +134,90 @@ final class FleetRecord {
         }
     }
 
-    /** With {@code --limit}, a cluster check can pass because the faulty member was left out. */
-    private boolean isPartOfCluster(Scope scope, String limit) {
-        int size =
-                scope.clusterResult().map(cluster -> cluster.members().size()).orElse(0);
-        if (scope.cluster() && limit.isEmpty()) {
-            clusterSizes.put(scope.label(), size);
+    /** Credits a fix with the checks whose changes it has applied. */
+    private void recordChanges(Run fix) {
+        boolean isIdle = true;
+        for (Scope scope : Scope.of(fix)) {
+            List<AppliedChange> changes = scope.node()
+                    .map(NodeResult::changes)
+                    .or(() -> scope.clusterResult().map(ClusterResult::changes))
+                    .orElse(List.of());
+            Set<String> fixed = new LinkedHashSet<>();
+            for (AppliedChange change : changes) {
+                isIdle &= change.state() == AppliedChange.State.PLANNED;
+                if (change.state() == AppliedChange.State.APPLIED) {
+                    fixed.addAll(change.checks());
+                }
+            }
+            List<String> affected = new ArrayList<>(members(scope));
+            affected.add(name(scope));
+            for (String id : fixed) {
+                fix.findings()
+                        .filter(finding -> finding.check().equals(id))
+                        .findFirst()
+                        .ifPresent(finding -> recordOf(finding).addFixed(name(scope), affected, fix));
+            }
         }
-        return scope.cluster() && size < clusterSizes.getOrDefault(scope.label(), 0);
+        if (isIdle) {
+            idleFixes.add(fix.id());
+        }
+    }
+
+    private void recordFindings(Scope scope, Run run, CheckRecord.Origin origin) {
+        if (run.context().limit().isEmpty()) {
+            rememberSize(scope);
+        }
+        boolean isRead =
+                scope.node().map(node -> node.state() == NodeResult.State.OK).orElse(true);
+        // With --limit, a cluster check can pass because the faulty member was left out. Only its failures count then.
+        boolean lacksMembers = scope.cluster() && members(scope).size() < clusterSizes.getOrDefault(scope.label(), 0);
+        Map<String, CheckRecord.Observation> earlier = before.getOrDefault(name(scope), Map.of());
+        for (Finding finding : scope.findings()) {
+            if (!isRead) {
+                recordOf(finding).addUnread(seen(scope, run, finding), origin);
+            } else if (!lacksMembers || Result.of(finding).ignoringWaiver() == Result.FAILED) {
+                recordOf(finding)
+                        .add(seen(scope, run, finding), origin, Optional.ofNullable(earlier.get(finding.check())));
+            }
+            if (finding.status() == Finding.Status.PASS && finding.evidence().isEmpty()) {
+                withoutValues.set(period.index(Period.day(run.startedAt())));
+            }
+        }
+    }
+
+    /** Ends the findings that a complete scan no longer has, unless their node or cluster could not be read. */
+    private void closeMissingFindings(Run scan) {
+        Set<String> unread = Set.copyOf(scan.unread());
+        // A cluster has no findings if none of its members could be read.
+        Predicate<String> mayBeUnread =
+                subject -> unread.contains(subject) || (!unread.isEmpty() && !nodes.containsKey(subject));
+        for (CheckRecord check : checks.values()) {
+            check.closeMissing(scan.context().series(), scan.id(), scan.startedAt(), mayBeUnread);
+        }
+    }
+
+    private void recordWaiver(WaiverReview review, LocalDate day) {
+        int covered = review.state() == WaiverReview.State.USED ? review.findings() : 0;
+        WaiverUse known = waivers.getOrDefault(review.waiver(), new WaiverUse(new Period(day, day), 0));
+        waivers.put(
+                review.waiver(),
+                new WaiverUse(new Period(known.days().from(), day), Math.max(known.findings(), covered)));
+        lastWaivers.add(review.waiver());
+    }
+
+    /** Takes the size of a cluster from a run without {@code --limit}. */
+    private void rememberSize(Scope scope) {
+        if (scope.cluster()) {
+            clusterSizes.put(scope.label(), members(scope).size());
+        }
+    }
+
+    private static List<String> members(Scope scope) {
+        return scope.clusterResult().map(ClusterResult::members).orElse(List.of());
+    }
+
+    private CheckRecord recordOf(Finding finding) {
+        return checks.computeIfAbsent(finding.check(), id -> new CheckRecord(finding, period));
     }
 
     private static String name(Scope scope) {

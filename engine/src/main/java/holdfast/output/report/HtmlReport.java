@@ -426,8 +426,8 @@ public final class HtmlReport {
                         .text(change.action())
                         .raw(" ");
                 code(change.target());
-                if (!change.check().isEmpty()) {
-                    page.raw(" for ").text(change.check());
+                if (!change.checks().isEmpty()) {
+                    page.raw(" for ").text(change.checksText());
                 }
                 if (!change.message().isEmpty()) {
                     page.raw(": ").text(change.message());

@@ -72,9 +72,7 @@ final class FleetRecordTest {
         for (int day = 0; day < days.length(); day++) {
             char result = days.charAt(day);
             if (result != '.') {
-                fleet.add(
-                        run(day, "", List.of(result == '-' ? node("other", 'P') : node("pve1", result)), List.of()),
-                        Series.parse("fleet"));
+                fleet.add(run(day, "", List.of(result == '-' ? node("other", 'P') : node("pve1", result)), List.of()));
             }
         }
     }
@@ -122,7 +120,7 @@ final class FleetRecordTest {
     void failureKeepsTheFaultThatItHadEarlier() {
         scan("F");
         Finding other = FrameworkSamples.finding(CHECK, Status.FAIL, "another fault");
-        fleet.add(run(1, "", List.of(FrameworkSamples.node("pve1", "13", other)), List.of()), Series.parse("fleet"));
+        fleet.add(run(1, "", List.of(FrameworkSamples.node("pve1", "13", other)), List.of()));
         assertThat(fleet.failures())
                 .singleElement()
                 .satisfies(failure -> assertThat(failure.earlier).containsExactly("until 2026-03-01: found"));
@@ -142,19 +140,17 @@ final class FleetRecordTest {
     void failureThatAFixResolvedIsListedOnce(String before, String expected) {
         scan(before);
         AppliedChange change =
-                new AppliedChange("site.b, " + CHECK, "/etc/a", "write", "", AppliedChange.State.APPLIED, "");
+                new AppliedChange(List.of("site.b", CHECK), "/etc/a", "write", "", AppliedChange.State.APPLIED, "");
         Run after = run(1, "", List.of(node("pve1", 'P').withChanges(List.of(change))), List.of());
-        fleet.add(
-                new Run(
-                        "fix",
-                        "fix",
-                        after.startedAt(),
-                        after.finishedAt(),
-                        after.context(),
-                        after.checks(),
-                        after.nodes(),
-                        List.of()),
-                Series.parse("fleet"));
+        fleet.add(new Run(
+                "fix",
+                "fix",
+                after.startedAt(),
+                after.finishedAt(),
+                after.context(),
+                after.checks(),
+                after.nodes(),
+                List.of()));
         assertThat(episodes()).isEqualTo(expected);
         assertThat(fleet.checks.get(CHECK).days(Result.FAILED)).isOne();
     }
@@ -184,17 +180,10 @@ final class FleetRecordTest {
                 Optional.empty(),
                 node("lab", members.size() > 1 ? 'F' : 'P').findings(),
                 List.of());
-        fleet.add(
-                run(
-                        0,
-                        "",
-                        List.of(node("pve1", 'P'), node("pve2", 'F')),
-                        List.of(cluster.apply(List.of("pve1", "pve2")))),
-                Series.parse("fleet"));
-        fleet.add(
-                run(1, "pve1", List.of(node("pve1", 'P')), List.of(cluster.apply(List.of("pve1")))),
-                Series.parse("fleet"));
-        fleet.add(run(2, "", List.of(node("pve1", 'X'), node("pve2", 'X')), List.of()), Series.parse("fleet"));
+        fleet.add(run(
+                0, "", List.of(node("pve1", 'P'), node("pve2", 'F')), List.of(cluster.apply(List.of("pve1", "pve2")))));
+        fleet.add(run(1, "pve1", List.of(node("pve1", 'P')), List.of(cluster.apply(List.of("pve1")))));
+        fleet.add(run(2, "", List.of(node("pve1", 'X'), node("pve2", 'X')), List.of()));
         assertThat(episodes()).isEqualTo("failed 0-0 open; failed 0-0 open");
         assertThat(fleet.checks.get(CHECK).limitedDays()).isOne();
     }

@@ -329,7 +329,7 @@ final class SampleRuns {
         return random.nextInt(5) != 0
                 ? List.of()
                 : List.of(new AppliedChange(
-                        "sshd.root-login",
+                        AppliedChange.parseChecks("sshd.root-login"),
                         "/etc/ssh/x.conf",
                         "write",
                         "--- a\n+++ b\n@@ -1 +1 @@\n-x\n+y\n",

@@ -366,7 +366,7 @@ public final class JsonReader {
 
     private static AppliedChange change(Value change) {
         return new AppliedChange(
-                change.text("check"),
+                AppliedChange.parseChecks(change.text("check")),
                 change.text("target"),
                 change.text("action"),
                 change.text("diff"),

@@ -259,7 +259,7 @@ public final class JsonReport {
     private static void changes(JsonArray array, List<AppliedChange> changes) {
         changes.forEach(change -> {
             JsonObject json = array.addObject();
-            json.put("check", change.check());
+            json.put("check", change.checksText());
             json.put("target", Clean.line(change.target()));
             json.put("action", change.action());
             json.put("diff", Clean.block(change.diff()));
