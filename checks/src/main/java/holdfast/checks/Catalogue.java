@@ -49,13 +49,15 @@ import holdfast.checks.backup.Jobs;
 import holdfast.checks.backup.PmxcfsLog;
 import holdfast.checks.backup.Script;
 import holdfast.checks.ceph.Authentication;
-import holdfast.checks.ceph.Health;
+import holdfast.checks.ceph.CephHealth;
+import holdfast.checks.certificate.CertificateNames;
 import holdfast.checks.certificate.Expiry;
-import holdfast.checks.certificate.Names;
 import holdfast.checks.certificate.Renewal;
 import holdfast.checks.certificate.Served;
+import holdfast.checks.cluster.ClusterVotes;
 import holdfast.checks.cluster.Config;
-import holdfast.checks.cluster.Encryption;
+import holdfast.checks.cluster.CorosyncEncryption;
+import holdfast.checks.cluster.CorosyncQuorum;
 import holdfast.checks.cluster.FileSystem;
 import holdfast.checks.cluster.InventoryMatch;
 import holdfast.checks.cluster.Latency;
@@ -64,10 +66,8 @@ import holdfast.checks.cluster.Margin;
 import holdfast.checks.cluster.MemberLogin;
 import holdfast.checks.cluster.MigrationEncryption;
 import holdfast.checks.cluster.Partition;
-import holdfast.checks.cluster.Quorum;
 import holdfast.checks.cluster.Versions;
-import holdfast.checks.cluster.Votes;
-import holdfast.checks.config.Drift;
+import holdfast.checks.config.ConfigDrift;
 import holdfast.checks.firewall.AdminNetworks;
 import holdfast.checks.firewall.Enabled;
 import holdfast.checks.firewall.Exposure;
@@ -86,7 +86,7 @@ import holdfast.checks.host.PrivilegedUsers;
 import holdfast.checks.host.RootPassword;
 import holdfast.checks.logging.AuthFailures;
 import holdfast.checks.logging.Forwarding;
-import holdfast.checks.logging.Retention;
+import holdfast.checks.logging.LogRetention;
 import holdfast.checks.network.Bonds;
 import holdfast.checks.network.GuestSeparation;
 import holdfast.checks.network.Mtu;
@@ -99,7 +99,7 @@ import holdfast.checks.sshd.BreakGlass;
 import holdfast.checks.sshd.Crypto;
 import holdfast.checks.sshd.MaxAuthTries;
 import holdfast.checks.sshd.PasswordAuthentication;
-import holdfast.checks.sshd.RootLogin;
+import holdfast.checks.sshd.SshRootLogin;
 import holdfast.checks.storage.Redundancy;
 import holdfast.checks.storage.Replication;
 import holdfast.checks.storage.Wear;
@@ -159,19 +159,19 @@ public final class Catalogue {
             new UnusedUsers(),
             new Webauthn(),
             new ClusterConfig(),
-            new holdfast.checks.backup.Encryption(),
+            new holdfast.checks.backup.BackupEncryption(),
             new Guests(),
             new Jobs(),
             new PmxcfsLog(),
             new Script(),
             new Authentication(),
-            new Health(),
+            new CephHealth(),
             new Expiry(),
-            new Names(),
+            new CertificateNames(),
             new Renewal(),
             new Served(),
             new Config(),
-            new Encryption(),
+            new CorosyncEncryption(),
             new FileSystem(),
             new InventoryMatch(),
             new Latency(),
@@ -180,10 +180,10 @@ public final class Catalogue {
             new MemberLogin(),
             new MigrationEncryption(),
             new Partition(),
-            new Quorum(),
+            new CorosyncQuorum(),
             new Versions(),
-            new Votes(),
-            new Drift(),
+            new ClusterVotes(),
+            new ConfigDrift(),
             new AdminNetworks(),
             new Enabled(),
             new Exposure(),
@@ -203,7 +203,7 @@ public final class Catalogue {
             new RootPassword(),
             new AuthFailures(),
             new Forwarding(),
-            new Retention(),
+            new LogRetention(),
             new Bonds(),
             new GuestSeparation(),
             new Mtu(),
@@ -215,7 +215,7 @@ public final class Catalogue {
             new Crypto(),
             new MaxAuthTries(),
             new PasswordAuthentication(),
-            new RootLogin(),
+            new SshRootLogin(),
             new Redundancy(),
             new Replication(),
             new Wear(),

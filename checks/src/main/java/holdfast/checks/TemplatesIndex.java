@@ -8,13 +8,13 @@ import holdfast.checks.backup.DailyBackup;
 import holdfast.checks.host.BruteForce;
 import holdfast.checks.host.Fail2ban;
 import holdfast.checks.logging.Forwarding;
-import holdfast.checks.logging.Journal;
-import holdfast.checks.logging.Retention;
+import holdfast.checks.logging.JournaldLimits;
+import holdfast.checks.logging.LogRetention;
 import holdfast.checks.logging.Rsyslog;
 import holdfast.checks.sshd.Crypto;
 import holdfast.checks.sshd.MaxAuthTries;
 import holdfast.checks.sshd.PasswordAuthentication;
-import holdfast.checks.sshd.RootLogin;
+import holdfast.checks.sshd.SshRootLogin;
 import holdfast.checks.time.ChronyFix;
 import holdfast.checks.time.Synchronized;
 import holdfast.checks.updates.Possible;
@@ -47,7 +47,11 @@ public final class TemplatesIndex {
             new Snippet("logging/collector-ca.pem", Rsyslog.CA, new Forwarding().id(), Rsyslog.Authorities.class),
             new Snippet("logging/forward.conf", Rsyslog.DROP_IN, new Forwarding().id(), Rsyslog.DropIn.class),
             new Snippet("logging/inputs.conf", Rsyslog.INPUTS, new Forwarding().id(), Rsyslog.Inputs.class),
-            new Snippet("logging/journald.conf", Journal.DROP_IN, new Retention().id(), Journal.DropIn.class),
+            new Snippet(
+                    "logging/journald.conf",
+                    JournaldLimits.DROP_IN,
+                    new LogRetention().id(),
+                    JournaldLimits.DropIn.class),
             new Snippet("sshd/crypto.conf", Crypto.DROP_IN, new Crypto().id(), Crypto.DropIn.class),
             new Snippet(
                     "sshd/max-auth-tries.conf",
@@ -59,7 +63,8 @@ public final class TemplatesIndex {
                     PasswordAuthentication.DROP_IN,
                     new PasswordAuthentication().id(),
                     PasswordAuthentication.DropIn.class),
-            new Snippet("sshd/root-login.conf", RootLogin.DROP_IN, new RootLogin().id(), RootLogin.DropIn.class),
+            new Snippet(
+                    "sshd/root-login.conf", SshRootLogin.DROP_IN, new SshRootLogin().id(), SshRootLogin.DropIn.class),
             new Snippet("time/holdfast.sources", ChronyFix.FILE, new Synchronized().id(), ChronyFix.Sources.class),
             new Snippet("updates/proxmox.list", RepositoryFix.LIST, new Possible().id(), RepositoryFix.Sources.class),
             new Snippet(

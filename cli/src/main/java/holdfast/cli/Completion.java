@@ -250,7 +250,8 @@ record Completion(String kind, Map<String, String> words) {
                 place.command().name().equals("undo") || place.command().name().equals("fix")
                         ? starting(RunNames.changing(place.environment()), before, partial)
                         : runs(place, argument, before, partial);
-            case "NODE", "PATTERN" -> listed(NodeNames.of(place.environment(), place.inventory()), before, partial);
+            case "NODE", "PATTERN" ->
+                listed(CompletionNames.of(place.environment(), place.inventory()), before, partial);
             case "NAME" ->
                 argument instanceof PositionalParamSpec
                                 && place.command().name().equals("templates")

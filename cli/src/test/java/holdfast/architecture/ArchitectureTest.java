@@ -136,7 +136,7 @@ final class ArchitectureTest {
             .or()
             .haveSimpleNameStartingWith("Notification")
             .or()
-            .haveFullyQualifiedName("holdfast.output.notify.Condition")
+            .haveFullyQualifiedName("holdfast.output.notify.AlertCondition")
             .or()
             .haveFullyQualifiedName("holdfast.audit.result.WaiverReview")
             .should()
@@ -316,6 +316,16 @@ final class ArchitectureTest {
                         .map(JavaPackage::getName)
                         .distinct())
                 .isEmpty();
+    }
+
+    /** A name in an import, a stack trace or a search then identifies one file. */
+    @ArchTest
+    static void no_two_files_have_the_same_name(JavaClasses all) {
+        assertThat(all.stream()
+                        .filter(JavaClass::isTopLevelClass)
+                        .map(JavaClass::getSimpleName)
+                        .filter(name -> !name.equals("package-info")))
+                .doesNotHaveDuplicates();
     }
 
     @ArchTest

@@ -30,7 +30,7 @@ public record Host(
         String name,
         List<String> groups,
         Map<String, Value> vars,
-        Access access,
+        HostConnection access,
         Policy policy,
         AnsibleConfig ansible,
         SourceLocation where,

@@ -156,7 +156,7 @@ public final class Inventory {
             draft.notices.addAll(own.notices());
             Policy policy = new PolicyTemplates(variables).merge(own, holdfast, host.errors, draft.notices::add);
             groups.stream().map(draft::find).forEach(group -> host.connectionErrors.addAll(group.connectionErrors));
-            Access access = Variables.read(variables, context, host.errors, host.connectionErrors);
+            HostConnection access = Variables.read(variables, context, host.errors, host.connectionErrors);
             hosts.put(
                     name,
                     new Host(
@@ -289,7 +289,7 @@ public final class Inventory {
         Set<String> uncheckedHostKeys = selected.stream()
                 .flatMap(host -> host.ansible().uncheckedHostKeys().stream())
                 .collect(Collectors.toSet());
-        return Stream.concat(notices.stream(), Notices.ignored(ignored, uncheckedHostKeys).stream())
+        return Stream.concat(notices.stream(), IgnoredVariables.ignored(ignored, uncheckedHostKeys).stream())
                 .toList();
     }
 
@@ -386,14 +386,14 @@ public final class Inventory {
     private Set<String> matching(Limit limit, Set<String> concerned, Problems problems) {
         SourceLocation where = SourceLocation.in(limit.source());
         List<String> terms = new ArrayList<>();
-        for (String term : Patterns.split(limit.pattern())) {
+        for (String term : HostPatterns.split(limit.pattern())) {
             if (term.startsWith("@") && term.indexOf('\0') < 0) {
                 terms.addAll(fromFile(Path.of(term.substring(1)), problems));
             } else {
                 terms.add(term);
             }
         }
-        Patterns patterns = new Patterns(List.copyOf(hosts.keySet()), members(), where, problems);
+        HostPatterns patterns = new HostPatterns(List.copyOf(hosts.keySet()), members(), where, problems);
         Set<String> selected = patterns.select(terms);
         if (problems.isEmpty() && (terms.isEmpty() || selected.isEmpty())) {
             problems.add(where, "the pattern \"" + limit.pattern() + "\" matches no hosts");
@@ -422,7 +422,7 @@ public final class Inventory {
                 .flatMap(String::lines)
                 .map(line -> line.replaceFirst("(^|\\s)#.*", "").strip())
                 .filter(line -> !line.isEmpty())
-                .flatMap(line -> Patterns.split(line).stream())
+                .flatMap(line -> HostPatterns.split(line).stream())
                 .toList();
         if (text.isPresent() && terms.isEmpty()) {
             // Combined with "!canary", an empty file would otherwise select all other hosts.

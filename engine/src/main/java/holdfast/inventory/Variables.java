@@ -103,7 +103,8 @@ final class Variables {
      * @param connectionErrors receives settings that may be valid but are unusable here: another connection type, or values that
      *     cannot be decrypted or evaluated
      */
-    static Access read(HostVariables vars, InventoryContext context, Problems errors, Problems connectionErrors) {
+    static HostConnection read(
+            HostVariables vars, InventoryContext context, Problems errors, Problems connectionErrors) {
         return new Variables(vars, context, errors, connectionErrors).access();
     }
 
@@ -150,9 +151,9 @@ final class Variables {
         return SECRET.matcher(name).find() && !PATH_NAME.matcher(name).matches();
     }
 
-    private Access access() {
+    private HostConnection access() {
         becomeUser();
-        return new Access(
+        return new HostConnection(
                 text(HOST, Names::isHost, InventoryDraft.HOST_RULE),
                 port(),
                 text(USER, Names::isLogin, AnsibleConfig.LOGIN_RULE),

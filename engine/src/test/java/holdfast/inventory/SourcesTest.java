@@ -160,7 +160,7 @@ final class SourcesTest {
         write("group_vars/all.yml", "ansible_user: beside\n");
         write("host_vars/pve1.example.com/main.json", "{\"ansible_host\": \"192.0.2.1\"}");
         Inventory inventory = load();
-        Access access = inventory.hosts().getFirst().access();
+        HostConnection access = inventory.hosts().getFirst().access();
 
         assertThat(access.user()).contains("ops");
         assertThat(access.port()).hasValue(2222);
@@ -264,7 +264,7 @@ final class SourcesTest {
         Path extra = Files.write(dir.resolve(".extra"), "\uFEFFansible_host: b\n".getBytes(StandardCharsets.UTF_16LE));
         Path policy = write(".policy", "\uFEFFprofile: enhanced\n");
         Inventory inventory = Inventory.load(List.of(dir.toString()), List.of("@" + extra), List.of(policy));
-        Access access = inventory.select("@" + limit).getFirst().access();
+        HostConnection access = inventory.select("@" + limit).getFirst().access();
 
         assertThat(access.user()).contains("ops");
         assertThat(access.port()).hasValue(2222);

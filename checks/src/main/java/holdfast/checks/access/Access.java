@@ -554,7 +554,7 @@ final class Access {
      * @param severity set if it differs from the check's severity
      */
     record Violation(
-            Fault fault, String name, String evidence, List<CharSequence> advice, Optional<Severity> severity) {
+            ViolationId fault, String name, String evidence, List<CharSequence> advice, Optional<Severity> severity) {
         Violation {
             advice = List.copyOf(advice);
         }
@@ -564,7 +564,7 @@ final class Access {
         }
     }
 
-    static Violation violation(Fault fault, String name, String evidence, CharSequence... advice) {
+    static Violation violation(ViolationId fault, String name, String evidence, CharSequence... advice) {
         return new Violation(fault, name, evidence, List.of(advice), Optional.empty());
     }
 
@@ -596,7 +596,8 @@ final class Access {
     static Verdict.Fail comparedOn(Verdict.Fail fail, List<Violation> violations) {
         Map<String, List<String>> byKey = violations.stream()
                 .map(Violation::fault)
-                .collect(Collectors.groupingBy(Fault::key, Collectors.mapping(Fault::value, Collectors.toList())));
+                .collect(Collectors.groupingBy(
+                        ViolationId::key, Collectors.mapping(ViolationId::value, Collectors.toList())));
         Verdict.Fail compared = fail;
         for (Map.Entry<String, List<String>> faults : byKey.entrySet()) {
             compared = compared.comparedOn(faults.getKey(), faults.getValue());

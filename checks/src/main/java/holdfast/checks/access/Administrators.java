@@ -306,8 +306,8 @@ public final class Administrators implements AccessCheck {
                         : " (currently limited by the permissions of %s)".formatted(token.user());
     }
 
-    private static Fault fault(Access access, Principal subject, List<HeldRole> administratorRoles) {
-        Fault fault = Fault.of("unlisted-administrator", subject).with("acl", administratorRoles);
+    private static ViolationId fault(Access access, Principal subject, List<HeldRole> administratorRoles) {
+        ViolationId fault = ViolationId.of("unlisted-administrator", subject).with("acl", administratorRoles);
         UserConfig config = access.config();
         return switch (subject.kind()) {
             case GROUP -> fault.with("member", access.permissions().usersOf(subject));

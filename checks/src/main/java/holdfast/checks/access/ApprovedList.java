@@ -257,7 +257,7 @@ public final class ApprovedList implements AccessCheck {
         String what = "%s %s".formatted(difference.what().label(), difference.id());
         String key = difference.kind().label() + "-" + difference.what().label();
         return new Violation(
-                Fault.of(key, identity),
+                ViolationId.of(key, identity),
                 "%s %s"
                         .formatted(
                                 switch (difference.kind()) {

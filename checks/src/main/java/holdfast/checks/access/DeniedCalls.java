@@ -78,7 +78,7 @@ public final class DeniedCalls implements AccessCheck {
                         .ifPresent(
                                 uses -> violations.add(
                                         Access.violation(
-                                                Fault.of("denied-calls", who),
+                                                ViolationId.of("denied-calls", who),
                                                 who,
                                                 "%s: %d denied calls on %s, from %s"
                                                         .formatted(

@@ -34,7 +34,7 @@ public final class DroppedLines implements AccessCheck {
                 .filter(dropped -> dropped.kind() == Dropped.Kind.OTHER)
                 .map(
                         dropped -> violation(
-                                Fault.of(dropped.key(), String.join(":", dropped.values())),
+                                ViolationId.of(dropped.key(), String.join(":", dropped.values())),
                                 dropped.why(),
                                 line(dropped.line(), dropped.why()),
                                 "recreate any intended entries with pveum",

@@ -170,8 +170,8 @@ record ExcessReach(
         return worstPrivilege().on().size() == reach.guests();
     }
 
-    Fault fault() {
-        Fault fault = Fault.of("destructive-reach", subjects)
+    ViolationId fault() {
+        ViolationId fault = ViolationId.of("destructive-reach", subjects)
                 .with("prune", pruned)
                 .with("prune-acl", pruningRoles().toList())
                 .with("backups", includesBackups ? reach.storages() : List.of())

@@ -55,7 +55,7 @@ public final class ExpiredGrants implements AccessCheck {
                 .map((Grant entry) -> "%s on %s".formatted(entry.subject(), entry.path()))
                 .toList();
         return new Violation(
-                Fault.of("expired-grant", grant.name()),
+                ViolationId.of("expired-grant", grant.name()),
                 grant.name(),
                 line(
                         line,

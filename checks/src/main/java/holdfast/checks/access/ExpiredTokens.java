@@ -134,7 +134,7 @@ public final class ExpiredTokens implements AccessCheck {
         boolean neverValid = token.expires() < FIRST_RELEASE;
         String since = "token %s expired on %s".formatted(token.id(), day(token.expires()));
         return violation(
-                Fault.of("expired-token", token.id()).with("expire", token.expires()),
+                ViolationId.of("expired-token", token.id()).with("expire", token.expires()),
                 neverValid ? token.id() + " (never valid)" : token.id(),
                 line(
                         token.line(),

@@ -86,8 +86,8 @@ public final class ExpiredUsers implements AccessCheck {
         advice.add(Advice.or("delete the user if it is no longer needed: " + PveumAdvice.user("delete", user.id())));
         return new Violation(
                 (user.enabled()
-                                ? Fault.of("expired-user", user.id()).with("expire", user.expires())
-                                : Fault.of("disabled-user", user.id()))
+                                ? ViolationId.of("expired-user", user.id()).with("expire", user.expires())
+                                : ViolationId.of("disabled-user", user.id()))
                         .with("acl", grants)
                         .with("group", groups.stream().map(Group::name).toList())
                         .with("token", tokens.stream().map(Token::name).toList()),

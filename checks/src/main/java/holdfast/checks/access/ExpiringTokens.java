@@ -41,7 +41,7 @@ public final class ExpiringTokens implements AccessCheck {
         List<Violation> tokens = access.liveTokens().stream()
                 .filter(token -> token.expires() != 0 && days(access.now(), token.expires()) < warn)
                 .map(token -> violation(
-                        Fault.of("expiring-token", token.id()).with("expire", token.expires()),
+                        ViolationId.of("expiring-token", token.id()).with("expire", token.expires()),
                         "%s (%s)".formatted(token.id(), day(token.expires())),
                         line(
                                 token.line(),

@@ -28,8 +28,10 @@ final class Gains {
             return "%s on %s".formatted(example.privilege(), example.path());
         }
 
-        Fault fault(String key) {
-            return Fault.of(key, of).with("privilege", example.privilege()).with("path", example.path());
+        ViolationId fault(String key) {
+            return ViolationId.of(key, of)
+                    .with("privilege", example.privilege())
+                    .with("path", example.path());
         }
     }
 

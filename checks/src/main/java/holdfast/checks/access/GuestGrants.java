@@ -89,7 +89,7 @@ public final class GuestGrants implements AccessCheck {
         Map<String, Integer> lines = new LinkedHashMap<>();
         grants.forEach(grant -> lines.put(grant.path(), grant.line()));
         return new Violation(
-                Fault.of("per-guest-acl", assignment.subject())
+                ViolationId.of("per-guest-acl", assignment.subject())
                         .with("role", assignment.role())
                         .with("path", lines.keySet()),
                 "%s has %s on %d guests".formatted(assignment.subject(), assignment.role(), grants.size()),

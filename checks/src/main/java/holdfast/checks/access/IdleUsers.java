@@ -62,7 +62,7 @@ public final class IdleUsers implements AccessCheck {
 
     private static Violation violationOf(Access access, User user) {
         return violation(
-                Fault.of("user-without-permissions", user.id())
+                ViolationId.of("user-without-permissions", user.id())
                         .with(
                                 "group",
                                 access.config().groupsOf(user.id()).stream()

@@ -62,7 +62,7 @@ public final class IneffectiveNoAccess implements AccessCheck {
                 List<RemainingAccess> remaining = remaining(access, grant);
                 if (!remaining.isEmpty()) {
                     overridden.add(violation(
-                            Fault.of("overridden-no-access", grant)
+                            ViolationId.of("overridden-no-access", grant)
                                     .with(
                                             "override",
                                             remaining.stream()
@@ -120,7 +120,7 @@ public final class IneffectiveNoAccess implements AccessCheck {
      *
      * @param where the subject and path
      */
-    private record RemainingAccess(Fault fault, String where, String description) {}
+    private record RemainingAccess(ViolationId fault, String where, String description) {}
 
     /** The permissions that the entry's subjects still have on its path and, if it propagates, below it. */
     private static List<RemainingAccess> remaining(Access access, Grant grant) {
@@ -141,7 +141,7 @@ public final class IneffectiveNoAccess implements AccessCheck {
                 EffectivePermissions effective = access.permissions().at(subject, path);
                 if (!effective.privileges().isEmpty()) {
                     remaining.add(new RemainingAccess(
-                            Fault.of("override", subject)
+                            ViolationId.of("override", subject)
                                     .with("path", path)
                                     .with("acl", effective.roles().values()),
                             "%s on %s".formatted(subject, path),

@@ -100,7 +100,7 @@ public final class IneffectiveTokens implements AccessCheck {
 
     private static Violation violationOf(Access access, Token token, Grant grant) {
         return violation(
-                Fault.of("ineffective-token-acl", grant),
+                ViolationId.of("ineffective-token-acl", grant),
                 "%s on %s".formatted(token.id(), grant.path()),
                 line(
                         grant.line(),

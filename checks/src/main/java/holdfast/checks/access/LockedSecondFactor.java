@@ -63,7 +63,7 @@ public final class LockedSecondFactor implements AccessCheck {
             if (!isLocked && own.isExhausted(access.hasWebauthn()) && user.isActive(access.now())) {
                 hasExhausted = true;
                 locked.add(violation(
-                        Fault.of("recovery-keys-used", user.id()),
+                        ViolationId.of("recovery-keys-used", user.id()),
                         user.id(),
                         line(
                                 user.line(),
@@ -72,8 +72,8 @@ public final class LockedSecondFactor implements AccessCheck {
             } else if (isLocked) {
                 locked.add(violation(
                         all
-                                ? Fault.of("tfa-locked", user.id()).with("until", own.lockedUntil())
-                                : Fault.of("totp-locked", user.id()),
+                                ? ViolationId.of("tfa-locked", user.id()).with("until", own.lockedUntil())
+                                : ViolationId.of("totp-locked", user.id()),
                         user.id(),
                         line(
                                 user.line(),

@@ -63,7 +63,8 @@ public final class OrphanedAcls implements AccessCheck {
                                     grant.subject().id()));
             if (gone.isPresent()) {
                 orphans.add(violation(
-                        Fault.of(config.exists(grant.subject()) ? "acl-without-object" : "acl-without-subject", grant),
+                        ViolationId.of(
+                                config.exists(grant.subject()) ? "acl-without-object" : "acl-without-subject", grant),
                         grant.description(),
                         line(grant.line(), "%s: %s".formatted(grant.description(), gone.get())),
                         removalCommand(config, grant)));
@@ -76,7 +77,7 @@ public final class OrphanedAcls implements AccessCheck {
             for (String member : group.members()) {
                 if (config.user(member).isEmpty()) {
                     orphans.add(violation(
-                            Fault.of("member-without-user", member).with("group", group.name()),
+                            ViolationId.of("member-without-user", member).with("group", group.name()),
                             "%s in @%s".formatted(member, group.name()),
                             line(group.line(), "group %s: user %s does not exist".formatted(group.name(), member)),
                             purgeUser(member)));
@@ -88,7 +89,7 @@ public final class OrphanedAcls implements AccessCheck {
         for (Dropped dropped : config.dropped()) {
             if (dropped.kind() == Dropped.Kind.ENTRY_OF_NO_TOKEN) {
                 orphans.add(violation(
-                        Fault.of(dropped.key(), String.join(":", dropped.values())),
+                        ViolationId.of(dropped.key(), String.join(":", dropped.values())),
                         dropped.why(),
                         line(dropped.line(), dropped.why()),
                         "make Proxmox VE rewrite user.cfg, which drops the entry: pveum user modify root@pam"));

@@ -51,7 +51,12 @@ final class PrivilegeEscalation {
      * @param grantsAll whether it leads to all privileges, not only those on one path
      */
     record EscalationMethod(
-            Fault target, String privilege, String path, List<HeldRole> held, String description, boolean grantsAll) {
+            ViolationId target,
+            String privilege,
+            String path,
+            List<HeldRole> held,
+            String description,
+            boolean grantsAll) {
         EscalationMethod {
             held = List.copyOf(held);
         }
@@ -110,7 +115,7 @@ final class PrivilegeEscalation {
         acl(subject, methods);
         held(subject, "/access", "Sys.Modify")
                 .ifPresent(roles -> methods.add(new EscalationMethod(
-                        Fault.of("modify-roles", "/access"),
+                        ViolationId.of("modify-roles", "/access"),
                         "Sys.Modify",
                         "/access",
                         roles,
@@ -134,7 +139,7 @@ final class PrivilegeEscalation {
     private boolean users(Principal subject, List<EscalationMethod> methods) {
         Optional<List<HeldRole>> roles = held(subject, GROUPS, "User.Modify");
         roles.ifPresent(held -> methods.add(new EscalationMethod(
-                Fault.of("modify-users", GROUPS),
+                ViolationId.of("modify-users", GROUPS),
                 "User.Modify",
                 GROUPS,
                 held,
@@ -259,7 +264,7 @@ final class PrivilegeEscalation {
                             .keySet()
                             .containsAll(config.release().all())) {
                 methods.add(new EscalationMethod(
-                        Fault.of("modify-acl", path),
+                        ViolationId.of("modify-acl", path),
                         "Permissions.Modify",
                         path,
                         giving,
@@ -283,7 +288,8 @@ final class PrivilegeEscalation {
                     .toList();
             if (!users.isEmpty()) {
                 methods.add(new EscalationMethod(
-                        Fault.of("modify-realm", users.stream().map(User::id).toList()),
+                        ViolationId.of(
+                                "modify-realm", users.stream().map(User::id).toList()),
                         "Realm.Allocate",
                         REALMS,
                         roles,

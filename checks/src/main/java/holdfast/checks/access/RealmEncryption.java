@@ -76,7 +76,7 @@ public final class RealmEncryption implements AccessCheck {
                 .map(host -> test(realm, host, port))
                 .toList());
         return violation(
-                Fault.of("unverified-directory", realm.name())
+                ViolationId.of("unverified-directory", realm.name())
                         .with("type", realm.type())
                         .with("server1", realm.option("server1").orElse(""))
                         .with("mode", realm.mode())
@@ -116,7 +116,7 @@ public final class RealmEncryption implements AccessCheck {
 
     private static Violation unencryptedIssuer(Realm realm) {
         return violation(
-                Fault.of("unencrypted-issuer", realm.name()),
+                ViolationId.of("unencrypted-issuer", realm.name()),
                 realm.name() + " (unencrypted OpenID issuer)",
                 "domains.cfg: realm %s, openid, issuer-url without https".formatted(realm.name()),
                 OTHER_REALM,

@@ -100,7 +100,7 @@ public final class RealmSecondFactor implements AccessCheck {
         advice.add("to undo this, run on a node: pveum realm modify %s --delete tfa"
                 .formatted(PveumAdvice.quote(realm.name())));
         return new Violation(
-                Fault.of("realm-without-tfa", realm.name()).with("without-totp", withoutTotp),
+                ViolationId.of("realm-without-tfa", realm.name()).with("without-totp", withoutTotp),
                 realm.name(),
                 "domains.cfg: realm %s has no tfa setting; %s".formatted(realm.name(), locked),
                 advice,

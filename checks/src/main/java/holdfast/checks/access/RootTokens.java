@@ -52,7 +52,7 @@ public final class RootTokens implements AccessCheck {
 
     private static Violation violationOf(UserConfig config, Token token) {
         return violation(
-                        Fault.of("root-token", token.id())
+                        ViolationId.of("root-token", token.id())
                                 .with("privsep", token.separated())
                                 .with("expire", token.expires()),
                         token.id() + (token.separated() ? "" : " (without privilege separation)"),

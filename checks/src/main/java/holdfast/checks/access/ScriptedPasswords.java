@@ -112,7 +112,7 @@ public final class ScriptedPasswords implements AccessCheck {
 
     private static Violation violationOf(Access access, User user, Login login, String pattern) {
         return violation(
-                        Fault.of("scripted-login", user.id()).with("address", login.address()),
+                        ViolationId.of("scripted-login", user.id()).with("address", login.address()),
                         "%s from %s".formatted(user.id(), login.address()),
                         line(
                                 user.line(),

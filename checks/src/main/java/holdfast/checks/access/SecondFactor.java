@@ -190,7 +190,8 @@ public final class SecondFactor implements AccessCheck {
             cause = "only a WebAuthn key, and datacenter.cfg has no webauthn setting; " + Webauthn.WITHOUT_SETTING;
         }
         return violation(
-                Fault.of(hasFactors ? "tfa-unusable" : "tfa-missing", user.id()).with("administrator", administrator),
+                ViolationId.of(hasFactors ? "tfa-unusable" : "tfa-missing", user.id())
+                        .with("administrator", administrator),
                 user.id(),
                 line(user.line(), "user %s%s: %s".formatted(user.id(), administrator ? " (administrator)" : "", cause)),
                 advice(access, user, hasKey).toArray(CharSequence[]::new));

@@ -74,7 +74,7 @@ public final class SecondFactorRecovery implements AccessCheck {
         List<Violation> violations = secured.stream()
                 .filter(user -> helpers < 2 && factors.of(user.id()).recoveryKeysLeft() < wanted)
                 .map(user -> violation(
-                        Fault.of("too-few-recovery-keys", user.id()).with("type", types(factors.of(user.id()))),
+                        ViolationId.of("too-few-recovery-keys", user.id()).with("type", types(factors.of(user.id()))),
                         "%s (%s)"
                                 .formatted(
                                         user.id(),

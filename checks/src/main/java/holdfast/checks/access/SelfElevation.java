@@ -73,7 +73,7 @@ public final class SelfElevation implements AccessCheck {
                 found.put(
                         subject,
                         Access.violation(
-                                Fault.of("privilege-escalation", subject),
+                                ViolationId.of("privilege-escalation", subject),
                                 subject.toString(),
                                 "%s: %s, which can obtain all privileges".formatted(subject, roles)));
             }
@@ -106,7 +106,7 @@ public final class SelfElevation implements AccessCheck {
                                 .value())
                 .toList();
         return new Violation(
-                Fault.of("privilege-escalation", subject).with("method", methods),
+                ViolationId.of("privilege-escalation", subject).with("method", methods),
                 subject.toString(),
                 "%s: %s"
                         .formatted(

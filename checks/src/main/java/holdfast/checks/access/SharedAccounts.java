@@ -109,7 +109,7 @@ public final class SharedAccounts implements AccessCheck {
                     .formatted(day.getValue().size(), day.getKey(), names(List.copyOf(day.getValue())))));
             if (!why.isEmpty()) {
                 violations.add(violation(
-                        Fault.of("shared-account", user.id())
+                        ViolationId.of("shared-account", user.id())
                                 .with("generic-name", generic)
                                 .with("many-addresses", busiest.isPresent()),
                         user.id(),

@@ -167,7 +167,7 @@ public final class TenantIsolation implements AccessCheck {
             if (effective.roles().values().stream()
                     .allMatch(held -> held.grants().isEmpty())) {
                 violations.add(violation(
-                        Fault.of("root-in-tenant", member).with("tenant", tenant.name()),
+                        ViolationId.of("root-in-tenant", member).with("tenant", tenant.name()),
                         "%s of %s (full access)".formatted(member, tenant.name()),
                         "tenant %s: %s always has full access".formatted(tenant.name(), member),
                         "remove %s from tenant %s in the policy".formatted(member, tenant.name())));
@@ -175,7 +175,7 @@ public final class TenantIsolation implements AccessCheck {
             }
         }
         places.forEach((grant, paths) -> violations.add(violation(
-                Fault.of("access-outside-tenant", member)
+                ViolationId.of("access-outside-tenant", member)
                         .with("tenant", tenant.name())
                         .with("acl", grant)
                         .with("path", paths),

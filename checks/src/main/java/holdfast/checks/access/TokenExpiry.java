@@ -58,7 +58,7 @@ public final class TokenExpiry implements AccessCheck {
         List<Token> late = longLived(access, limit);
         List<Violation> tokens = late.stream()
                 .map(token -> violation(
-                        Fault.of("long-lived-token", token.id()).with("expire", token.expires()),
+                        ViolationId.of("long-lived-token", token.id()).with("expire", token.expires()),
                         token.id() + (token.expires() == 0 ? "" : " (%s)".formatted(day(token.expires()))),
                         line(
                                 token.line(),

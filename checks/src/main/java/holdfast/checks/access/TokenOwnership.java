@@ -74,7 +74,7 @@ public final class TokenOwnership implements AccessCheck {
     private static Violation violationOf(Token token, TokenComment comment) {
         String missing = comment.hasOwner() ? "purpose" : comment.hasPurpose() ? "owner" : "owner and purpose";
         return violation(
-                Fault.of("undocumented-token", token.id())
+                ViolationId.of("undocumented-token", token.id())
                         .with("owner", comment.hasOwner())
                         .with("purpose", comment.hasPurpose())
                         .with("comment", token.comment()),

@@ -298,7 +298,7 @@ public final class TokenPrivilegeSeparation implements AccessCheck {
         boolean administrative = access.isAdministrative(user);
         List<Grant> grants = grantsOf(access, token);
         return new Violation(
-                Fault.of("no-privilege-separation", token.id())
+                ViolationId.of("no-privilege-separation", token.id())
                         .with("administrator", administrative)
                         .with("acl", grants),
                 token.id() + (administrative ? " (its user is an administrator)" : ""),

@@ -116,7 +116,7 @@ public final class TokenRotation implements AccessCheck {
                             + comment.regenerate());
         }
         return violation(
-                Fault.of("old-secret", token.id()).with("since", since),
+                ViolationId.of("old-secret", token.id()).with("since", since),
                 token.id(),
                 line(
                         token.line(),
@@ -130,7 +130,7 @@ public final class TokenRotation implements AccessCheck {
 
     private static Violation undated(Token token, TokenComment comment, Optional<LocalDate> since) {
         return violation(
-                Fault.of("undated-secret", token.id())
+                ViolationId.of("undated-secret", token.id())
                         .with("since", since.stream().toList()),
                 token.id(),
                 line(

@@ -51,7 +51,7 @@ public final class TokenSecrets implements AccessCheck {
         for (Token token : access.config().tokens().values()) {
             if (!secrets.contains(token.id())) {
                 orphans.add(violation(
-                        Fault.of("token-without-secret", token.id()),
+                        ViolationId.of("token-without-secret", token.id()),
                         token.id() + " (no secret)",
                         line(token.line(), "token %s has no secret in token.cfg".formatted(token.id())),
                         PveumAdvice.removeToken(access.config(), token)));
@@ -68,7 +68,7 @@ public final class TokenSecrets implements AccessCheck {
                                 PveumAdvice.quote(token.owner()),
                                 PveumAdvice.quote(token.tokenName()));
                 orphans.add(violation(
-                        Fault.of("secret-without-token", id).with("user-exists", user),
+                        ViolationId.of("secret-without-token", id).with("user-exists", user),
                         id + " (orphaned secret)",
                         "token.cfg has a secret for %s, but the token is not in user.cfg%s"
                                 .formatted(id, user ? "" : ", nor is its user"),

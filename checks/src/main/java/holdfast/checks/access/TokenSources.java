@@ -136,7 +136,7 @@ public final class TokenSources implements AccessCheck {
         return unlisted.isEmpty()
                 ? Optional.empty()
                 : Optional.of(violationOf(
-                                Fault.of("unlisted-address", token.id())
+                                ViolationId.of("unlisted-address", token.id())
                                         .with("address", unlisted.keySet())
                                         .with("from", from),
                                 token,
@@ -160,7 +160,7 @@ public final class TokenSources implements AccessCheck {
                         >= MANY_ADDRESSES)
                 .findFirst()
                 .map(day -> violationOf(
-                                Fault.of("many-addresses", token.id()).with("address", day.getValue()),
+                                ViolationId.of("many-addresses", token.id()).with("address", day.getValue()),
                                 token,
                                 "used from %d addresses on %s: %s"
                                         .formatted(
@@ -208,7 +208,7 @@ public final class TokenSources implements AccessCheck {
         return before.isEmpty() || fresh.isEmpty()
                 ? Optional.empty()
                 : Optional.of(violationOf(
-                                Fault.of("new-address", token.id())
+                                ViolationId.of("new-address", token.id())
                                         .with(
                                                 "address",
                                                 places.keySet().stream()
@@ -227,7 +227,7 @@ public final class TokenSources implements AccessCheck {
                 : address;
     }
 
-    private static Violation violationOf(Fault fault, Token token, String what) {
+    private static Violation violationOf(ViolationId fault, Token token, String what) {
         return violation(
                 fault,
                 token.id(),

@@ -114,7 +114,7 @@ public final class UnknownPrivileges implements AccessCheck {
                                         PveumAdvice.quote(role.name()),
                                         PveumAdvice.quote(String.join(",", role.privileges()))));
         return new Violation(
-                Fault.of("unknown-privilege", role.name())
+                ViolationId.of("unknown-privilege", role.name())
                         .with("unknown", role.unknown())
                         .with("privilege", role.privileges()),
                 "%s (%s)".formatted(role.name(), unknown),

@@ -91,7 +91,7 @@ final class Unused {
                         "accounts with no recorded use in the last %s".formatted(Plural.count(wanted, "day")),
                         unused.entrySet().stream()
                                 .map(one -> violation(
-                                        Fault.of("unused", one.getKey().id())
+                                        ViolationId.of("unused", one.getKey().id())
                                                 .with(
                                                         "last-use",
                                                         one.getValue().stream().toList()),

@@ -54,7 +54,7 @@ public final class UnusedRoles implements AccessCheck {
         List<Violation> roles = access.config().roles().values().stream()
                 .filter(role -> !role.builtIn() && !used.contains(role.name()))
                 .map(role -> violation(
-                        Fault.of("unused-role", role.name()),
+                        ViolationId.of("unused-role", role.name()),
                         role.name(),
                         line(role.line(), "role %s is not used by any ACL entry".formatted(role.name())),
                         "pveum role delete %s".formatted(PveumAdvice.quote(role.name()))))

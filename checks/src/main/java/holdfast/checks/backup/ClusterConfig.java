@@ -61,7 +61,7 @@ public final class ClusterConfig implements Check.WithFiles<ClusterConfig.Facts>
                 Probe.both(ConfigBackups.PROBE, new Probe.Now(), Map::entry),
                 Probe.both(
                         Probe.both(Script.PROBE, PmxcfsLog.PROBE, Source::new),
-                        Destination.refusal(policy),
+                        LocalDestination.refusal(policy),
                         Map::entry),
                 (read, ends) -> new Facts(
                         read.getKey(),

@@ -26,7 +26,7 @@ public record DestinationAccess(BackupTarget target) {
 
     /** Reads why a scan would refuse the place of a directory on the node. */
     public Probe<Optional<Remedy>> place() {
-        return target.isRemote() ? Probe.constant(Optional.empty()) : Destination.probe(directory());
+        return target.isRemote() ? Probe.constant(Optional.empty()) : LocalDestination.probe(directory());
     }
 
     /** Returns the read-only command for the node. */

@@ -45,7 +45,7 @@ public final class Authentication implements Check.OfCluster<Authentication.Fact
     /** The value of a setting in one daemon, such as {@code osd.3}. */
     record Setting(String daemon, String key, String value) {}
 
-    record Facts(Optional<Health.Facts> ceph, List<Setting> settings) {}
+    record Facts(Optional<CephHealth.Facts> ceph, List<Setting> settings) {}
 
     private static final String RECLAIM = "auth_allow_insecure_global_id_reclaim";
 
@@ -72,7 +72,7 @@ public final class Authentication implements Check.OfCluster<Authentication.Fact
                     + " (?:true|false|\\?)|ms_\\w+_mode (?:crc|secure|[ ,;])++)");
 
     private static final Probe<Facts> PROBE = Probe.both(
-            Health.PROBE,
+            CephHealth.PROBE,
             Probe.command(
                     "ceph.settings",
                     Perl.command(ScriptFile.beside(Authentication.class, "settings.pl"), KEYS.toArray(String[]::new)),
@@ -119,7 +119,7 @@ public final class Authentication implements Check.OfCluster<Authentication.Fact
     @Override
     public Verdict evaluate(List<Member<Facts>> members, Policy policy) {
         Collection<Facts> known = Member.known(members).values();
-        List<Member<Health.Report>> reports = new ArrayList<>();
+        List<Member<CephHealth.Report>> reports = new ArrayList<>();
         Member.known(members)
                 .forEach((node, facts) ->
                         facts.ceph().ifPresent(ceph -> reports.add(new Member<>(node, ceph.report()))));

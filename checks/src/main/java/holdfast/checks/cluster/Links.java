@@ -45,7 +45,7 @@ import java.util.stream.Stream;
 public final class Links implements Check.OfCluster<MemberState> {
 
     /** A member and its links to the members that it sees. */
-    private record View(ClusterState.RespondingMember responder, holdfast.model.proxmox.Links links) {
+    private record View(ClusterState.RespondingMember responder, holdfast.model.proxmox.LinkStates links) {
 
         List<Integer> peers() {
             return responder.sees().stream().filter(id -> id != links.nodeId()).toList();
@@ -53,7 +53,9 @@ public final class Links implements Check.OfCluster<MemberState> {
     }
 
     private static final Probe<MemberState> PROBE = ExpectedLines.of(
-            MemberProbes.COUNT_AND_RUNNING, "cluster.corosync", Map.of("links", holdfast.model.proxmox.Links.LINES));
+            MemberProbes.COUNT_AND_RUNNING,
+            "cluster.corosync",
+            Map.of("links", holdfast.model.proxmox.LinkStates.LINES));
 
     @Override
     public Probe<MemberState> probe(Policy policy) {
@@ -67,8 +69,9 @@ public final class Links implements Check.OfCluster<MemberState> {
         List<String> unread = new ArrayList<>();
         for (ClusterState.RespondingMember responder : cluster.responding()) {
             switch (responder.state().corosync().then(RunningCorosync::links)) {
-                case Reading.Known<holdfast.model.proxmox.Links>(var links) -> views.add(new View(responder, links));
-                case Reading.Unknown<holdfast.model.proxmox.Links>(var why) ->
+                case Reading.Known<holdfast.model.proxmox.LinkStates>(var links) ->
+                    views.add(new View(responder, links));
+                case Reading.Unknown<holdfast.model.proxmox.LinkStates>(var why) ->
                     unread.add("the links of %s could not be read (%s)".formatted(responder.node(), why));
             }
         }
@@ -194,7 +197,7 @@ public final class Links implements Check.OfCluster<MemberState> {
     private static List<String> evidence(ClusterState cluster, List<View> views) {
         List<String> lines = new ArrayList<>();
         for (View view : views) {
-            for (holdfast.model.proxmox.Links.Link link : view.links().links()) {
+            for (holdfast.model.proxmox.LinkStates.Link link : view.links().links()) {
                 lines.add("%s: link %d, %s: %s"
                         .formatted(
                                 view.responder().node(),

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param calls since the approved run, the latest first
  */
-record DriftFailure(Comparison comparison, OwnRuns own, List<ApiChange> calls) {
+record DriftFailure(ChangeTriage comparison, OwnRuns own, List<ApiChange> calls) {
 
     private static final int SHOWN_CALLS = 3;
 
@@ -41,13 +41,13 @@ record DriftFailure(Comparison comparison, OwnRuns own, List<ApiChange> calls) {
 
     /** Takes the number of changes that the finding lists first. */
     Verdict.Fail verdict(int preceding) {
-        List<Difference> open = comparison.open();
-        Map<ConfigItem, List<Difference>> byItem = grouped(open, Difference::item);
-        List<Change> changes = grouped(open, Difference::changeKey).values().stream()
+        List<ItemDifference> open = comparison.open();
+        Map<ConfigItem, List<ItemDifference>> byItem = grouped(open, ItemDifference::item);
+        List<Change> changes = grouped(open, ItemDifference::changeKey).values().stream()
                 .map(this::change)
                 .toList();
         int routine =
-                grouped(comparison.reportedRoutine(), Difference::changeKey).size();
+                grouped(comparison.reportedRoutine(), ItemDifference::changeKey).size();
         String hint = routine == 0
                 ? ""
                 : "; %s routine work, which passes with config.routine_changes: accept"
@@ -72,23 +72,23 @@ record DriftFailure(Comparison comparison, OwnRuns own, List<ApiChange> calls) {
         return fail;
     }
 
-    private static <K> Map<K, List<Difference>> grouped(List<Difference> all, Function<Difference, K> key) {
+    private static <K> Map<K, List<ItemDifference>> grouped(List<ItemDifference> all, Function<ItemDifference, K> key) {
         return all.stream().collect(Collectors.groupingBy(key, LinkedHashMap::new, Collectors.toList()));
     }
 
-    private Change change(List<Difference> same) {
-        Difference first = same.getFirst();
+    private Change change(List<ItemDifference> same) {
+        ItemDifference first = same.getFirst();
         return new Change(
                 Change.id(heading(first.item()), first.changeKey() + states(same)),
                 first.text(),
-                first.subject() instanceof Difference.Release ? "a major upgrade" : author(first));
+                first.subject() instanceof ItemDifference.Release ? "a major upgrade" : author(first));
     }
 
     private String heading(ConfigItem item) {
         return (item instanceof ConfigItem.NodeFile ? comparison.change(item).name() : item.key()) + ":";
     }
 
-    private static String states(List<Difference> differences) {
+    private static String states(List<ItemDifference> differences) {
         return differences.stream()
                 .map(one -> one.part() + " " + ConfigChange.digest(one.after()))
                 .sorted()
@@ -96,16 +96,16 @@ record DriftFailure(Comparison comparison, OwnRuns own, List<ApiChange> calls) {
     }
 
     /** Accepted work in the same file leaves the fault as it is, so that it is not notified again. */
-    private FaultId id(String item, List<Difference> open) {
+    private FaultId id(String item, List<ItemDifference> open) {
         boolean hasAcceptedParts = comparison.acceptsRoutine
                 && List.of(ConfigSnapshot.USERS, ItemChange.JOBS).contains(item);
-        boolean isNoFile = open.getFirst().rank() == Difference.Rank.BASELINE;
+        boolean isNoFile = open.getFirst().rank() == ItemDifference.Rank.BASELINE;
         String state = hasAcceptedParts || isNoFile ? states(open) : comparison.now.get(item);
         return FaultId.of("changed", item, state == null ? "removed" : Digests.sha256(state));
     }
 
     /** Each change has one line, and these come before the first diff. Notifications rely on that. */
-    private List<String> evidence(List<Change> all, Map<ConfigItem, List<Difference>> byItem) {
+    private List<String> evidence(List<Change> all, Map<ConfigItem, List<ItemDifference>> byItem) {
         List<String> evidence = new ArrayList<>(
                 all.stream().limit(SHOWN_LINES).map(Change::withAuthor).toList());
         if (all.size() > SHOWN_LINES) {
@@ -113,7 +113,7 @@ record DriftFailure(Comparison comparison, OwnRuns own, List<ApiChange> calls) {
             return evidence;
         }
         byItem.forEach((item, open) -> {
-            if (open.getFirst().subject() instanceof Difference.Release) {
+            if (open.getFirst().subject() instanceof ItemDifference.Release) {
                 return;
             }
             List<String> details = new ArrayList<>(callsFor(item).stream()
@@ -160,7 +160,7 @@ record DriftFailure(Comparison comparison, OwnRuns own, List<ApiChange> calls) {
                 .orElse(List.of());
     }
 
-    private String author(Difference difference) {
+    private String author(ItemDifference difference) {
         ConfigItem item = difference.item();
         List<String> authors = new ArrayList<>(comparison
                 .withRoutine

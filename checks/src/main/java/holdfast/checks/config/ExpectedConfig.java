@@ -70,7 +70,7 @@ final class ExpectedConfig {
         return users;
     }
 
-    boolean expects(Difference difference, Map<String, String> now) {
+    boolean expects(ItemDifference difference, Map<String, String> now) {
         return difference
                 .entry()
                 .map(entry -> Objects.equals(users.get(entry), difference.after()))
@@ -80,7 +80,7 @@ final class ExpectedConfig {
     }
 
     /** Returns the first run that wrote the file when it already had such a difference. */
-    Optional<String> runAfter(Difference difference) {
+    Optional<String> runAfter(ItemDifference difference) {
         return difference
                 .entry()
                 .map(entry -> writtenAfterOthers.get(entry.key()))
@@ -108,7 +108,7 @@ final class ExpectedConfig {
         } else if (change.kind() == Kind.FOUND) {
             found.compute(item, (key, old) -> after);
             if (item.equals(ConfigSnapshot.USERS)) {
-                Difference.changedKeys(state, entries(after))
+                ItemDifference.changedKeys(state, entries(after))
                         .filter(key -> UserEntry.ofKey(key).isPresent())
                         .forEach(key -> writtenAfterOthers.putIfAbsent(key, change.run()));
             }
@@ -141,7 +141,7 @@ final class ExpectedConfig {
         String item = change.item();
         if (item.equals(ConfigSnapshot.USERS)) {
             Map<String, String> entries = entries(after);
-            Difference.changedKeys(entries(state.get(item)), entries).forEach(key -> set(key, entries.get(key)));
+            ItemDifference.changedKeys(entries(state.get(item)), entries).forEach(key -> set(key, entries.get(key)));
         }
         earlier.add(List.of(item, change.before()));
         set(item, after);

@@ -1,7 +1,7 @@
 package holdfast.checks.config;
 
 import holdfast.base.text.Plural;
-import holdfast.checks.config.Difference.Rank;
+import holdfast.checks.config.ItemDifference.Rank;
 import holdfast.model.access.UserEntry;
 import holdfast.model.proxmox.ConfigOrigins;
 import holdfast.remote.cached.ConfigItem;
@@ -27,8 +27,8 @@ record ItemChange(
     private static final int SHOWN_OPTIONS = 6;
 
     /** A change that cannot be split is one difference, so that none is lost. */
-    List<Difference> differences() {
-        List<Difference> parts = switch (item.key()) {
+    List<ItemDifference> differences() {
+        List<ItemDifference> parts = switch (item.key()) {
             case ConfigSnapshot.USERS ->
                 new UserDifferences(UserEntry.all(text(before)), UserEntry.all(text(after))).all();
             case "/etc/pve/storage.cfg" -> sections("%s storage %s"::formatted);
@@ -42,18 +42,18 @@ record ItemChange(
             case "/etc/pve/priv/tfa.cfg" -> changedLines(lines(before), lines(after), ItemChange::factor);
             default -> ofFile();
         };
-        return parts.isEmpty() ? List.of(entire(Difference.verb(before, after))) : parts;
+        return parts.isEmpty() ? List.of(entire(ItemDifference.verb(before, after))) : parts;
     }
 
-    Difference entire(String what) {
+    ItemDifference entire(String what) {
         return difference("", before, after, name() + " " + what);
     }
 
-    Difference ofPackage(String name, String text) {
-        return new Difference(item, "", new Difference.OfPackage(name), before, after, rank(""), text);
+    ItemDifference ofPackage(String name, String text) {
+        return new ItemDifference(item, "", new ItemDifference.OfPackage(name), before, after, rank(""), text);
     }
 
-    private List<Difference> ofFile() {
+    private List<ItemDifference> ofFile() {
         if (item instanceof ConfigItem.Account) {
             return options("", name(), before, after);
         }
@@ -128,8 +128,8 @@ record ItemChange(
         return !node().isEmpty() || part.endsWith(" script") ? Rank.RUNS_AS_ROOT : Rank.OTHER;
     }
 
-    private Difference difference(String part, @Nullable String old, @Nullable String now, String text) {
-        return new Difference(item, part, new Difference.Plain(), old, now, rank(part), text);
+    private ItemDifference difference(String part, @Nullable String old, @Nullable String now, String text) {
+        return new ItemDifference(item, part, new ItemDifference.Plain(), old, now, rank(part), text);
     }
 
     /** A snapshot has neither indentation nor empty lines, so a section ends at the next header. */
@@ -142,10 +142,10 @@ record ItemChange(
         return sections;
     }
 
-    private List<Difference> sections(BiFunction<String, String, String> name) {
+    private List<ItemDifference> sections(BiFunction<String, String, String> name) {
         Map<String, String> old = byHeader(before);
         Map<String, String> now = byHeader(after);
-        return Difference.changedKeys(old, now)
+        return ItemDifference.changedKeys(old, now)
                 .flatMap(header -> {
                     String[] words = header.split(": ", 2);
                     return options(
@@ -167,28 +167,29 @@ record ItemChange(
         return values;
     }
 
-    private List<Difference> options(String part, String name, @Nullable String oldText, @Nullable String newText) {
+    private List<ItemDifference> options(String part, String name, @Nullable String oldText, @Nullable String newText) {
         Map<String, String> old = values(oldText);
         Map<String, String> now = values(newText);
         if (oldText == null || newText == null) {
             List<String> set = now.entrySet().stream()
                     .map(option -> (option.getKey()
-                                    + (Difference.isHidden(option.getValue()) ? "" : " " + option.getValue()))
+                                    + (ItemDifference.isHidden(option.getValue()) ? "" : " " + option.getValue()))
                             .strip())
                     .toList();
-            String text = name + " " + Difference.verb(oldText, newText)
+            String text = name + " " + ItemDifference.verb(oldText, newText)
                     + (set.isEmpty() ? "" : " with " + Plural.list(set, SHOWN_OPTIONS));
-            return List.of(new Difference(item, part, new Difference.Section(), oldText, newText, rank(part), text));
+            return List.of(
+                    new ItemDifference(item, part, new ItemDifference.Section(), oldText, newText, rank(part), text));
         }
-        List<Difference> all = new ArrayList<>();
-        for (String key : Difference.changedKeys(old, now).toList()) {
+        List<ItemDifference> all = new ArrayList<>();
+        for (String key : ItemDifference.changedKeys(old, now).toList()) {
             boolean isGuestList =
                     key().equals(JOBS) && List.of("vmid", "exclude").contains(key) && old.containsKey(key);
-            List<Difference> guests =
+            List<ItemDifference> guests =
                     isGuestList ? listedGuests(part, name, key, old.get(key), now.get(key)) : List.of();
             all.addAll(guests);
             if (guests.isEmpty()) {
-                String text = name + ": " + Difference.ofOption(key, old.get(key), now.get(key));
+                String text = name + ": " + ItemDifference.ofOption(key, old.get(key), now.get(key));
                 all.add(difference(part + " " + key, old.get(key), now.get(key), text));
             }
         }
@@ -196,19 +197,19 @@ record ItemChange(
     }
 
     /** Names only the guests that a list of a backup job has gained or lost. */
-    private List<Difference> listedGuests(
+    private List<ItemDifference> listedGuests(
             String part, String job, String option, @Nullable String oldList, @Nullable String newList) {
         List<String> old = ids(oldList);
         List<String> now = ids(newList);
         boolean isExclusion = option.equals("exclude");
-        List<Difference> all = new ArrayList<>();
+        List<ItemDifference> all = new ArrayList<>();
         for (String id : new TreeSet<>(Stream.concat(old.stream(), now.stream()).toList())) {
             if (old.contains(id) != now.contains(id)) {
                 boolean isAdded = now.contains(id);
-                all.add(new Difference(
+                all.add(new ItemDifference(
                         item,
                         String.join(" ", part, option, id),
-                        new Difference.ListedGuest(id, isExclusion),
+                        new ItemDifference.ListedGuest(id, isExclusion),
                         isAdded ? null : id,
                         isAdded ? id : null,
                         Rank.OTHER,
@@ -227,11 +228,11 @@ record ItemChange(
         return list == null ? List.of() : List.of(list.split(",", -1));
     }
 
-    private List<Difference> changedLines(
+    private List<ItemDifference> changedLines(
             List<String> old, List<String> now, BiFunction<String, String, String> sentence) {
         Set<String> inOld = Set.copyOf(old);
         Set<String> inNew = Set.copyOf(now);
-        List<Difference> all = new ArrayList<>();
+        List<ItemDifference> all = new ArrayList<>();
         now.stream()
                 .filter(line -> !inOld.contains(line))
                 .forEach(line -> all.add(difference(line, null, line, sentence.apply(line, "added to"))));

@@ -57,7 +57,7 @@ final class LostBaseline {
 
     private static String withDigestsOf(String expected, String text) {
         List<String> unused = new ArrayList<>(ItemChange.lines(expected));
-        unused.removeIf(line -> !Difference.isHidden(line));
+        unused.removeIf(line -> !ItemDifference.isHidden(line));
         if (unused.isEmpty()) {
             return text;
         }
@@ -77,7 +77,7 @@ final class LostBaseline {
     }
 
     /** Returns the one difference that says what has changed, and what can no longer be compared. */
-    Optional<Difference> difference() {
+    Optional<ItemDifference> difference() {
         Optional<ConfigIdentity> changedIdentity = approved.changedIdentity();
         if (changedIdentity.isEmpty() && !hasOtherKey) {
             return Optional.empty();
@@ -91,8 +91,8 @@ final class LostBaseline {
             rest = ", so edits of cron jobs, units, apt files, keys and passwords cannot be compared";
         }
         String state = changedIdentity.map(ConfigIdentity::present).orElse("") + (hasOtherKey ? " other key" : "");
-        return Optional.of(
-                new Difference(CA, "", new Difference.Plain(), "", state, Difference.Rank.BASELINE, cause + rest));
+        return Optional.of(new ItemDifference(
+                CA, "", new ItemDifference.Plain(), "", state, ItemDifference.Rank.BASELINE, cause + rest));
     }
 
     private static String cause(ConfigIdentity identity) {

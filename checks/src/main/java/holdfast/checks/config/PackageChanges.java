@@ -45,7 +45,7 @@ record PackageChanges(String node, ConfigOrigins before, ConfigOrigins now) {
     }
 
     /** Names an upgrade from a package file once, instead of each of its files. */
-    Optional<Difference> upgradeFromFile(ItemChange change) {
+    Optional<ItemDifference> upgradeFromFile(ItemChange change) {
         return upgraded(change)
                 .filter(now.fromFile()::contains)
                 .map(name -> change.ofPackage(
@@ -120,7 +120,7 @@ record PackageChanges(String node, ConfigOrigins before, ConfigOrigins now) {
     }
 
     /** Names a removed package once, instead of each of its files. */
-    Optional<Difference> removal(ItemChange change) {
+    Optional<ItemDifference> removal(ItemChange change) {
         return before.packageOf(change.path())
                 .filter(name -> change.after() == null
                         && !now.versions().isEmpty()
@@ -129,7 +129,7 @@ record PackageChanges(String node, ConfigOrigins before, ConfigOrigins now) {
     }
 
     /** A systemd file in {@code /usr} is an item only while it differs from its package, so "added" would mislead. */
-    Optional<Difference> deviation(ItemChange change) {
+    Optional<ItemDifference> deviation(ItemChange change) {
         String path = change.path();
         if (!path.startsWith("/usr/lib/") || change.isPam()) {
             return Optional.empty();

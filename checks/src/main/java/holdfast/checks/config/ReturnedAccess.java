@@ -43,13 +43,13 @@ final class ReturnedAccess {
     /** An access that is back, with the members that have it; none for a user or a token. */
     private record Returned(AccessEvent ending, List<String> nodes) {}
 
-    private final List<Drift.Facts> members;
+    private final List<ConfigDrift.Facts> members;
     private final AccessLedger ledger;
     private final List<AccessEvent> events;
     private final List<Returned> returned = new ArrayList<>();
 
     /** Takes at least one member. */
-    ReturnedAccess(List<Drift.Facts> members) {
+    ReturnedAccess(List<ConfigDrift.Facts> members) {
         this.members = members;
         this.ledger = members.getFirst().access().ledger();
         this.events = events();
@@ -58,7 +58,7 @@ final class ReturnedAccess {
             return;
         }
         Map<String, String> items = ConfigFiles.snapshot(
-                        members.stream().map(Drift.Facts::files).toList())
+                        members.stream().map(ConfigDrift.Facts::files).toList())
                 .items();
         Map<UserEntry, String> users = UserEntry.all(items.getOrDefault(ConfigSnapshot.USERS, ""));
         for (AccessEvent ending : endings) {
@@ -91,7 +91,7 @@ final class ReturnedAccess {
         ledger.changes().forEach(change -> AccessEvents.of(change).ifPresent(all::add));
         Set<List<Object>> known = new HashSet<>();
         all.forEach(event -> known.add(List.of(event.run(), event.access())));
-        for (Drift.Facts member : members) {
+        for (ConfigDrift.Facts member : members) {
             for (AccessEvent event : member.access().recorded()) {
                 if (!known.contains(List.of(event.run(), event.access()))) {
                     all.add(event.on(member.files().node()));
@@ -111,7 +111,7 @@ final class ReturnedAccess {
                 && members.stream().anyMatch(member -> member.access().keys().contains(ofMember))) {
             return nodes;
         }
-        for (Drift.Facts member : members) {
+        for (ConfigDrift.Facts member : members) {
             String node = member.files().node();
             boolean wasRemoved = events.stream()
                     .anyMatch(event -> event.hasEnded()

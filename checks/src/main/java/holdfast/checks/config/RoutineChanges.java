@@ -25,22 +25,23 @@ final class RoutineChanges {
                 .toList();
     }
 
-    boolean isRoutine(Difference difference) {
+    boolean isRoutine(ItemDifference difference) {
         boolean isGone = difference.after() == null;
         String key = difference.item().key();
         return switch (difference.subject()) {
-            case Difference.Release release -> false;
-            case Difference.OfUsers users -> isRoutine(users, isGone);
-            case Difference.ListedGuest guest ->
+            case ItemDifference.Release release -> false;
+            case ItemDifference.OfUsers users -> isRoutine(users, isGone);
+            case ItemDifference.ListedGuest guest ->
                 isGone ? hasLeft(guest.id()) : !guest.isExclusion() && guests.isLaterThanApproval(guest.id());
-            case Difference.Section section -> key.equals(ItemChange.JOBS) && isGone && hadOnlyFormerGuests(difference);
+            case ItemDifference.Section section ->
+                key.equals(ItemChange.JOBS) && isGone && hadOnlyFormerGuests(difference);
             // Without an entry, the file was only written in another order.
-            case Difference.Plain plain -> key.equals(ConfigSnapshot.USERS);
-            case Difference.OfPackage ofPackage -> false;
+            case ItemDifference.Plain plain -> key.equals(ConfigSnapshot.USERS);
+            case ItemDifference.OfPackage ofPackage -> false;
         };
     }
 
-    private boolean isRoutine(Difference.OfUsers users, boolean isGone) {
+    private boolean isRoutine(ItemDifference.OfUsers users, boolean isGone) {
         UserEntry entry = users.entry();
         return switch (entry.kind()) {
             // The name of a new user is a part of its creation.
@@ -71,7 +72,7 @@ final class RoutineChanges {
     }
 
     /** Purging a guest removes a backup job that has no other guest. */
-    private boolean hadOnlyFormerGuests(Difference job) {
+    private boolean hadOnlyFormerGuests(ItemDifference job) {
         List<String> listed = ItemChange.ids(ItemChange.values(job.before()).get("vmid"));
         return !listed.isEmpty() && listed.stream().allMatch(this::hasLeft);
     }

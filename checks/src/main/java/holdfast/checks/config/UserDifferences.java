@@ -1,6 +1,6 @@
 package holdfast.checks.config;
 
-import holdfast.checks.config.Difference.Rank;
+import holdfast.checks.config.ItemDifference.Rank;
 import holdfast.model.access.Privileges;
 import holdfast.model.access.UserEntry;
 import holdfast.model.access.UserEntry.Kind;
@@ -18,16 +18,16 @@ import org.jspecify.annotations.Nullable;
 /** Says what has changed in {@code user.cfg}. The attributes of a new or removed object share its sentence. */
 record UserDifferences(Map<UserEntry, String> before, Map<UserEntry, String> after) {
 
-    List<Difference> all() {
+    List<ItemDifference> all() {
         Set<String> administrators = after.keySet().stream()
                 .filter(entry -> entry.kind() == Kind.ACL && isAdministrative(entry.part()))
                 .map(UserEntry::subject)
                 .collect(Collectors.toSet());
-        return Difference.changedKeys(before, after)
-                .map(entry -> new Difference(
+        return ItemDifference.changedKeys(before, after)
+                .map(entry -> new ItemDifference(
                         ConfigItem.of(ConfigSnapshot.USERS),
                         String.join(" ", entry.kind().name(), entry.subject(), entry.part(), entry.path()),
-                        new Difference.OfUsers(entry, whole(entry)),
+                        new ItemDifference.OfUsers(entry, whole(entry)),
                         before.get(entry),
                         after.get(entry),
                         rank(entry, administrators),
@@ -99,10 +99,10 @@ record UserDifferences(Map<UserEntry, String> before, Map<UserEntry, String> aft
                         entry,
                         switch (entry.part()) {
                             case "enable" -> "1".equals(now) ? " enabled" : " disabled";
-                            case UserEntry.EXPIRY -> ": " + Difference.ofOption(entry.part(), date(old), date(now));
+                            case UserEntry.EXPIRY -> ": " + ItemDifference.ofOption(entry.part(), date(old), date(now));
                             case "email", "privsep", UserEntry.NAME ->
-                                ": " + Difference.ofOption(entry.part(), old, now);
-                            default -> ": %s %s".formatted(entry.part(), Difference.verb(old, now));
+                                ": " + ItemDifference.ofOption(entry.part(), old, now);
+                            default -> ": %s %s".formatted(entry.part(), ItemDifference.verb(old, now));
                         });
         };
     }
@@ -112,7 +112,7 @@ record UserDifferences(Map<UserEntry, String> before, Map<UserEntry, String> aft
         String name = kind.name().toLowerCase(Locale.ROOT) + " " + entry.subject();
         return before.containsKey(object) && after.containsKey(object)
                 ? name + change
-                : name + " " + Difference.verb(before.get(object), after.get(object))
+                : name + " " + ItemDifference.verb(before.get(object), after.get(object))
                         + (isUnseparated(object) ? " without privilege separation" : "");
     }
 

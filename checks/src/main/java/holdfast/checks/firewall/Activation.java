@@ -54,12 +54,12 @@ record Activation(Enabled.Facts facts, RequiredAccess callers) {
             new Change.Verify(Perl.command(Enabled.DAEMON + ScriptFile.beside(Activation.class, "loaded.pl")));
 
     /** As {@link #activated}, for a firewall that filters already. */
-    Remedy.Steps reloaded(List<Change> edits) throws Refusal {
+    Remedy.Steps reloaded(List<Change> edits) throws FirewallRefusal {
         return activated(edits, new Traffic(List.of(), false, false, List.of(), new TreeMap<>()));
     }
 
     /** Completes the edits with the steps that validate, load and reverse them. */
-    Remedy.Steps activated(List<Change> edits, Traffic traffic) throws Refusal {
+    Remedy.Steps activated(List<Change> edits, Traffic traffic) throws FirewallRefusal {
         refuseRejectedFiles();
         refuseInvalidLines(edits);
         List<Change> changes = new ArrayList<>(edits);
@@ -75,7 +75,7 @@ record Activation(Enabled.Facts facts, RequiredAccess callers) {
         rescue(changes);
         changes.addAll(unloaded ? List.of(reload()) : starts);
         if (changes.isEmpty()) {
-            throw new Refusal(
+            throw new FirewallRefusal(
                     "the configuration meets the policy and the services are running, but the rules loaded in the kernel do not match",
                     "find out why the rules are not loaded: journalctl -u %s -n 50"
                             .formatted(facts.usesNftables() ? "proxmox-firewall" : "pve-firewall"));
@@ -98,9 +98,9 @@ record Activation(Enabled.Facts facts, RequiredAccess callers) {
     }
 
     /** The daemon also rejects the timestamp of a trial, but the fix replaces that. */
-    private void refuseRejectedFiles() throws Refusal {
+    private void refuseRejectedFiles() throws FirewallRefusal {
         if (facts.rejection().isPresent() && facts.enable() <= 1) {
-            throw new Refusal(
+            throw new FirewallRefusal(
                     "proxmox-firewall rejects its configuration: "
                             + facts.rejection().get(),
                     "do not restart proxmox-firewall or the node, because no rules would be loaded afterward",
@@ -113,13 +113,13 @@ record Activation(Enabled.Facts facts, RequiredAccess callers) {
     }
 
     /** {@link #COMPILES} would fail after the edits, and the prediction of access may rely on a rule that has no effect. */
-    private void refuseInvalidLines(List<Change> edits) throws Refusal {
+    private void refuseInvalidLines(List<Change> edits) throws FirewallRefusal {
         List<String> lines = facts.ignored().orElse(List.of()).stream()
                 .filter(line -> !line.isOfGuest() && edits.stream().noneMatch(change -> mayCorrect(change, line)))
                 .map(IgnoredLine::describe)
                 .toList();
         if (!edits.isEmpty() && !lines.isEmpty()) {
-            throw new Refusal("Proxmox VE ignores " + Plural.list(lines, 10), IgnoredLine.ADVICE);
+            throw new FirewallRefusal("Proxmox VE ignores " + Plural.list(lines, 10), IgnoredLine.ADVICE);
         }
     }
 
@@ -150,20 +150,21 @@ record Activation(Enabled.Facts facts, RequiredAccess callers) {
         }
     }
 
-    private void services(List<Change> changes) throws Refusal {
+    private void services(List<Change> changes) throws FirewallRefusal {
         start(changes, "pve-firewall", facts.pveFirewall());
         if (facts.usesNftables()) {
             start(changes, "proxmox-firewall", facts.proxmoxFirewall());
         }
     }
 
-    private void start(List<Change> changes, String unit, String active) throws Refusal {
+    private void start(List<Change> changes, String unit, String active) throws FirewallRefusal {
         if (active.equals("active")) {
             return;
         }
         String file = callers.environment().unitFiles().getOrDefault(unit, "");
         if (file.isEmpty()) {
-            throw new Refusal("the service %s does not exist on this node".formatted(unit), "apt install " + unit);
+            throw new FirewallRefusal(
+                    "the service %s does not exist on this node".formatted(unit), "apt install " + unit);
         }
         boolean masked = file.startsWith("masked");
         String runtime = file.endsWith("-runtime") ? " --runtime" : "";

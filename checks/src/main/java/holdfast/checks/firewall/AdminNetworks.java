@@ -100,13 +100,14 @@ public final class AdminNetworks implements Check.OfNode<AdminNetworks.Facts> {
         return RequiredAccess.of(firewall, policy).matches(access -> {
             try {
                 return !missingLines(firewall, access).isEmpty();
-            } catch (Refusal refusal) {
+            } catch (FirewallRefusal refusal) {
                 return true;
             }
         });
     }
 
-    private static List<FaultMessage> missingLines(Enabled.Facts firewall, RequiredAccess access) throws Refusal {
+    private static List<FaultMessage> missingLines(Enabled.Facts firewall, RequiredAccess access)
+            throws FirewallRefusal {
         if (!firewall.isClusterEnabled() || firewall.isHostDisabled()) {
             return List.of();
         }
@@ -148,7 +149,7 @@ public final class AdminNetworks implements Check.OfNode<AdminNetworks.Facts> {
         try {
             // The fix of another fault adds these too, so they do not change its fingerprint.
             faults.addAll(faults.isEmpty() ? missingLines(firewall, access) : List.of());
-        } catch (Refusal refusal) {
+        } catch (FirewallRefusal refusal) {
             return unknown(
                     "holdfast's lines in the firewall could not be compared: %s",
                     refusal.refused().why());

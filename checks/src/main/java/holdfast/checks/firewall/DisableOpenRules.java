@@ -13,12 +13,12 @@ import holdfast.checks.firewall.FirewallEdit.Entry;
 import holdfast.checks.firewall.FirewallEdit.RemoveManagement;
 import holdfast.checks.firewall.FirewallFile.Rule;
 import holdfast.checks.firewall.FirewallLines.Kind;
+import holdfast.checks.firewall.FirewallObstacles.Harm;
 import holdfast.checks.firewall.NetworkEnvironment.Listener;
-import holdfast.checks.firewall.Obstacles.Harm;
 import holdfast.model.accounts.AccessEffect;
 import holdfast.model.netfilter.AddressSet;
-import holdfast.model.netfilter.Observation;
 import holdfast.model.netfilter.PacketFilter;
+import holdfast.model.netfilter.TrafficObservation;
 import holdfast.model.policy.PolicyEntry;
 import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.probe.Sections;
@@ -87,7 +87,7 @@ final class DisableOpenRules {
                     PolicyEntry.add(PolicyKeys.FIREWALL_ADMIN_NETWORKS, PolicyEntry.Placeholder.NETWORK)
                             .step("before you scan again, list the administrators' networks in the policy"));
         }
-        Obstacles obstacles = new Obstacles(present);
+        FirewallObstacles obstacles = new FirewallObstacles(present);
         try {
             outdated.kept()
                     .forEach(line -> obstacles.add(Harm.LOCKOUT, line.why()).advising(line.advice()));
@@ -150,7 +150,7 @@ final class DisableOpenRules {
                     subnet);
             Remedy.Steps steps = rest.map(described::leaving).orElse(described);
             return steps.given(Change.Precondition.keeps(
-                    "(%s) && (%s)".formatted(Tunnels.QUERY, Observation.QUERY),
+                    "(%s) && (%s)".formatted(Tunnels.QUERY, TrafficObservation.QUERY),
                     "the fix may block clients of " + callers.node(),
                     new WithObserved(
                             steps,
@@ -159,7 +159,7 @@ final class DisableOpenRules {
                             present.reach(facts.configured()),
                             callers.reach(facts.configured()),
                             Tunnels.Routes.of(filter))));
-        } catch (Refusal refusal) {
+        } catch (FirewallRefusal refusal) {
             obstacles.add(Harm.EXPOSURE, refusal);
             return obstacles.refusal();
         }
@@ -178,7 +178,7 @@ final class DisableOpenRules {
     }
 
     /** Adds the ports that no line of the firewall's files opens. */
-    private static void refuseOthers(ForeignRules foreign, List<OpenPort> ports) throws Refusal {
+    private static void refuseOthers(ForeignRules foreign, List<OpenPort> ports) throws FirewallRefusal {
         List<OpenPort> direct =
                 ports.stream().filter(port -> port.through().isEmpty()).toList();
         foreign.narrow(
@@ -223,8 +223,8 @@ final class DisableOpenRules {
             MissingLines successors,
             List<String> outdated,
             List<Change> changes,
-            Obstacles obstacles)
-            throws Refusal {
+            FirewallObstacles obstacles)
+            throws FirewallRefusal {
         ReachModel reach = successors.reach();
         List<String> first = new ArrayList<>(PolicyRules.missing(rest, reach, obstacles));
         // A member that removes a shared rule must replace it for the other members too.
@@ -248,7 +248,7 @@ final class DisableOpenRules {
     }
 
     private static void disable(Enabled.Facts facts, RequiredAccess access, List<Rule> rules, List<Change> changes)
-            throws Refusal {
+            throws FirewallRefusal {
         for (Kind kind : List.of(Kind.CLUSTER, Kind.HOST)) {
             DisableRules edit = new DisableRules(
                     kind,
@@ -260,7 +260,7 @@ final class DisableOpenRules {
             try {
                 edit.apply(kind == Kind.CLUSTER ? facts.clusterText() : facts.hostText());
             } catch (EditException e) {
-                throw new Refusal(e.why(), "then scan again");
+                throw new FirewallRefusal(e.why(), "then scan again");
             }
             if (!edit.rules().isEmpty()) {
                 changes.add(new Change.EditFile(
@@ -311,7 +311,7 @@ final class DisableOpenRules {
             new ObservedTraffic(access, sections, findings).name(this::ends, flow -> true, true);
             try {
                 new Tunnels(access, after, routes, findings.obstacles()).verify(sections, this::sources);
-            } catch (Refusal refusal) {
+            } catch (FirewallRefusal refusal) {
                 return refusal.refused();
             }
             return findings.addTo(steps);
@@ -336,7 +336,7 @@ final class DisableOpenRules {
                     .reduce(AddressSet.none(ipv6), AddressSet::or);
         }
 
-        private boolean ends(Observation.Flow flow) {
+        private boolean ends(TrafficObservation.Flow flow) {
             Cidr source = Cidr.of(flow.source());
             int port = flow.connection().port();
             return flow.protocol().equals("tcp")

@@ -10,7 +10,7 @@ import holdfast.checks.firewall.FirewallEdit.AddRules;
 import holdfast.checks.firewall.FirewallEdit.Entry;
 import holdfast.checks.firewall.FirewallEdit.SetOption;
 import holdfast.checks.firewall.FirewallLines.Kind;
-import holdfast.checks.firewall.Obstacles.Harm;
+import holdfast.checks.firewall.FirewallObstacles.Harm;
 import holdfast.model.accounts.KeptAccess;
 import holdfast.model.netfilter.FirewallPreview;
 import holdfast.model.netfilter.Nat;
@@ -67,7 +67,7 @@ final class EnableFirewall {
     private final FirewallFile host;
     private final boolean nftables;
     private final RequiredAccess callers;
-    private final Obstacles obstacles;
+    private final FirewallObstacles obstacles;
 
     /** The output of {@link KnownClient#QUERY}. Empty in a scan, because only a plan runs it. */
     private final Optional<List<String>> clients;
@@ -87,7 +87,7 @@ final class EnableFirewall {
         this.host = facts.host().orElse(FirewallFile.empty(Kind.HOST));
         this.nftables = facts.usesNftables();
         this.callers = new RequiredAccess(policy, environment, membership, cluster, host, nftables);
-        this.obstacles = new Obstacles(callers);
+        this.obstacles = new FirewallObstacles(callers);
     }
 
     static Remedy remedy(Enabled.Facts facts, Policy policy) {
@@ -136,13 +136,13 @@ final class EnableFirewall {
                                     .toList(),
                             Optional.empty(),
                             Optional.of(steps));
-        } catch (Refusal refusal) {
+        } catch (FirewallRefusal refusal) {
             obstacles.add(Harm.LOCKOUT, refusal);
             return obstacles.refusal();
         }
     }
 
-    private Remedy.Steps steps() throws Refusal {
+    private Remedy.Steps steps() throws FirewallRefusal {
         boolean on = facts.isClusterEnabled();
         boolean hostOff = facts.isHostDisabled();
         InputPolicy wanted = policy.get(PolicyKeys.FIREWALL_INPUT_POLICY);
@@ -253,9 +253,9 @@ final class EnableFirewall {
                 .identifiedBy(Change.Precondition.Identity.NONE);
     }
 
-    private Traffic traffic() throws Refusal {
+    private Traffic traffic() throws FirewallRefusal {
         if (facts.traffic() instanceof Reading.Unknown<Traffic>(var why)) {
-            throw new Refusal(
+            throw new FirewallRefusal(
                     "the established connections could not be listed: " + why,
                     "check that this works on the node: ss -tn state established");
         }
@@ -269,7 +269,7 @@ final class EnableFirewall {
             List<String> rules,
             List<String> hostRules,
             InputPolicy targetPolicy)
-            throws Refusal {
+            throws FirewallRefusal {
         boolean on = facts.isClusterEnabled();
         List<Change> changes = new ArrayList<>();
         // If the firewall is already enabled, a change to cluster.fw takes effect within ten seconds.
@@ -318,7 +318,7 @@ final class EnableFirewall {
     }
 
     /** Adds the queries for the guests that the firewall affects. */
-    private Remedy.Steps guests(Remedy.Steps steps, boolean endangersNat) throws Refusal {
+    private Remedy.Steps guests(Remedy.Steps steps, boolean endangersNat) throws FirewallRefusal {
         String node = nodeName(membership);
         Remedy.Steps given = !endangersNat
                 ? steps
@@ -365,13 +365,13 @@ final class EnableFirewall {
                 .anyMatch(line -> line.toLowerCase(Locale.ROOT).matches("line \\d+: " + key + "\\b.*"));
     }
 
-    static String hostFile(Membership membership) throws Refusal {
+    static String hostFile(Membership membership) throws FirewallRefusal {
         return "/etc/pve/nodes/%s/host.fw".formatted(nodeName(membership));
     }
 
-    static String nodeName(Membership membership) throws Refusal {
+    static String nodeName(Membership membership) throws FirewallRefusal {
         if (!membership.nodeName().matches("[A-Za-z0-9]([A-Za-z0-9-]{0,61})")) {
-            throw new Refusal(
+            throw new FirewallRefusal(
                     "'%s' is not a valid Proxmox VE node name, so its host.fw cannot be located"
                             .formatted(Clean.line(membership.nodeName(), 60)),
                     "pvesh set /nodes/localhost/firewall/options --enable 1");
@@ -382,7 +382,7 @@ final class EnableFirewall {
     /**
      * Applies the edits in memory, so that an impossible edit is refused now and does not fail halfway through the fix.
      */
-    private FirewallPreview.Edited edited(Kind kind, List<Change> changes) throws Refusal {
+    private FirewallPreview.Edited edited(Kind kind, List<Change> changes) throws FirewallRefusal {
         String before = (kind == Kind.CLUSTER ? facts.clusterText() : facts.hostText()).orElse("");
         String text = before;
         for (Change change : changes) {
@@ -392,7 +392,7 @@ final class EnableFirewall {
                 try {
                     text = edit.apply(Optional.of(text));
                 } catch (EditException e) {
-                    throw new Refusal(e.why(), "then scan again");
+                    throw new FirewallRefusal(e.why(), "then scan again");
                 }
             }
         }

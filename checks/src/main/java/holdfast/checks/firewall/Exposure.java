@@ -150,7 +150,7 @@ public final class Exposure implements Check.OfNode<Exposure.Facts> {
         OutdatedLines marked = OutdatedLines.NONE;
         try {
             marked = OutdatedLines.of(access);
-        } catch (Refusal refusal) {
+        } catch (FirewallRefusal refusal) {
             if (open.isEmpty()) {
                 return unknown(
                         "holdfast's lines in the firewall could not be compared: %s",

@@ -3,7 +3,7 @@ package holdfast.checks.firewall;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Shell;
 import holdfast.checks.firewall.FirewallFile.Rule;
-import holdfast.checks.firewall.Obstacles.Harm;
+import holdfast.checks.firewall.FirewallObstacles.Harm;
 import holdfast.model.netfilter.ProxmoxChains;
 import holdfast.model.policy.PolicyEntry;
 import holdfast.model.policy.PolicyKeys;
@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * Advice for a rule that accepts too much, and that holdfast does not edit. It may be the only rule that admits the
  * administrators, and a manual step has no rollback, so the advice allows them first.
  */
-record ForeignRules(RequiredAccess access, Obstacles obstacles) {
+record ForeignRules(RequiredAccess access, FirewallObstacles obstacles) {
 
     static final String VPN_FIRST =
             "if administrators connect through a VPN on this node, first allow its port by a rule of its own, and list a TCP port in firewall.public_ports";
@@ -33,11 +33,11 @@ record ForeignRules(RequiredAccess access, Obstacles obstacles) {
     private static final Pattern PROFILE = Pattern.compile("dapp_([\\w%-]+)");
 
     /** Adds the rules that make an enabled firewall useless. */
-    void refuse(Enabled.Facts facts) throws Refusal {
+    void refuse(Enabled.Facts facts) throws FirewallRefusal {
         List<String> bypass = new ArrayList<>();
         for (Reading<ProxmoxChains> reading : facts.kernel()) {
             if (!facts.usesNftables() && reading instanceof Reading.Unknown<ProxmoxChains>(var why)) {
-                throw new Refusal(
+                throw new FirewallRefusal(
                         "the kernel's firewall rules could not be read: " + why, "show the error: iptables-save");
             }
             reading.ifKnown(chains -> bypass.addAll(chains.bypass()));
@@ -56,7 +56,7 @@ record ForeignRules(RequiredAccess access, Obstacles obstacles) {
         narrow("a third-party rule accepts traffic from any address before the Proxmox VE rules apply", bypass);
     }
 
-    private List<Cidr> clients() throws Refusal {
+    private List<Cidr> clients() throws FirewallRefusal {
         access.requireAdminNetworks();
         for (Cidr client : access.essentialClients()) {
             if (!access.isApproved(client)) {
@@ -79,8 +79,8 @@ record ForeignRules(RequiredAccess access, Obstacles obstacles) {
                         .allMatch(key -> rule.parameter(key).isEmpty());
     }
 
-    private void refuseOpen(String rule) throws Refusal {
-        Obstacles.Reason reason = obstacles.add(
+    private void refuseOpen(String rule) throws FirewallRefusal {
+        FirewallObstacles.Reason reason = obstacles.add(
                 Harm.EXPOSURE,
                 "a rule accepts traffic from any address, and holdfast cannot determine which clients need it: "
                         + rule);
@@ -101,11 +101,11 @@ record ForeignRules(RequiredAccess access, Obstacles obstacles) {
     }
 
     /** Adds one reason for rules of other programs, as the kernel lists them. */
-    Optional<Obstacles.Reason> narrow(String why, List<String> rules) throws Refusal {
+    Optional<FirewallObstacles.Reason> narrow(String why, List<String> rules) throws FirewallRefusal {
         if (rules.isEmpty()) {
             return Optional.empty();
         }
-        Obstacles.Reason reason =
+        FirewallObstacles.Reason reason =
                 obstacles.add(Harm.EXPOSURE, why + ": " + String.join(", ", new LinkedHashSet<>(rules)));
         Set<String> ports = new LinkedHashSet<>(ports());
         rules.forEach(rule -> PORTS.matcher(rule)

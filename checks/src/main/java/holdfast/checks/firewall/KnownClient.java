@@ -27,10 +27,10 @@ record KnownClient(boolean allowed, String protocol, int port, String client, St
     /** The ports for which the query can find clients, apart from those that the NFS configuration sets. */
     static final Set<Integer> PORTS = Set.of(25, 53, 111, 123, 161, 445, 514, 873, 2049, 4949, 5666, 10_050);
 
-    static KnownClient parse(String line) throws Refusal {
+    static KnownClient parse(String line) throws FirewallRefusal {
         Matcher row = ROW.matcher(line);
         if (!row.matches()) {
-            throw new Refusal(
+            throw new FirewallRefusal(
                     "the clients of the node's services could not be determined: " + Clean.line(line, 200),
                     "try again");
         }

@@ -105,7 +105,7 @@ public final class LocalSubnet {
     }
 
     /** Returns the edit that reduces the subnet to the node's own address. */
-    FirewallEdit restriction() throws Refusal {
+    FirewallEdit restriction() throws FirewallRefusal {
         if (canBeRestricted()) {
             return new FirewallEdit.AddAlias(ALIAS, own);
         }
@@ -144,7 +144,7 @@ public final class LocalSubnet {
                                 : "create /cluster/firewall/aliases --name " + ALIAS,
                         remaining.shortest()));
         advice.add("before a node joins the cluster, add its addresses to the IP set 'management'");
-        throw new Refusal(
+        throw new FirewallRefusal(
                 "Proxmox VE lets the public subnet %s reach SSH and the API, and %s"
                         .formatted(
                                 subnet.shortest(),

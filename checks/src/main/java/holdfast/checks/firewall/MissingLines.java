@@ -24,7 +24,7 @@ import java.util.Map;
  */
 record MissingLines(RequiredAccess present, ReachModel reach) {
     /** Returns what the admin networks and the members lack, apart from the admin networks' own entries. */
-    List<FaultMessage> faults() throws Refusal {
+    List<FaultMessage> faults() throws FirewallRefusal {
         List<FaultMessage> faults = new ArrayList<>();
         boolean hasMarks = present.management().stream()
                         .anyMatch(entry -> Mark.of(entry.text()).isPresent())
@@ -47,7 +47,7 @@ record MissingLines(RequiredAccess present, ReachModel reach) {
     }
 
     /** Returns the admin networks and members that lack ping. */
-    List<Cidr> withoutPing() throws Refusal {
+    List<Cidr> withoutPing() throws FirewallRefusal {
         List<Cidr> missing = pingSources();
         return missing.isEmpty()
                 ? missing
@@ -56,13 +56,13 @@ record MissingLines(RequiredAccess present, ReachModel reach) {
                         .toList();
     }
 
-    private List<Cidr> clients() throws Refusal {
+    private List<Cidr> clients() throws FirewallRefusal {
         List<Cidr> clients = new ArrayList<>(present.policy().get(PolicyKeys.FIREWALL_ADMIN_NETWORKS));
         clients.addAll(present.memberList());
         return clients;
     }
 
-    private List<Opening> sshPorts() throws Refusal {
+    private List<Opening> sshPorts() throws FirewallRefusal {
         List<Opening> missing = new ArrayList<>();
         for (int port : present.environment().sshPorts()) {
             if (marked(Mark.SSH_PORT).stream().anyMatch(rule -> ReachModel.matchesPort(rule, port))) {
@@ -75,7 +75,7 @@ record MissingLines(RequiredAccess present, ReachModel reach) {
         return missing;
     }
 
-    private List<Cidr> pingSources() throws Refusal {
+    private List<Cidr> pingSources() throws FirewallRefusal {
         return marked(Mark.PING).isEmpty()
                 ? List.of()
                 : present.withoutController().pingClients().stream()
@@ -93,7 +93,7 @@ record MissingLines(RequiredAccess present, ReachModel reach) {
     }
 
     /** Returns the missing rules for the services that host.fw keeps for the members, with the member of each. */
-    private Map<Opening, String> memberServices() throws Refusal {
+    private Map<Opening, String> memberServices() throws FirewallRefusal {
         Map<Opening, String> missing = new LinkedHashMap<>();
         for (NetworkEnvironment.Listener listener : present.environment().listeners()) {
             boolean isForMembers = present.membership().clustered()
@@ -129,7 +129,7 @@ record MissingLines(RequiredAccess present, ReachModel reach) {
     }
 
     /** Returns the edits that add the rules for ping and for the members' services, and the access that they grant. */
-    List<Change> changes() throws Refusal {
+    List<Change> changes() throws FirewallRefusal {
         List<Change> changes = new ArrayList<>();
         List<String> ping = new ArrayList<>();
         for (Cidr source : pingSources()) {
@@ -155,7 +155,7 @@ record MissingLines(RequiredAccess present, ReachModel reach) {
         return changes;
     }
 
-    private Change add(Kind kind, List<String> rules, boolean first) throws Refusal {
+    private Change add(Kind kind, List<String> rules, boolean first) throws FirewallRefusal {
         return new Change.EditFile(
                 kind == Kind.CLUSTER ? EnableFirewall.CLUSTER_FILE : EnableFirewall.hostFile(present.membership()),
                 new FirewallEdit.AddRules(kind, rules, first),

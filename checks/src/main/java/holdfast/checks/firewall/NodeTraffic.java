@@ -2,18 +2,18 @@ package holdfast.checks.firewall;
 
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
+import holdfast.checks.firewall.FirewallObstacles.Harm;
 import holdfast.checks.firewall.NetworkEnvironment.Listener;
-import holdfast.checks.firewall.Obstacles.Harm;
 import holdfast.model.accounts.KeptAccess;
 import holdfast.model.accounts.SourceAddresses;
 import holdfast.model.netfilter.AddressSet;
-import holdfast.model.netfilter.Connection;
+import holdfast.model.netfilter.ConnectionAttempt;
 import holdfast.model.netfilter.IncomingPaths;
 import holdfast.model.netfilter.ListeningSocket;
 import holdfast.model.netfilter.Loss;
-import holdfast.model.netfilter.Observation.Flow;
 import holdfast.model.netfilter.PacketFilter;
 import holdfast.model.netfilter.PacketKind;
+import holdfast.model.netfilter.TrafficObservation.Flow;
 import holdfast.model.netfilter.Transport;
 import holdfast.model.policy.InputPolicy;
 import holdfast.model.policy.PolicyEntry;
@@ -51,7 +51,7 @@ record NodeTraffic(
      *
      * @param sections the output of {@code paths.pl}
      */
-    LossText.Sentence compare(Sections sections, Tunnels tunnels) throws Refusal {
+    LossText.Sentence compare(Sections sections, Tunnels tunnels) throws FirewallRefusal {
         List<Cidr> members = access.memberList();
         LossText text = new LossText(members);
         LossText standard = new LossText(members);
@@ -105,7 +105,7 @@ record NodeTraffic(
                                 .anyMatch(own -> !Cidr.of(own).isLinkLocal()))
                         .map(link -> paths.compare(
                                 PacketKind.LISTENER_QUERY,
-                                new Connection(Cidr.address("ff02::1").orElseThrow(), 0, link),
+                                new ConnectionAttempt(Cidr.address("ff02::1").orElseThrow(), 0, link),
                                 filter.behind(link, true)))
                         .toList());
         text.lines(access.node())
@@ -226,7 +226,7 @@ record NodeTraffic(
     }
 
     /** Names the observed traffic that ends. */
-    void observed(ObservedTraffic observed) throws Refusal {
+    void observed(ObservedTraffic observed) throws FirewallRefusal {
         List<Cidr> members = access.memberList();
         Map<List<Object>, Loss> results = new HashMap<>();
         Function<Flow, Loss> result = flow -> results.computeIfAbsent(List.of(flow.kind(), flow.connection()), key -> {
@@ -344,7 +344,7 @@ record NodeTraffic(
                 || relevant.stream().allMatch(loss -> loss.lost().and(users).isEmpty())) {
             return;
         }
-        Obstacles.Reason reason = findings.obstacles()
+        FirewallObstacles.Reason reason = findings.obstacles()
                 .add(
                         administrator.isPresent() ? Harm.LOCKOUT : Harm.CLUSTER,
                         "the firewall would block %s on %s, %s"

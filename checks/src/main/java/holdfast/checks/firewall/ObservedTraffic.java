@@ -4,8 +4,8 @@ import holdfast.base.text.Cidr;
 import holdfast.base.text.Plural;
 import holdfast.checks.firewall.NetworkEnvironment.Listener;
 import holdfast.model.accounts.KeptAccess;
-import holdfast.model.netfilter.Observation;
-import holdfast.model.netfilter.Observation.Flow;
+import holdfast.model.netfilter.TrafficObservation;
+import holdfast.model.netfilter.TrafficObservation.Flow;
 import holdfast.model.policy.PolicyEntry;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Sections;
@@ -44,16 +44,16 @@ final class ObservedTraffic {
     private final TrafficFindings findings;
     private final List<Flow> flows = new ArrayList<>();
 
-    /** Adds a note on each observation in the output of {@link Observation#QUERY}. */
+    /** Adds a note on each observation in the output of {@link TrafficObservation#QUERY}. */
     ObservedTraffic(RequiredAccess access, Sections sections, TrafficFindings findings) {
         this.access = access;
         this.findings = findings;
-        Observation.byRun(sections).forEach((run, reading) -> {
+        TrafficObservation.byRun(sections).forEach((run, reading) -> {
             switch (reading) {
-                case Reading.Unknown<Observation>(var why) ->
+                case Reading.Unknown<TrafficObservation>(var why) ->
                     findings.note(
                             "the traffic that run %s observed on %s is unknown: %s".formatted(run, access.node(), why));
-                case Reading.Known<Observation>(var observation) -> {
+                case Reading.Known<TrafficObservation>(var observation) -> {
                     flows.addAll(observation.flows());
                     findings.note(describe(run, observation));
                 }
@@ -61,7 +61,7 @@ final class ObservedTraffic {
         });
     }
 
-    private String describe(String run, Observation observation) {
+    private String describe(String run, TrafficObservation observation) {
         List<String> full = observation.full().stream()
                 .map(part -> switch (part) {
                     case "all" -> "all ports";
@@ -88,7 +88,7 @@ final class ObservedTraffic {
                                 : "; %s arrived too fast to be counted"
                                         .formatted(Plural.count(observation.missed(), "packet")),
                         observation.running() ? "run" : "var/lib",
-                        Observation.PREFIX,
+                        TrafficObservation.PREFIX,
                         run);
     }
 

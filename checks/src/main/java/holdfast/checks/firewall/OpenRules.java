@@ -6,8 +6,8 @@ import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
 import holdfast.checks.firewall.FirewallFile.Rule;
 import holdfast.checks.firewall.FirewallLines.Kind;
+import holdfast.checks.firewall.FirewallObstacles.Harm;
 import holdfast.checks.firewall.NetworkEnvironment.Listener;
-import holdfast.checks.firewall.Obstacles.Harm;
 import holdfast.checks.firewall.ReachModel.Decision;
 import holdfast.model.netfilter.AddressSet;
 import holdfast.model.netfilter.PacketFilter;
@@ -198,8 +198,8 @@ final class OpenRules {
     }
 
     /** Adds every line as a reason. */
-    void refuse(Obstacles obstacles) throws Refusal {
-        List<Obstacles.Reason> reasons = new ArrayList<>();
+    void refuse(FirewallObstacles obstacles) throws FirewallRefusal {
+        List<FirewallObstacles.Reason> reasons = new ArrayList<>();
         List<String> removals = new ArrayList<>();
         for (Rule rule : ownersRules()) {
             List<OpenPort> opened = opened(rule);
@@ -240,7 +240,7 @@ final class OpenRules {
         if (reasons.isEmpty()) {
             return;
         }
-        Obstacles.Reason first = reasons.getFirst();
+        FirewallObstacles.Reason first = reasons.getFirst();
         keepClients(first, obstacles);
         if (ownersRules().stream().anyMatch(rule -> !before.opensOnlyManagedPorts(rule))) {
             first.advising(
@@ -253,7 +253,7 @@ final class OpenRules {
     }
 
     /** Allows the approved clients whatever they would lose with these lines, also ports that are no finding. */
-    private void keepClients(Obstacles.Reason reason, Obstacles obstacles) throws Refusal {
+    private void keepClients(FirewallObstacles.Reason reason, FirewallObstacles obstacles) throws FirewallRefusal {
         ReachModel after = without().reach(facts.configured());
         for (Cidr client : access.essentialClients()) {
             // Without admin networks, the controller's address is approved for every port except the private ones.
@@ -290,7 +290,7 @@ final class OpenRules {
     }
 
     /** The handshake of a VPN comes from outside the admin networks, and its port is no finding. */
-    private void keepPublicPorts(Rule rule, Obstacles.Reason reason) {
+    private void keepPublicPorts(Rule rule, FirewallObstacles.Reason reason) {
         for (Listener listener : access.environment().listeners()) {
             if (!ReachModel.accepts(rule, listener.protocol(), listener.port())
                     || Opening.writtenAs(rule).isPresent()) {
@@ -303,7 +303,7 @@ final class OpenRules {
             } else if (!listener.isStandard()
                     && !ExposedPorts.examines(access.policy(), listener.protocol(), listener.port())) {
                 reason.advising("if a VPN uses %s, first keep that port: %s"
-                        .formatted(listener, Obstacles.command(access.apiNode(), kept)));
+                        .formatted(listener, FirewallObstacles.command(access.apiNode(), kept)));
             }
         }
     }

@@ -30,7 +30,7 @@ record OutdatedLines(List<FirewallFile.Entry> entries, List<Rule> rules, List<Ke
     /** A line that stays, with the reason and the way forward. */
     record Kept(String text, Cidr source, String why, CharSequence advice) {}
 
-    static OutdatedLines of(RequiredAccess access) throws Refusal {
+    static OutdatedLines of(RequiredAccess access) throws FirewallRefusal {
         List<FirewallFile.Entry> entries = new ArrayList<>();
         List<Rule> rules = new ArrayList<>();
         List<Kept> kept = new ArrayList<>();
@@ -58,7 +58,7 @@ record OutdatedLines(List<FirewallFile.Entry> entries, List<Rule> rules, List<Ke
         return rule.parameter("source").flatMap(Cidr::parse);
     }
 
-    private static boolean isOutdatedEntry(RequiredAccess access, String line, Cidr network) throws Refusal {
+    private static boolean isOutdatedEntry(RequiredAccess access, String line, Cidr network) throws FirewallRefusal {
         Mark mark = Mark.of(line).orElse(null);
         if (mark == null || network.isWithin(needed(access))) {
             return false;
@@ -73,7 +73,7 @@ record OutdatedLines(List<FirewallFile.Entry> entries, List<Rule> rules, List<Ke
 
     /** Without admin networks, only an entry of the set shows that a rule's source was a member. */
     private static boolean isOutdatedRule(RequiredAccess access, String line, Cidr source, List<Cidr> formerMembers)
-            throws Refusal {
+            throws FirewallRefusal {
         if (Mark.MEMBER.isOn(line)) {
             return !source.isWithin(access.memberList())
                     && !isOfUnseenMember(unseenNames(access.membership(), access.environment()), line);
@@ -91,7 +91,7 @@ record OutdatedLines(List<FirewallFile.Entry> entries, List<Rule> rules, List<Ke
                 && !source.isWithin(unseenMembers(access.membership(), access.environment(), access.management()));
     }
 
-    private static List<Cidr> needed(RequiredAccess access) throws Refusal {
+    private static List<Cidr> needed(RequiredAccess access) throws FirewallRefusal {
         return Stream.of(
                         access.policy().get(PolicyKeys.FIREWALL_ADMIN_NETWORKS),
                         access.memberList(),
@@ -145,7 +145,7 @@ record OutdatedLines(List<FirewallFile.Entry> entries, List<Rule> rules, List<Ke
         return unseen;
     }
 
-    private static Optional<Kept> keep(RequiredAccess access, String line, Cidr source) throws Refusal {
+    private static Optional<Kept> keep(RequiredAccess access, String line, Cidr source) throws FirewallRefusal {
         Cidr client = access.environment().client().filter(source::covers).orElse(null);
         if (client != null && !access.isApproved(client) && !access.hasSshOpening(client)) {
             return Optional.of(new Kept(

@@ -116,7 +116,7 @@ public final class OwnerServices {
                     found.add(new ApiClient(address.get(), Clean.line(use.who(), 80), use.day()));
                 }
             }
-        } catch (Refusal refusal) {
+        } catch (FirewallRefusal refusal) {
             return Reading.unknown("%s", String.valueOf(refusal.getMessage()));
         }
         return Reading.known(found);
@@ -142,13 +142,13 @@ public final class OwnerServices {
                     service(listener, clients).ifPresent(found::add);
                 }
             }
-        } catch (Refusal refusal) {
+        } catch (FirewallRefusal refusal) {
             return Reading.unknown("%s", String.valueOf(refusal.getMessage()));
         }
         return Reading.known(found);
     }
 
-    private Optional<Service> service(Listener listener, List<KnownClient> clients) throws Refusal {
+    private Optional<Service> service(Listener listener, List<KnownClient> clients) throws FirewallRefusal {
         List<AddressSet> callers = callers(listener.protocol(), listener.port());
         List<KnownClient> configured =
                 clients.stream().filter(KnownClient::allowed).toList();
@@ -196,7 +196,7 @@ public final class OwnerServices {
 
     /** Storage and the QDevice serve other hosts than the administrators, and any entry ends the fix's refusal. */
     private boolean isEssential(Listener listener) {
-        return new ServicesInUse(access, reach, new Obstacles(access))
+        return new ServicesInUse(access, reach, new FirewallObstacles(access))
                 .isEssential(listener.protocol(), listener.port());
     }
 
@@ -252,7 +252,7 @@ public final class OwnerServices {
     }
 
     /** A rule that blocks this port or source is the owner's decision. One that allows too much is disabled by a fix. */
-    private boolean ends(Opening opening) throws Refusal {
+    private boolean ends(Opening opening) throws FirewallRefusal {
         return access.openings().stream().noneMatch(approved -> approved.covers(opening))
                 && switch (reach.decide(opening)) {
                     case Decision.Allowed() -> access.needsApproval(opening);

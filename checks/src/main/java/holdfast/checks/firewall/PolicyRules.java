@@ -1,7 +1,7 @@
 package holdfast.checks.firewall;
 
 import holdfast.checks.firewall.FirewallFile.Rule;
-import holdfast.checks.firewall.Obstacles.Harm;
+import holdfast.checks.firewall.FirewallObstacles.Harm;
 import holdfast.checks.firewall.ReachModel.Decision;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +13,7 @@ final class PolicyRules {
     private PolicyRules() {}
 
     /** Returns the rules to insert at the top, where they precede a rule that closes the port for all others. */
-    static List<String> missing(RequiredAccess access, ReachModel reach, Obstacles obstacles) {
+    static List<String> missing(RequiredAccess access, ReachModel reach, FirewallObstacles obstacles) {
         List<String> rules = new ArrayList<>();
         for (Opening opening : access.openings()) {
             Decision decision = reach.decide(opening);

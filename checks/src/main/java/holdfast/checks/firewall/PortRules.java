@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 record PortRules(
         RequiredAccess access, Optional<ReachModel> before, ReachModel after, List<Cidr> added, List<OpenPort> open) {
     /** Returns the comparison. If {@code isItemized}, a {@link TrafficComparison} names the losses. */
-    AccessEffect compare(boolean isItemized) throws Refusal {
+    AccessEffect compare(boolean isItemized) throws FirewallRefusal {
         List<Rule> old = before.stream().flatMap(ReachModel::activeRules).toList();
         List<Rule> removed = without(old, after.activeRules().toList());
         List<Rule> changed = before.isEmpty()

@@ -28,7 +28,8 @@ record PossibleClients(List<KnownClient> known, PacketFilter filter, List<Cidr> 
             AddressSet.of(Cidr.parse("100.64.0.0/10").orElseThrow());
 
     /** Without a readable section, no service is known to restrict its clients. */
-    static PossibleClients of(Sections sections, PacketFilter filter, List<Cidr> administrators) throws Refusal {
+    static PossibleClients of(Sections sections, PacketFilter filter, List<Cidr> administrators)
+            throws FirewallRefusal {
         List<KnownClient> known = new ArrayList<>();
         for (String line : sections.text(SECTION).orElse("").lines().toList()) {
             known.add(KnownClient.parse(line));

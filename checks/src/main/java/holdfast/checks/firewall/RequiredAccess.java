@@ -4,7 +4,7 @@ import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
 import holdfast.checks.firewall.FirewallEdit.Entry;
 import holdfast.checks.firewall.FirewallLines.Kind;
-import holdfast.checks.firewall.Obstacles.Harm;
+import holdfast.checks.firewall.FirewallObstacles.Harm;
 import holdfast.model.policy.InputPolicy;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEntry;
@@ -156,10 +156,10 @@ record RequiredAccess(
     }
 
     /** Returns all networks that must keep access, with their ports. */
-    private List<RequiredClient> callers() throws Refusal {
+    private List<RequiredClient> callers() throws FirewallRefusal {
         List<Integer> ssh = environment.sshPorts();
         if (ssh.isEmpty()) {
-            throw new Refusal(
+            throw new FirewallRefusal(
                     "no listening SSH server was found, so the port that must stay open is unknown",
                     "list the listening sockets: ss -ltnp");
         }
@@ -216,12 +216,12 @@ record RequiredAccess(
     }
 
     /** Returns the addresses of all members; empty on a standalone node. */
-    List<Cidr> memberList() throws Refusal {
+    List<Cidr> memberList() throws FirewallRefusal {
         return membership.clustered() ? List.copyOf(memberAddresses().keySet()) : List.of();
     }
 
     /** Returns the clients that a manual step must allow before it removes a rule. */
-    List<Cidr> essentialClients() throws Refusal {
+    List<Cidr> essentialClients() throws FirewallRefusal {
         return Cidr.widest(
                 Stream.of(administrators(), memberList(), environment.clusterNetworks(), environment.storageNetworks())
                         .flatMap(List::stream)
@@ -233,16 +233,18 @@ record RequiredAccess(
      * Other advice is printed once for all nodes with the same finding, so it must work on each.
      */
     String apiNode() {
-        return membership.clustered() && !"1".equals(cluster.options().get("enable")) ? node() : Obstacles.LOCAL_NODE;
+        return membership.clustered() && !"1".equals(cluster.options().get("enable"))
+                ? node()
+                : FirewallObstacles.LOCAL_NODE;
     }
 
     /** Whether firewall.exposure accepts this source for any port. */
-    boolean isApproved(Cidr source) throws Refusal {
+    boolean isApproved(Cidr source) throws FirewallRefusal {
         return policy.get(PolicyKeys.FIREWALL_ADMIN_NETWORKS).isEmpty() || isTrusted(source);
     }
 
     /** Whether firewall.exposure would fail on a rule for this opening, unless the policy lists it. */
-    boolean needsApproval(Opening opening) throws Refusal {
+    boolean needsApproval(Opening opening) throws FirewallRefusal {
 
         return ExposedPorts.examines(policy, opening.protocol(), opening.first())
                 && !policy.get(PolicyKeys.FIREWALL_PUBLIC_PORTS).contains(opening.first())
@@ -251,7 +253,7 @@ record RequiredAccess(
                         : isApproved(opening.source()));
     }
 
-    boolean isTrusted(Cidr source) throws Refusal {
+    boolean isTrusted(Cidr source) throws FirewallRefusal {
         return Stream.of(
                         policy.get(PolicyKeys.FIREWALL_ADMIN_NETWORKS),
                         memberList(),
@@ -270,12 +272,12 @@ record RequiredAccess(
     }
 
     /** Returns the networks that may use sshd on any of its ports, omitting those that another one covers. */
-    List<Cidr> sshClients() throws Refusal {
+    List<Cidr> sshClients() throws FirewallRefusal {
         return widest(approvedSubnet().stream());
     }
 
     /** Returns the networks that keep ping. All members must plan the same rules, so a subnet counts only if they share it. */
-    List<Cidr> pingClients() throws Refusal {
+    List<Cidr> pingClients() throws FirewallRefusal {
         Map<Cidr, String> members = membership.clustered() ? memberAddresses() : Map.of();
         return widest(Stream.concat(
                 localNetwork()
@@ -290,7 +292,7 @@ record RequiredAccess(
                 environment.storageNetworks().stream()));
     }
 
-    private List<Cidr> widest(Stream<Cidr> others) throws Refusal {
+    private List<Cidr> widest(Stream<Cidr> others) throws FirewallRefusal {
         Set<Cidr> all = new LinkedHashSet<>();
         callers().forEach(caller -> all.add(caller.network()));
         others.forEach(all::add);
@@ -304,9 +306,9 @@ record RequiredAccess(
     }
 
     /** Returns the addresses of all members, including this node, so that every member plans the same change. */
-    Map<Cidr, String> memberAddresses() throws Refusal {
+    Map<Cidr, String> memberAddresses() throws FirewallRefusal {
         Membership.Members known = members()
-                .orElseThrow(() -> new Refusal(
+                .orElseThrow(() -> new FirewallRefusal(
                         "the addresses of the cluster members are unknown: /etc/pve/.members could not be read",
                         "fix pve-cluster on this node, then scan again"));
         Map<String, List<String>> addresses = new LinkedHashMap<>();
@@ -331,7 +333,7 @@ record RequiredAccess(
                                     .stream())
                     .toList();
             if (own.isEmpty()) {
-                throw new Refusal(
+                throw new FirewallRefusal(
                         "the address of cluster member %s is unknown, so the firewall would block it"
                                 .formatted(Clean.line(name, 60)),
                         "make sure that its name in /etc/corosync/corosync.conf resolves on this node");
@@ -342,7 +344,7 @@ record RequiredAccess(
     }
 
     /** Returns the networks to add to the IP set 'management'. Refuses if adding a network would not give it access. */
-    List<Entry> additions(ReachModel reach, Obstacles obstacles) throws Refusal {
+    List<Entry> additions(ReachModel reach, FirewallObstacles obstacles) throws FirewallRefusal {
         Map<Cidr, String> missing = new LinkedHashMap<>();
         for (RequiredClient caller : callers()) {
             Map<ReachModel.Decision.Blocked, List<Integer>> blocked = new LinkedHashMap<>();
@@ -376,7 +378,7 @@ record RequiredAccess(
         List<Entry> entries = new ArrayList<>();
         for (Map.Entry<Cidr, String> one : missing.entrySet()) {
             if (one.getKey().prefix() == 0) {
-                throw new Refusal(
+                throw new FirewallRefusal(
                         "an IP set cannot contain %s (%s)"
                                 .formatted(one.getKey().shortest(), one.getValue()),
                         "list specific networks in firewall.admin_networks");
@@ -401,11 +403,11 @@ record RequiredAccess(
     }
 
     /** Refuses to use the controller's address in place of admin networks that the owner has declined. */
-    void requireAdminNetworks() throws Refusal {
+    void requireAdminNetworks() throws FirewallRefusal {
 
         if (policy.get(PolicyKeys.FIREWALL_REQUIRE_ADMIN_NETWORKS)
                 && policy.get(PolicyKeys.FIREWALL_ADMIN_NETWORKS).isEmpty()) {
-            throw new Refusal(
+            throw new FirewallRefusal(
                     "the policy lists no admin network, so SSH would be limited to this machine's present address%s, and a new address would be locked out"
                             .formatted(environment
                                     .client()
@@ -418,7 +420,7 @@ record RequiredAccess(
     }
 
     /** A rule for an address that the policy does not approve would fail the next scan. */
-    void unapprovedController(Obstacles obstacles) {
+    void unapprovedController(FirewallObstacles obstacles) {
         String address = environment.client().map(Cidr::shortest).orElse("");
         obstacles
                 .add(

@@ -1,9 +1,9 @@
 package holdfast.checks.firewall;
 
 import holdfast.base.text.Cidr;
-import holdfast.checks.firewall.Obstacles.Harm;
+import holdfast.checks.firewall.FirewallObstacles.Harm;
 import holdfast.model.netfilter.AddressSet;
-import holdfast.model.netfilter.Connection;
+import holdfast.model.netfilter.ConnectionAttempt;
 import holdfast.model.netfilter.IncomingPaths;
 import holdfast.model.netfilter.ListeningSocket;
 import holdfast.model.netfilter.Loss;
@@ -27,7 +27,12 @@ import java.util.stream.Stream;
  * @param forGuests whether the node provides it to guests, so that the operator may close it on purpose
  */
 record RequiredPath(
-        String service, PacketKind packets, Connection connection, Cidr sources, String rule, boolean forGuests) {
+        String service,
+        PacketKind packets,
+        ConnectionAttempt connection,
+        Cidr sources,
+        String rule,
+        boolean forGuests) {
 
     /**
      * The rules for the node's own leases, by the client's port. Connection tracking does not match the reply to a
@@ -78,7 +83,7 @@ record RequiredPath(
                     .map(own -> new RequiredPath(
                             ipv6 ? "the node's DHCPv6 lease" : "the node's DHCP lease",
                             PacketKind.UDP,
-                            new Connection(own, port, link),
+                            new ConnectionAttempt(own, port, link),
                             ipv6 ? NEIGHBORS : network("0.0.0.0/0"),
                             LEASES.getOrDefault(port, ""),
                             false));
@@ -128,7 +133,7 @@ record RequiredPath(
                         .map(own -> new RequiredPath(
                                 "DNS",
                                 PacketKind.UDP,
-                                new Connection(own, 53, link),
+                                new ConnectionAttempt(own, 53, link),
                                 network,
                                 "IN DNS(ACCEPT) -source " + network.shortest(),
                                 true)));
@@ -182,17 +187,17 @@ record RequiredPath(
     }
 
     /** A rule without a source is a step of its own, so that it is not pasted unread. */
-    void resolve(Obstacles.Reason reason, String node) {
+    void resolve(FirewallObstacles.Reason reason, String node) {
         if (rule.contains(" -source ")) {
             reason.allowing(rule);
         } else {
             reason.advising("on %s, allow %s, whose packets have no fixed source: %s"
-                    .formatted(node, service, Obstacles.command(Obstacles.LOCAL_NODE, rule)));
+                    .formatted(node, service, FirewallObstacles.command(FirewallObstacles.LOCAL_NODE, rule)));
         }
     }
 
-    private static Connection to(String address, int port, String link) {
-        return new Connection(network(address).address(), port, link);
+    private static ConnectionAttempt to(String address, int port, String link) {
+        return new ConnectionAttempt(network(address).address(), port, link);
     }
 
     private static Cidr network(String text) {

@@ -2,8 +2,8 @@ package holdfast.checks.firewall;
 
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
+import holdfast.checks.firewall.FirewallObstacles.Harm;
 import holdfast.checks.firewall.NetworkEnvironment.Listener;
-import holdfast.checks.firewall.Obstacles.Harm;
 import holdfast.checks.firewall.ReachModel.Decision;
 import holdfast.remote.remedy.Change.Precondition;
 import java.util.ArrayList;
@@ -45,7 +45,7 @@ final class ServiceRules {
     private final boolean queried;
     private final String node;
     private final ServicesInUse inUse;
-    private final Obstacles obstacles;
+    private final FirewallObstacles obstacles;
 
     /** The rules to add, with their comments. */
     private final Map<Opening, String> grants = new LinkedHashMap<>();
@@ -70,7 +70,7 @@ final class ServiceRules {
      *
      * @param clients the output of {@link KnownClient#QUERY}; empty before it has run
      */
-    static ServiceRules of(ServicesInUse inUse, Optional<List<String>> clients) throws Refusal {
+    static ServiceRules of(ServicesInUse inUse, Optional<List<String>> clients) throws FirewallRefusal {
         List<KnownClient> known = new ArrayList<>();
         for (String line : clients.orElse(List.of())) {
             known.add(KnownClient.parse(line));
@@ -109,7 +109,7 @@ final class ServiceRules {
                 .toList();
     }
 
-    private void allowConfiguredClients() throws Refusal {
+    private void allowConfiguredClients() throws FirewallRefusal {
         for (KnownClient client : known.stream().filter(KnownClient::allowed).toList()) {
             if (client.network().isEmpty()) {
                 if (needsDecision(client) && !reach.names(client.protocol(), client.port())) {
@@ -159,8 +159,8 @@ final class ServiceRules {
     }
 
     /** A VPN authenticates its peers, and they can be anywhere. */
-    private Obstacles.Reason unknownPeers(String protocol, int port, boolean isVpn, String why) {
-        Obstacles.Reason reason = obstacles
+    private FirewallObstacles.Reason unknownPeers(String protocol, int port, boolean isVpn, String why) {
+        FirewallObstacles.Reason reason = obstacles
                 .add(inUse.isEssential(protocol, port) ? Harm.CLUSTER : Harm.SERVICE, why)
                 .about(protocol, port)
                 .orDropping("IN DROP -p %s -dport %d".formatted(protocol, port));
@@ -168,7 +168,7 @@ final class ServiceRules {
     }
 
     /** A file on the node cannot approve a source. The next scan would fail on a rule that the policy lacks. */
-    private void allowConfigured(Listener listener, Cidr source, String origin) throws Refusal {
+    private void allowConfigured(Listener listener, Cidr source, String origin) throws FirewallRefusal {
         Opening opening = new Opening(listener.protocol(), listener.port(), source);
         boolean isStorage = origin.equals(EXPORTS);
         Decision decision = reach.decide(opening);
@@ -180,7 +180,7 @@ final class ServiceRules {
             return;
         }
         grants.put(opening, origin);
-        Obstacles.Reason reason = obstacles
+        FirewallObstacles.Reason reason = obstacles
                 .add(
                         isStorage ? Harm.CLUSTER : Harm.SERVICE,
                         "%s is allowed by %s on %s, but not by the policy".formatted(source.shortest(), origin, node))
@@ -192,7 +192,7 @@ final class ServiceRules {
         }
     }
 
-    private boolean needsApproval(Opening opening) throws Refusal {
+    private boolean needsApproval(Opening opening) throws FirewallRefusal {
         return callers.needsApproval(opening)
                 && callers.environment().guestServices().stream()
                         .noneMatch(path -> path.connection().port() == opening.first()
@@ -203,7 +203,7 @@ final class ServiceRules {
         return grants.keySet().stream().anyMatch(grant -> grant.covers(opening));
     }
 
-    private void allowMembers() throws Refusal {
+    private void allowMembers() throws FirewallRefusal {
         if (!callers.membership().clustered()) {
             return;
         }
@@ -252,7 +252,7 @@ final class ServiceRules {
         if (blocked.isEmpty()) {
             return;
         }
-        Obstacles.Reason reason = obstacles.add(
+        FirewallObstacles.Reason reason = obstacles.add(
                 Harm.CLUSTER,
                 Precondition.naming(
                         "the firewall would block mountd, statd or lockd on %s, which these NFS clients need"
@@ -312,7 +312,7 @@ final class ServiceRules {
                                         instanceof ReachModel.Decision.NoMatch));
     }
 
-    private void refuseSeenClients() throws Refusal {
+    private void refuseSeenClients() throws FirewallRefusal {
         inUse.refuseClients(
                 known.stream()
                         .filter(client -> !client.allowed())
@@ -341,7 +341,7 @@ final class ServiceRules {
             }
             String why = "%s listens on UDP port %d of %s, and the firewall would block ".formatted(name, port, node);
             if (servesGuests(port)) {
-                Obstacles.Reason reason = obstacles
+                FirewallObstacles.Reason reason = obstacles
                         .add(Harm.GUESTS, why + "the guests that use it")
                         .about("udp", port);
                 callers.environment().guestServices().stream()
@@ -349,7 +349,7 @@ final class ServiceRules {
                         .forEach(path -> path.resolve(reason, node));
                 continue;
             }
-            Obstacles.Reason reason = unknownPeers(
+            FirewallObstacles.Reason reason = unknownPeers(
                     "udp",
                     port,
                     Set.of(500, 1194, 51_820).contains(port),

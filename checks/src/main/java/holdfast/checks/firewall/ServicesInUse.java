@@ -3,8 +3,8 @@ package holdfast.checks.firewall;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.checks.firewall.FirewallObstacles.Harm;
 import holdfast.checks.firewall.NetworkEnvironment.Listener;
-import holdfast.checks.firewall.Obstacles.Harm;
 import holdfast.checks.firewall.ReachModel.Decision;
 import holdfast.model.policy.PolicyEntry;
 import holdfast.model.policy.PolicyKeys;
@@ -21,7 +21,7 @@ import java.util.Set;
  * The services in use on a node that the firewall would block. Each one gets a new rule, or is a reason to refuse the
  * fix.
  */
-record ServicesInUse(RequiredAccess callers, ReachModel reach, Obstacles obstacles) {
+record ServicesInUse(RequiredAccess callers, ReachModel reach, FirewallObstacles obstacles) {
 
     /** The monitor ports, and both ends of the range in Proxmox VE's Ceph macro. */
     private static final List<Integer> CEPH = List.of(3300, 6789, 6800, 7300);
@@ -30,7 +30,7 @@ record ServicesInUse(RequiredAccess callers, ReachModel reach, Obstacles obstacl
     private static final Set<Integer> ESSENTIAL = Set.of(5403, 2049, 445, 3260, 4420, 24_007, 8007);
 
     /** The rules that keep Ceph and sshd's other ports reachable, as lines of cluster.fw. */
-    List<String> missingRules() throws Refusal {
+    List<String> missingRules() throws FirewallRefusal {
         List<String> rules = new ArrayList<>();
         for (Cidr network : callers.environment().storageNetworks()) {
             if (needsRule(network, CEPH, "Ceph")) {
@@ -42,7 +42,7 @@ record ServicesInUse(RequiredAccess callers, ReachModel reach, Obstacles obstacl
     }
 
     /** The rules for sshd's ports other than 22, which the IP set 'management' does not open. */
-    List<String> sshPortRules() throws Refusal {
+    List<String> sshPortRules() throws FirewallRefusal {
         List<String> rules = new ArrayList<>();
         for (int port : callers.environment().sshPorts()) {
             if (!reach.managed(port)) {
@@ -57,7 +57,7 @@ record ServicesInUse(RequiredAccess callers, ReachModel reach, Obstacles obstacl
     }
 
     /** The rules that keep ping for the administrators and the members, unless a rule already decides on it. */
-    List<String> pingRules() throws Refusal {
+    List<String> pingRules() throws FirewallRefusal {
         return callers.pingClients().stream()
                 .filter(source -> lacksPing(reach, source))
                 .map(ServicesInUse::pingRule)
@@ -130,13 +130,13 @@ record ServicesInUse(RequiredAccess callers, ReachModel reach, Obstacles obstacl
     }
 
     /** Whether a rule blocks a client on purpose. For storage and the QDevice, it must name that client. */
-    boolean isUnwanted(Opening client, boolean essential) throws Refusal {
+    boolean isUnwanted(Opening client, boolean essential) throws FirewallRefusal {
         return reach.decide(client) instanceof Decision.Blocked block
                 && (block.namesSource() ? block.definite() : block.namesPort() && !essential)
                 && !isProtected(client.source());
     }
 
-    private boolean isProtected(Cidr source) throws Refusal {
+    private boolean isProtected(Cidr source) throws FirewallRefusal {
         return source.isWithin(callers.essentialClients());
     }
 
@@ -145,7 +145,7 @@ record ServicesInUse(RequiredAccess callers, ReachModel reach, Obstacles obstacl
      *
      * @param singular what one client does, with the service as its object
      */
-    void refuseClients(List<Opening> clients, String singular, String plural) throws Refusal {
+    void refuseClients(List<Opening> clients, String singular, String plural) throws FirewallRefusal {
         Map<String, List<Opening>> byService = new LinkedHashMap<>();
         for (Opening client : clients) {
             if (!(reach.decide(client) instanceof Decision.Allowed)
@@ -159,7 +159,7 @@ record ServicesInUse(RequiredAccess callers, ReachModel reach, Obstacles obstacl
             String protocol = same.getFirst().protocol();
             int port = same.getFirst().first();
             List<Cidr> sources = same.stream().map(Opening::source).distinct().toList();
-            Obstacles.Reason reason = obstacles
+            FirewallObstacles.Reason reason = obstacles
                     .add(
                             isEssential(protocol, port) ? Harm.CLUSTER : Harm.SERVICE,
                             "%s %s %s on %s, and the firewall would block it"
@@ -185,7 +185,7 @@ record ServicesInUse(RequiredAccess callers, ReachModel reach, Obstacles obstacl
     }
 
     /** Proxmox VE accepts corosync only after the rules of the files. */
-    private void refuseBlockedLinks() throws Refusal {
+    private void refuseBlockedLinks() throws FirewallRefusal {
         for (Listener link : callers.environment().listeners()) {
             for (Cidr member : link.program().equals("corosync") ? callers.memberList() : List.<Cidr>of()) {
                 Opening opening = new Opening(link.protocol(), link.port(), member);
@@ -201,7 +201,7 @@ record ServicesInUse(RequiredAccess callers, ReachModel reach, Obstacles obstacl
      *
      * @param undecided the ports that may still get rules
      */
-    void refuseInterruptions(Traffic traffic, Set<Integer> undecided) throws Refusal {
+    void refuseInterruptions(Traffic traffic, Set<Integer> undecided) throws FirewallRefusal {
         refuseBlockedLinks();
         refuseClients(
                 traffic.clients().stream()

@@ -2,7 +2,7 @@ package holdfast.checks.firewall;
 
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
-import holdfast.checks.firewall.Obstacles.Harm;
+import holdfast.checks.firewall.FirewallObstacles.Harm;
 import holdfast.model.netfilter.FirewallPreview;
 import holdfast.model.netfilter.IncomingPaths;
 import holdfast.model.proxmox.MemberAddresses;
@@ -32,7 +32,7 @@ record TrafficComparison(
         ReachModel reach,
         boolean startsGuests,
         MemberAddresses members,
-        Obstacles earlier)
+        FirewallObstacles earlier)
         implements Function<List<String>, Remedy> {
 
     private static final String MANUALLY =
@@ -71,14 +71,14 @@ record TrafficComparison(
                 case Reading.Unknown<FirewallPreview>(var why) -> unknown(why);
                 case Reading.Known<FirewallPreview>(var preview) -> compare(preview, sections);
             };
-        } catch (Refusal refusal) {
+        } catch (FirewallRefusal refusal) {
             return refused(refusal);
         } catch (IllegalArgumentException e) {
             return unknown(String.valueOf(e.getMessage()));
         }
     }
 
-    private Remedy compare(FirewallPreview preview, Sections sections) throws Refusal {
+    private Remedy compare(FirewallPreview preview, Sections sections) throws FirewallRefusal {
         if (!preview.filter().unrecognized().isEmpty()) {
             return unknown(
                     "unrecognized input: " + preview.filter().unrecognized().getFirst());
@@ -110,14 +110,14 @@ record TrafficComparison(
     }
 
     private Remedy unknown(String why) {
-        return refused(new Refusal(
+        return refused(new FirewallRefusal(
                 "the traffic that the firewall would end on %s could not be determined: %s"
                         .formatted(access.node(), Clean.line(why, 300)),
                 MANUALLY));
     }
 
-    private Remedy refused(Refusal last) {
-        Obstacles all = new Obstacles(access);
+    private Remedy refused(FirewallRefusal last) {
+        FirewallObstacles all = new FirewallObstacles(access);
         all.addAll(earlier);
         all.add(Harm.LOCKOUT, last);
         return all.refusal();

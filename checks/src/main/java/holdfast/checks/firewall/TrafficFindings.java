@@ -1,7 +1,7 @@
 package holdfast.checks.firewall;
 
 import holdfast.base.text.Clean;
-import holdfast.checks.firewall.Obstacles.Harm;
+import holdfast.checks.firewall.FirewallObstacles.Harm;
 import holdfast.model.accounts.KeptAccess;
 import holdfast.model.policy.PolicyEntry;
 import holdfast.remote.remedy.Change;
@@ -17,16 +17,16 @@ final class TrafficFindings {
 
     private static final int MAX_LINE = 4000;
 
-    private final Obstacles obstacles;
+    private final FirewallObstacles obstacles;
     private final Set<Change.Precondition> ends = new LinkedHashSet<>();
     private final Set<String> caveats = new LinkedHashSet<>();
     private final Set<String> notes = new LinkedHashSet<>();
 
     TrafficFindings(RequiredAccess access) {
-        this.obstacles = new Obstacles(access);
+        this.obstacles = new FirewallObstacles(access);
     }
 
-    Obstacles obstacles() {
+    FirewallObstacles obstacles() {
         return obstacles;
     }
 

@@ -3,8 +3,8 @@ package holdfast.checks.firewall;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
+import holdfast.checks.firewall.FirewallObstacles.Harm;
 import holdfast.checks.firewall.NetworkEnvironment.Listener;
-import holdfast.checks.firewall.Obstacles.Harm;
 import holdfast.model.netfilter.AddressSet;
 import holdfast.model.netfilter.PacketFilter;
 import holdfast.remote.probe.Perl;
@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  *
  * @param after the firewall after the fix, without the rules that the fix derives for members and configured clients
  */
-record Tunnels(RequiredAccess access, ReachModel after, Routes routes, Obstacles obstacles) {
+record Tunnels(RequiredAccess access, ReachModel after, Routes routes, FirewallObstacles obstacles) {
 
     static final String QUERY = Perl.command(ScriptFile.beside(Tunnels.class, "tunnels.pl"));
 
@@ -55,7 +55,7 @@ record Tunnels(RequiredAccess access, ReachModel after, Routes routes, Obstacles
     }
 
     /** Adds an obstacle for each port that a new handshake may need. */
-    void verify(Sections sections, Function<Listener, List<Sources>> compare) throws Refusal {
+    void verify(Sections sections, Function<Listener, List<Sources>> compare) throws FirewallRefusal {
         for (String[] row : sections.rows("tunnels", ROW).toList()) {
             Listener socket = new Listener(row[2], Integer.parseInt(row[3]), row[4]);
             List<Cidr> peers = Stream.of(row[5].split(" "))
@@ -123,7 +123,7 @@ record Tunnels(RequiredAccess access, ReachModel after, Routes routes, Obstacles
     }
 
     private void require(String user, String tunnel, Listener socket, List<Cidr> peers, List<Sources> results)
-            throws Refusal {
+            throws FirewallRefusal {
         obstacles.withdraw(socket.protocol(), socket.port());
         List<Cidr> members = access.memberList();
         boolean isKept = !loses(peers, results)
@@ -142,7 +142,7 @@ record Tunnels(RequiredAccess access, ReachModel after, Routes routes, Obstacles
         if (isKept) {
             return;
         }
-        Obstacles.Reason reason = obstacles.add(
+        FirewallObstacles.Reason reason = obstacles.add(
                 Harm.LOCKOUT,
                 "%s, and the firewall would block a new handshake at %s%s"
                         .formatted(
@@ -170,7 +170,7 @@ record Tunnels(RequiredAccess access, ReachModel after, Routes routes, Obstacles
         if (user.isEmpty() ? isDecided(socket, List.of(), results) : !hasRule(socket) && !losesAny(results)) {
             return;
         }
-        Obstacles.Reason reason = obstacles
+        FirewallObstacles.Reason reason = obstacles
                 .add(
                         user.isPresent() ? Harm.LOCKOUT : Harm.SERVICE,
                         "%s, and the firewall would block its peers whenever it is idle: it has neither a ListenPort nor a keepalive below 120 seconds for every peer"
@@ -241,7 +241,7 @@ record Tunnels(RequiredAccess access, ReachModel after, Routes routes, Obstacles
                                     ExposedPorts.examines(access.policy(), socket.protocol(), socket.port())
                                             ? "add the port to firewall.public_ports, and open it"
                                             : "open it",
-                                    Obstacles.command(access.apiNode(), rule)))
+                                    FirewallObstacles.command(access.apiNode(), rule)))
                     .orDropping(rule);
         }
     }

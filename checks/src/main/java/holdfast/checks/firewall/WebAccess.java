@@ -1,8 +1,8 @@
 package holdfast.checks.firewall;
 
 import holdfast.base.text.Cidr;
+import holdfast.checks.firewall.FirewallObstacles.Harm;
 import holdfast.checks.firewall.NetworkEnvironment.Listener;
-import holdfast.checks.firewall.Obstacles.Harm;
 import holdfast.model.netfilter.AddressSet;
 import holdfast.model.netfilter.ListeningSocket;
 import holdfast.model.netfilter.Loss;

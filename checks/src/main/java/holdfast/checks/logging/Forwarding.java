@@ -59,7 +59,7 @@ public final class Forwarding implements Check.WithFiles<Forwarding.Facts> {
      *
      * @param ca the certificates that holdfast's drop-in trusts; empty for those of the node
      */
-    record State(Rows rows, String ca, LogPath path) {
+    record State(KeywordRows rows, String ca, LogPath path) {
 
         /** Returns where logins or API requests are lost before they reach the forwarder. */
         Optional<Gap> gap() {
@@ -86,13 +86,13 @@ public final class Forwarding implements Check.WithFiles<Forwarding.Facts> {
     /** Nothing is read, and no marked line is written, unless the policy requires forwarding. */
     @Override
     public Probe<Facts> probe(Policy policy) {
-        Optional<Collector> collector = Collector.of(policy);
+        Optional<LogCollector> collector = LogCollector.of(policy);
         Optional<String> command = policy.get(PolicyKeys.LOGGING_VERIFY_COMMAND);
         if (collector.isEmpty() && command.isEmpty() && !policy.get(PolicyKeys.LOGGING_REQUIRE_FORWARDING)) {
             return new Probe.Several<>(List.of(), source -> new Facts(Optional.empty(), Optional.empty()));
         }
         Probe<State> forwarder = forwarder(
-                collector.map(Collector::host).orElse(""),
+                collector.map(LogCollector::host).orElse(""),
                 collector.map(one -> Integer.toString(one.port())).orElse(""),
                 policy.get(PolicyKeys.LOGGING_TRANSPORT),
                 command.isPresent());
@@ -107,7 +107,7 @@ public final class Forwarding implements Check.WithFiles<Forwarding.Facts> {
     }
 
     static Probe<State> forwarder(String host, String port, LogTransport transport, boolean alwaysMark) {
-        Probe<Map.Entry<Rows, String>> forwarder = ExpectedLines.of(
+        Probe<Map.Entry<KeywordRows, String>> forwarder = ExpectedLines.of(
                 Probe.any(
                         "logging.forwarder",
                         Perl.command(SCRIPT, host, port, transport.label(), alwaysMark ? "1" : ""),
@@ -120,15 +120,16 @@ public final class Forwarding implements Check.WithFiles<Forwarding.Facts> {
         return Probe.both(forwarder, LogPath.PROBE, (own, path) -> new State(own.getKey(), own.getValue(), path));
     }
 
-    private static Reading<Map.Entry<Rows, String>> parse(String text) {
+    private static Reading<Map.Entry<KeywordRows, String>> parse(String text) {
         Sections sections = Sections.parse(text).finished();
-        return sections.text("state").then(state -> sections.text("ca").map(ca -> Map.entry(Rows.parse(state), ca)));
+        return sections.text("state")
+                .then(state -> sections.text("ca").map(ca -> Map.entry(KeywordRows.parse(state), ca)));
     }
 
     @Override
     public Verdict evaluate(Facts facts, Policy policy) {
         Verdict verdict = evaluateWithLookup(facts, policy);
-        if (!(verdict instanceof Verdict.Pass passed) || Collector.of(policy).isEmpty()) {
+        if (!(verdict instanceof Verdict.Pass passed) || LogCollector.of(policy).isEmpty()) {
             return verdict;
         }
         return switch (policy.get(PolicyKeys.LOGGING_TRANSPORT)) {
@@ -219,7 +220,7 @@ public final class Forwarding implements Check.WithFiles<Forwarding.Facts> {
             return notConfigured("the policy names no log collector; set logging.collector to forward logs");
         }
         State state = facts.state().get();
-        Rows rows = state.rows();
+        KeywordRows rows = state.rows();
         if (!rows.has("rsyslog") || !rows.has("marker")) {
             return unknown("the state of the log forwarder is incomplete");
         }
@@ -262,7 +263,8 @@ public final class Forwarding implements Check.WithFiles<Forwarding.Facts> {
             Verdict.Fail failed = fail("no log forwarder reads %s", String.join(" or ", unread))
                     .comparedOn("unread", unread);
             faults.add(
-                    Collector.of(policy).isPresent() && !rows.values("module").contains("imjournal")
+                    LogCollector.of(policy).isPresent()
+                                    && !rows.values("module").contains("imjournal")
                             ? fixable(failed, state, policy)
                             : described(failed)
                                     .advice(unread.stream()
@@ -275,7 +277,7 @@ public final class Forwarding implements Check.WithFiles<Forwarding.Facts> {
     }
 
     private static Verdict disconnected(State state, String target, Policy policy) {
-        Rows rows = state.rows();
+        KeywordRows rows = state.rows();
         // A forwarder that receives nothing opens no connection.
         Verdict.Fail failed = notSending(rows.all("connection"), target, policy)
                 .comparedOn("not-sending")
@@ -283,7 +285,7 @@ public final class Forwarding implements Check.WithFiles<Forwarding.Facts> {
                 .actual("none")
                 .evidence(state.gap().map(Gap::text).stream().toList());
         if (rows.has("through-syslog")
-                && Collector.of(policy).isEmpty()
+                && LogCollector.of(policy).isEmpty()
                 && state.gap().isPresent()) {
             return failed.advice(state.gap().get().advice());
         }
@@ -326,7 +328,7 @@ public final class Forwarding implements Check.WithFiles<Forwarding.Facts> {
     }
 
     /** Returns the advice for a log that the operator's own forwarder does not read. */
-    private static CharSequence input(Rows rows, String file) {
+    private static CharSequence input(KeywordRows rows, String file) {
         return rows.values("running").equals(List.of("rsyslog.service"))
                         && rows.values("module").contains("imfile")
                 ? Advice.of(

@@ -109,9 +109,9 @@ public final class Rsyslog {
                 : List.of();
     }
 
-    static Remedy remedy(Rows rows, Policy policy) {
-        Optional<Collector> collector =
-                Collector.of(policy).filter(one -> Names.isHost(one.host()) && one.port() < 65_536);
+    static Remedy remedy(KeywordRows rows, Policy policy) {
+        Optional<LogCollector> collector =
+                LogCollector.of(policy).filter(one -> Names.isHost(one.host()) && one.port() < 65_536);
         if (collector.isEmpty()) {
             return Remedy.refused(
                     "the policy names no valid log collector",
@@ -192,7 +192,7 @@ public final class Rsyslog {
         return Remedy.steps(changes.toArray(Change[]::new));
     }
 
-    private static List<Change> files(Collector collector, Rows rows, Policy policy) {
+    private static List<Change> files(LogCollector collector, KeywordRows rows, Policy policy) {
         LogTransport transport = policy.get(PolicyKeys.LOGGING_TRANSPORT);
         List<Pem> certificates = certificates(policy);
         boolean hasModule = rows.values("module").contains("imfile");

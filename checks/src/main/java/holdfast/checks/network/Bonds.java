@@ -9,7 +9,7 @@ import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
 import holdfast.model.policy.Policy;
-import holdfast.model.proxmox.Links;
+import holdfast.model.proxmox.LinkStates;
 import holdfast.model.proxmox.Membership;
 import holdfast.model.proxmox.RunningCorosync;
 import holdfast.remote.probe.Probe;
@@ -32,7 +32,7 @@ import java.util.Set;
         })
 public final class Bonds implements Check.OfNode<Bonds.Facts> {
 
-    record Facts(Devices devices, Reading<List<Links.Link>> corosync) {}
+    record Facts(Devices devices, Reading<List<LinkStates.Link>> corosync) {}
 
     /** Its failover takes 90 seconds, and HA fences a node after 60. */
     private static final String SLOW_LACP = "802.3ad/slow";
@@ -46,8 +46,9 @@ public final class Bonds implements Check.OfNode<Bonds.Facts> {
             Probe.both(
                     Probe.attempt(Membership.OF_COROSYNC),
                     RunningCorosync.LINKS,
-                    (membership, corosync) -> membership.then(known ->
-                            known.clustered() ? corosync.map(Links::links) : Reading.known(List.<Links.Link>of()))),
+                    (membership, corosync) -> membership.then(known -> known.clustered()
+                            ? corosync.map(LinkStates::links)
+                            : Reading.known(List.<LinkStates.Link>of()))),
             Facts::new);
 
     @Override

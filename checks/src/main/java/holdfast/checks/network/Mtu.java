@@ -10,7 +10,7 @@ import holdfast.audit.check.Verdict;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Plural;
 import holdfast.model.policy.Policy;
-import holdfast.model.proxmox.Links;
+import holdfast.model.proxmox.LinkStates;
 import holdfast.model.proxmox.Membership;
 import holdfast.model.proxmox.RunningCorosync;
 import holdfast.remote.probe.Probe;
@@ -44,13 +44,13 @@ public final class Mtu implements Check.OfCluster<Mtu.Facts> {
             Probe.both(Membership.PROBE, RunningCorosync.LINKS, Map::entry),
             (devices, cluster) -> networks(devices, cluster.getKey(), cluster.getValue()));
 
-    private static Facts networks(Devices devices, Membership membership, Reading<Links> links) {
+    private static Facts networks(Devices devices, Membership membership, Reading<LinkStates> links) {
         Map<String, Reading<Devices.Address>> networks = new TreeMap<>();
         switch (links) {
-            case Reading.Known<Links>(var known) ->
+            case Reading.Known<LinkStates>(var known) ->
                 known.links()
                         .forEach(link -> networks.put("corosync link " + link.number(), devices.find(link.address())));
-            case Reading.Unknown<Links>(var why) -> networks.put("corosync", new Reading.Unknown<>(why));
+            case Reading.Unknown<LinkStates>(var why) -> networks.put("corosync", new Reading.Unknown<>(why));
         }
         switch (devices.networks()) {
             case Reading.Known<Map<String, List<Cidr>>>(var configured) -> {

@@ -54,7 +54,7 @@ public final class BreakGlass implements Check.OfNode<BreakGlass.Facts> {
         @Override
         public List<String> unrecognized() {
             return sshd.keys().logins().stream()
-                    .flatMap(caller -> Settings.unrecognized(caller.settings()))
+                    .flatMap(caller -> SshdSettings.unrecognized(caller.settings()))
                     .toList();
         }
 

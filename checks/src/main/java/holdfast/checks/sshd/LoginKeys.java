@@ -129,7 +129,7 @@ record LoginKeys(
             } else if (messagePrefix[0].equals("login")) {
                 Sshd.Kind kind = Sshd.Kind.valueOf(messagePrefix[3]);
                 logins.add(new Sshd.Caller(
-                        messagePrefix[1], messagePrefix[2], "", kind, Settings.parse(section.text()), List.of()));
+                        messagePrefix[1], messagePrefix[2], "", kind, SshdSettings.parse(section.text()), List.of()));
             }
         });
         logins.sort(Comparator.comparing(Sshd.Caller::user)

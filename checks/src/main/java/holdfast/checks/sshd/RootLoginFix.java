@@ -1,6 +1,6 @@
 package holdfast.checks.sshd;
 
-import static holdfast.checks.sshd.RootLogin.DROP_IN;
+import static holdfast.checks.sshd.SshRootLogin.DROP_IN;
 import static holdfast.model.policy.RootLogin.NO;
 import static holdfast.model.policy.RootLogin.PROHIBIT_PASSWORD;
 import static holdfast.model.policy.RootLogin.YES;
@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The fix of {@link RootLogin}: one drop-in for all of its faults. */
+/** The fix of {@link SshRootLogin}: one drop-in for all of its faults. */
 final class RootLoginFix {
 
     private static final Advice KEYS_BETWEEN_MEMBERS = PolicyEntry.set(
@@ -43,7 +43,7 @@ final class RootLoginFix {
     /** Whether sshd blocks one of the policy's sources without the drop-in. */
     private final boolean blocksSource;
 
-    RootLoginFix(RootLogin.Facts facts, Policy policy, RootSources sources, boolean blocksSource) {
+    RootLoginFix(SshRootLogin.Facts facts, Policy policy, RootSources sources, boolean blocksSource) {
         this.blocksSource = blocksSource;
         this.facts = facts.sshd();
         this.policy = policy;
@@ -125,8 +125,8 @@ final class RootLoginFix {
         return policy.get(PolicyKeys.SSHD_ROOT_LOGIN) == YES && !blocksSource ? List.of() : exceptions.rootFrom();
     }
 
-    private RootLogin.DropIn dropIn(boolean override) {
-        return new RootLogin.DropIn(
+    private SshRootLogin.DropIn dropIn(boolean override) {
+        return new SshRootLogin.DropIn(
                 policy.get(PolicyKeys.SSHD_ROOT_LOGIN),
                 sources.members(),
                 policy.get(PolicyKeys.SSHD_ROOT_LOGIN_FROM_PEERS),

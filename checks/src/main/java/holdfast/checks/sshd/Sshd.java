@@ -396,7 +396,7 @@ record Sshd(
         return Reading.known(new Sshd(
                 callers,
                 sections.section("algorithms")
-                        .map(section -> Settings.parse(section.text()))
+                        .map(section -> SshdSettings.parse(section.text()))
                         .orElse(Map.of()),
                 written,
                 sections.section("missing-peers")
@@ -425,7 +425,7 @@ record Sshd(
                         .isPresent(),
                 new LoginUsed("", false),
                 keys.apply(sections),
-                Stream.concat(settings.flatMap(Settings::unrecognized), written.unrecognized().stream())
+                Stream.concat(settings.flatMap(SshdSettings::unrecognized), written.unrecognized().stream())
                         .toList()));
     }
 
@@ -442,7 +442,7 @@ record Sshd(
             if (description.length < 3 || !description[0].equals("ask")) {
                 return;
             }
-            Map<String, String> settings = Settings.parse(settingsText(sections, section.text()));
+            Map<String, String> settings = SshdSettings.parse(settingsText(sections, section.text()));
             String to = description.length < 4 || description[3].equals(here)
                     ? ""
                     : description[3].replaceFirst("/(\\d+)$", " port $1");

@@ -99,7 +99,7 @@ final class DeviceMapper {
         return ARRAY.matcher(line).results().findFirst().map(array -> array.group(1));
     }
 
-    static void parse(String line, Health health) {
+    static void parse(String line, StorageFaults health) {
         Matcher fields = LINE.matcher(line.strip());
         if (!fields.matches()) {
             // A device may have no table yet, and the last one may just have been removed.
@@ -125,17 +125,22 @@ final class DeviceMapper {
         }
         Matcher pool = THIN_POOL.matcher(status);
         if (pool.lookingAt()) {
-            usage(name, "data", Health.percent(pool.group(3), pool.group(4)), "-L +SIZE", health);
-            usage(name, "metadata", Health.percent(pool.group(1), pool.group(2)), "--poolmetadatasize +1G", health);
+            usage(name, "data", StorageFaults.percent(pool.group(3), pool.group(4)), "-L +SIZE", health);
+            usage(
+                    name,
+                    "metadata",
+                    StorageFaults.percent(pool.group(1), pool.group(2)),
+                    "--poolmetadatasize +1G",
+                    health);
         }
     }
 
-    private static void usage(String name, String part, long percent, String option, Health health) {
-        if (percent >= Health.FULL) {
+    private static void usage(String name, String part, long percent, String option, StorageFaults health) {
+        if (percent >= StorageFaults.FULL) {
             health.fault(
                     FaultId.of("thin-pool-full", name, part)
-                            .qualified(percent >= Health.CRITICALLY_FULL ? Waiver.URGENT : ""),
-                    percent >= Health.CRITICALLY_FULL ? Severity.CRITICAL : Severity.HIGH,
+                            .qualified(percent >= StorageFaults.CRITICALLY_FULL ? Waiver.URGENT : ""),
+                    percent >= StorageFaults.CRITICALLY_FULL ? Severity.CRITICAL : Severity.HIGH,
                     "thin pool %s has used %s%% of its %s space: guests can no longer write once it is full"
                             .formatted(name, percent, part),
                     "show the usage: lvs -a -o name,size,data_percent,metadata_percent",

@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
  * @param healthy the number of disks that passed their self-assessment
  * @param unreported the number of disks that reported none: asleep, virtual, or behind a controller
  */
-record DiskHealth(int healthy, int unreported, Health smart) implements Partial {
+record DiskHealth(int healthy, int unreported, StorageFaults smart) implements Partial {
 
     /** The bits of smartctl's exit status for a failing disk and for attributes below their thresholds. */
     private static final int FAILING = 8 | 16;
@@ -55,7 +55,7 @@ record DiskHealth(int healthy, int unreported, Health smart) implements Partial 
 
     private static DiskHealth of(String output) {
         Sections sections = Sections.parse(output).finished();
-        Health smart = new Health();
+        StorageFaults smart = new StorageFaults();
         int healthy = 0;
         int unreported = 0;
         for (String line : smart.text(sections, "disks").orElse("").lines().toList()) {

@@ -34,7 +34,7 @@ final class MdStat {
     private MdStat() {}
 
     /** Returns the level of each array. */
-    static List<String> parse(String text, Health health) {
+    static List<String> parse(String text, StorageFaults health) {
         text.lines()
                 .map(String::strip)
                 .filter(line -> !line.isEmpty() && !KNOWN_LINE.matcher(line).matches())
@@ -54,7 +54,7 @@ final class MdStat {
         return levels;
     }
 
-    private static void array(Matcher head, String block, Health health) {
+    private static void array(Matcher head, String block, StorageFaults health) {
         String level = head.group(3) == null ? "" : head.group(3);
         String array = "RAID array " + Clean.line(head.group(1), 40)
                 + (level.isEmpty() ? "" : " (%s)".formatted(Clean.line(level, 20)));

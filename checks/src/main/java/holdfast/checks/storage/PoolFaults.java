@@ -24,8 +24,8 @@ record PoolFaults(ZfsPool pool, String state) {
     private static final Pattern HARMLESS = Pattern.compile(
             "One or more devices are configured to use a non-native block size|Mismatch between pool hostid and system hostid on imported pool");
 
-    static List<Health.Fault> of(Map<String, String> states, Map<String, ZfsPool> pools) {
-        Health health = new Health();
+    static List<StorageFaults.Fault> of(Map<String, String> states, Map<String, ZfsPool> pools) {
+        StorageFaults health = new StorageFaults();
         states.forEach((name, state) -> new PoolFaults(
                         pools.getOrDefault(
                                 name,
@@ -41,7 +41,7 @@ record PoolFaults(ZfsPool pool, String state) {
         return health.faults();
     }
 
-    private void addTo(Health health) {
+    private void addTo(StorageFaults health) {
         String[] advice = advice().toArray(String[]::new);
         if (!state.equals("ONLINE")) {
             health.fault(
@@ -75,7 +75,7 @@ record PoolFaults(ZfsPool pool, String state) {
                         FaultId.of("pool-full", pool.name()),
                         "ZFS pool " + name(),
                         root.percentUsed(),
-                        Health.spaceAdvice(
+                        StorageFaults.spaceAdvice(
                                 "show what uses, reserves or limits the space: zfs list -r -o name,avail,used,usedsnap,usedrefreserv,quota,refquota "
                                         + word(),
                                 pool.name().equals("rpool"))));

@@ -11,7 +11,7 @@ import holdfast.audit.check.Severity;
 import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
-import holdfast.checks.storage.Health.Fault;
+import holdfast.checks.storage.StorageFaults.Fault;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
@@ -84,13 +84,13 @@ public final class Redundancy implements Check.OfNode<Redundancy.Facts> {
     private static Verdict passed(StorageState state, DiskHealth disks, Map<String, ZfsPool> pools) {
         Verdict.Pass passed = pass(
                         "%s; local file systems are less than %d%% full (Ceph is not checked)",
-                        summary(state, disks), Health.FULL)
+                        summary(state, disks), StorageFaults.FULL)
                 .evidence(
                         summary(state, disks),
                         state.isContainer()
                                 ? "systemd-detect-virt --container"
                                 : "cat /proc/mdstat; zpool status; smartctl -H DISK")
-                .evidence("no local file system is %d%% full".formatted(Health.FULL), "df");
+                .evidence("no local file system is %d%% full".formatted(StorageFaults.FULL), "df");
         boolean hasRedundancy = state.arrays().stream().anyMatch(level -> level.matches("mirror|raid[1-6].*"))
                 || pools.values().stream()
                         .flatMap(pool -> pool.devices().stream())
@@ -101,7 +101,7 @@ public final class Redundancy implements Check.OfNode<Redundancy.Facts> {
     private static Verdict failed(List<Fault> faults) {
         return Faults.of(faults.stream().map(fault -> new FaultMessage(fault.id(), fault.text())))
                 .severity(faults.getFirst().severity())
-                .expected("no failed or missing disk, and less than %d%% in use".formatted(Health.FULL))
+                .expected("no failed or missing disk, and less than %d%% in use".formatted(StorageFaults.FULL))
                 .remedy(Remedy.refused(
                         "disks must be replaced and data deleted manually",
                         faults.stream()

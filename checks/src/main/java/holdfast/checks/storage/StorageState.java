@@ -27,7 +27,11 @@ import java.util.regex.Pattern;
  * @param inactive local storages of Proxmox VE whose usage is not known
  */
 record StorageState(
-        boolean isContainer, List<String> arrays, Map<String, String> pools, List<String> inactive, Health health)
+        boolean isContainer,
+        List<String> arrays,
+        Map<String, String> pools,
+        List<String> inactive,
+        StorageFaults health)
         implements Partial {
 
     private static final Pattern POOL =
@@ -47,7 +51,7 @@ record StorageState(
     }
 
     private static StorageState of(Sections sections) {
-        Health health = new Health();
+        StorageFaults health = new StorageFaults();
         boolean isContainer = health.text(sections, "container").isPresent();
         List<String> arrays = new ArrayList<>();
         Map<String, String> pools = new TreeMap<>();
@@ -70,7 +74,7 @@ record StorageState(
         return new StorageState(isContainer, List.copyOf(arrays), pools, List.copyOf(inactive), health);
     }
 
-    private static void pool(String line, Map<String, String> pools, Health health) {
+    private static void pool(String line, Map<String, String> pools, StorageFaults health) {
         Matcher pool = POOL.matcher(line);
         if (pool.matches()) {
             pools.put(pool.group(1), pool.group(2));
@@ -79,7 +83,7 @@ record StorageState(
         }
     }
 
-    private static void btrfs(String line, Health health) {
+    private static void btrfs(String line, StorageFaults health) {
         if (!line.matches("\\S+ \\d+")) {
             health.unrecognized("btrfs", line);
             return;
@@ -93,7 +97,7 @@ record StorageState(
                 "replace the device: btrfs replace start");
     }
 
-    private static void space(Sections sections, Health health) {
+    private static void space(Sections sections, StorageFaults health) {
         // df also lists the other file systems if it fails on one.
         List<String> lines = sections.section("space")
                 .map(Sections.Section::text)
@@ -110,7 +114,7 @@ record StorageState(
                         FaultId.of("file-system-full", row.group(2)),
                         Clean.line(row.group(2), 80),
                         Integer.parseInt(row.group(1)),
-                        Health.spaceAdvice(
+                        StorageFaults.spaceAdvice(
                                 "find the largest directories: du -xh --max-depth=2 %s | sort -h | tail"
                                         .formatted(Shell.word(row.group(2))),
                                 row.group(2).matches("/|/var|/var/lib|/var/lib/pve-cluster")));
@@ -120,7 +124,7 @@ record StorageState(
         }
     }
 
-    private static void storage(String line, List<String> inactive, Health health) {
+    private static void storage(String line, List<String> inactive, StorageFaults health) {
         Matcher row = STORAGE.matcher(line);
         if (!row.matches()) {
             health.unrecognized("storages", line);
@@ -130,7 +134,7 @@ record StorageState(
             health.usage(
                     FaultId.of("storage-full", row.group(1)),
                     "storage " + Clean.line(row.group(1), 60),
-                    Health.percent(row.group(3), row.group(2)),
+                    StorageFaults.percent(row.group(3), row.group(2)),
                     "list the storage's volumes: pvesm list " + Shell.word(row.group(1)));
         }
     }

@@ -41,7 +41,7 @@ record ZfsPools(Map<String, ZfsPool> all, List<String> unrecognized) implements 
         if (names.isEmpty() && sections.section("status").isEmpty()) {
             return new ZfsPools(Map.of(), List.of());
         }
-        Health health = new Health();
+        StorageFaults health = new StorageFaults();
         Map<String, ZfsPool.Dataset> roots = roots(sections, health);
         Map<String, String> problems = blocks(sections, "problems", health);
         Map<String, ZfsPool> pools = new TreeMap<>();
@@ -72,7 +72,7 @@ record ZfsPools(Map<String, ZfsPool> all, List<String> unrecognized) implements 
         return new ZfsPools(pools, health.unrecognized());
     }
 
-    private static Map<String, ZfsPool.Dataset> roots(Sections sections, Health health) {
+    private static Map<String, ZfsPool.Dataset> roots(Sections sections, StorageFaults health) {
         Map<String, ZfsPool.Dataset> roots = new HashMap<>();
         health.eachLine(sections, "space", line -> {
             Matcher row = SPACE.matcher(line);
@@ -81,7 +81,7 @@ record ZfsPools(Map<String, ZfsPool> all, List<String> unrecognized) implements 
                 roots.put(
                         row.group(1),
                         new ZfsPool.Dataset(
-                                Health.percent(row.group(2), Long.toString(total)),
+                                StorageFaults.percent(row.group(2), Long.toString(total)),
                                 Instant.ofEpochSecond(Long.parseLong(row.group(4)))));
             } else {
                 health.unrecognized("zfs list", line);
@@ -91,7 +91,7 @@ record ZfsPools(Map<String, ZfsPool> all, List<String> unrecognized) implements 
     }
 
     /** Splits the output of {@code zpool status} by pool. */
-    private static Map<String, String> blocks(Sections sections, String section, Health health) {
+    private static Map<String, String> blocks(Sections sections, String section, StorageFaults health) {
         String text = health.text(sections, section).orElse("");
         if (text.strip().equals("all pools are healthy")) {
             return Map.of();
@@ -113,7 +113,7 @@ record ZfsPools(Map<String, ZfsPool> all, List<String> unrecognized) implements 
         return status.find() ? status.group(1).replaceAll("\\s+", " ") : "";
     }
 
-    private static List<ZfsPool.Device> devices(List<String> rows, Health health) {
+    private static List<ZfsPool.Device> devices(List<String> rows, StorageFaults health) {
         List<ZfsPool.Device> devices = new ArrayList<>();
         Pattern format = DEVICE;
         for (int i = 0; i < rows.size(); i++) {

@@ -154,13 +154,14 @@ public final class ChronyFix {
         return Optional.of(steps.given(Change.Precondition.keeps(
                 fix.query("replacement_obstacle"),
                 "the new time servers may not keep the clock synchronized",
-                new Obstacles(steps, /* isRunning= */ true, /* ignoresServers= */ false, List.of()))));
+                new TimeObstacles(steps, /* isRunning= */ true, /* ignoresServers= */ false, List.of()))));
     }
 
     /** Without servers in the policy, chrony takes over those of the daemons that it replaces. */
     private static Remedy keepingServers(Synchronized.Facts facts) {
         if (facts.state().formerServers() instanceof Reading.Unknown<List<FormerServer>>(var why)) {
-            return Remedy.refused("the node's current time servers could not be read: " + why, Obstacles.LIST_SERVERS);
+            return Remedy.refused(
+                    "the node's current time servers could not be read: " + why, TimeObstacles.LIST_SERVERS);
         }
         List<FormerServer> former = facts.state().formerServers().orThrow();
         for (FormerServer server : former) {
@@ -171,7 +172,7 @@ public final class ChronyFix {
                                         server.describe(),
                                         server.isAuthenticated() ? "uses authentication" : "is not a valid host name"),
                         "repair that daemon: systemctl status " + server.daemon(),
-                        Advice.or(Obstacles.LIST_SERVERS));
+                        Advice.or(TimeObstacles.LIST_SERVERS));
             }
         }
         return new ChronyFix(
@@ -220,7 +221,7 @@ public final class ChronyFix {
         return steps.given(Change.Precondition.keeps(
                 query("obstacle"),
                 "the clock would not be synchronized within three minutes",
-                new Obstacles(steps, isRunning(), ignoresServers, slewManually())));
+                new TimeObstacles(steps, isRunning(), ignoresServers, slewManually())));
     }
 
     private List<CharSequence> slewManually() {
@@ -237,8 +238,8 @@ public final class ChronyFix {
         steps.add(
                 isStopped
                         ? "start chrony without stepping the clock: "
-                                + unit().start(SERVICE).manual() + Obstacles.WITHOUT_STEP
-                        : Obstacles.RESTART);
+                                + unit().start(SERVICE).manual() + TimeObstacles.WITHOUT_STEP
+                        : TimeObstacles.RESTART);
         steps.add("wait until chrony has slewed the clock: chronyc tracking");
         return steps;
     }
@@ -280,7 +281,7 @@ public final class ChronyFix {
                     "chronyd rejects its configuration: " + why, "fix the line that this command reports: chronyd -p"));
         }
         if (runs && !isSynchronized() && servers.isEmpty()) {
-            return Optional.of(Obstacles.withoutServers(facts.chrony()));
+            return Optional.of(TimeObstacles.withoutServers(facts.chrony()));
         }
         if (!isSynchronized() && !servers.isEmpty()) {
             if (facts.chrony().readsSources().orThrow()) {
@@ -289,8 +290,8 @@ public final class ChronyFix {
                 return Optional.of(Remedy.refused(
                         "the chrony configuration does not include %s, so a file there would have no effect"
                                 .formatted(TimeState.SOURCES),
-                        Obstacles.INCLUDE_SOURCES,
-                        Obstacles.RESTART));
+                        TimeObstacles.INCLUDE_SOURCES,
+                        TimeObstacles.RESTART));
             } else {
                 notes.add(
                         "the chrony configuration does not include %s, so chrony starts with its existing sources and without time.servers"

@@ -9,10 +9,10 @@ import holdfast.base.text.Plural;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyKeys;
 import holdfast.model.vulnerability.Answer;
-import holdfast.model.vulnerability.Exposure;
 import holdfast.model.vulnerability.InstalledPackages;
 import holdfast.model.vulnerability.NodeExposure;
 import holdfast.model.vulnerability.VulnerabilityData;
+import holdfast.model.vulnerability.VulnerableVersion;
 import holdfast.remote.probe.CacheMode;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Sections;
@@ -82,7 +82,7 @@ public final class Vulnerabilities implements Check.OfNode<Optional<Vulnerabilit
     String withDatedSection(String output) {
         NodeExposure matched = new NodeExposure(data, packages(output));
         return Stream.concat(
-                        matched.fixable().stream().map(Exposure::subject),
+                        matched.fixable().stream().map(VulnerableVersion::subject),
                         Stream.of(MATCHED).filter(line -> matched.canMatch()))
                 .distinct()
                 .map(line -> line + "\n")
@@ -113,10 +113,10 @@ public final class Vulnerabilities implements Check.OfNode<Optional<Vulnerabilit
         Dated node = read.get().node();
         Instant now = read.get().now();
         NodeExposure matched = new NodeExposure(data, node.packages());
-        Map<String, List<Exposure>> open = matched.fixable().stream()
-                .collect(Collectors.groupingBy(Exposure::subject, TreeMap::new, Collectors.toList()));
+        Map<String, List<VulnerableVersion>> open = matched.fixable().stream()
+                .collect(Collectors.groupingBy(VulnerableVersion::subject, TreeMap::new, Collectors.toList()));
         int days = policy.get(PolicyKeys.UPDATES_MAX_DAYS);
-        List<List<Exposure>> overdue = open.values().stream()
+        List<List<VulnerableVersion>> overdue = open.values().stream()
                 .filter(same -> days == 0
                         || same.stream()
                                 .flatMap(one -> daysSincePublished(one, now).stream())
@@ -148,7 +148,7 @@ public final class Vulnerabilities implements Check.OfNode<Optional<Vulnerabilit
         if (open.values().stream()
                 .flatMap(List::stream)
                 .filter(one -> daysSincePublished(one, now).isEmpty())
-                .map(Exposure::subject)
+                .map(VulnerableVersion::subject)
                 .anyMatch(subject ->
                         !node.firstSeen().getOrDefault(subject, Instant.MIN).isAfter(node.historyStart()))) {
             return Verdict.skip(
@@ -173,7 +173,7 @@ public final class Vulnerabilities implements Check.OfNode<Optional<Vulnerabilit
     }
 
     /** A date in the future says nothing about the age. */
-    private Optional<Long> daysSincePublished(Exposure exposure, Instant now) {
+    private Optional<Long> daysSincePublished(VulnerableVersion exposure, Instant now) {
         return data.advisories().stream()
                 .filter(advisory -> advisory.ids().contains(exposure.id())
                         && advisory.name().equals(exposure.name()))
@@ -187,7 +187,7 @@ public final class Vulnerabilities implements Check.OfNode<Optional<Vulnerabilit
         return advisories.isEmpty() ? "" : "; %s: %s".formatted(label, Plural.list(advisories, SHOWN));
     }
 
-    private static Verdict failure(List<List<Exposure>> overdue, int days, Optional<String> formatGap) {
+    private static Verdict failure(List<List<VulnerableVersion>> overdue, int days, Optional<String> formatGap) {
         List<String> names =
                 overdue.stream().map(same -> same.getFirst().name()).distinct().toList();
         String limit = days == 0 ? "" : " for more than " + Plural.count(days, "day");
@@ -199,11 +199,11 @@ public final class Vulnerabilities implements Check.OfNode<Optional<Vulnerabilit
                                 overdue.stream()
                                         .map(same -> "%s: %s"
                                                 .formatted(
-                                                        Exposure.needingLatest(same)
+                                                        VulnerableVersion.needingLatest(same)
                                                                 .describe(),
                                                         Plural.list(
                                                                 same.stream()
-                                                                        .map(Exposure::id)
+                                                                        .map(VulnerableVersion::id)
                                                                         .toList(),
                                                                 SHOWN))),
                                 formatGap.stream())

@@ -279,7 +279,7 @@ final class ClusterConfigTest {
 
     private static CheckBench withDestination(ScriptNode node, String directory) {
         String output = node.run(
-                        Destination.probe(directory).commands().findFirst().orElseThrow())
+                        LocalDestination.probe(directory).commands().findFirst().orElseThrow())
                 .stdout();
         return CheckBench.bench(new ClusterConfig(), Node.BARE.source().outputs("backup.destination", output))
                 .under("backup: { to: %s }".formatted(directory));

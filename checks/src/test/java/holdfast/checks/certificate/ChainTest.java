@@ -66,7 +66,7 @@ final class ChainTest {
                 .under(policy)
                 .passes();
         bench(
-                        new Names(),
+                        new CertificateNames(),
                         new CertificateNode()
                                 .custom(LEAF + VALID + CROSS)
                                 .issuerMissing()
@@ -99,7 +99,9 @@ final class ChainTest {
         String api = new ApiEndpointOutput()
                 .tls("verify error:num=79:invalid CA certificate\n" + LEAF + VALID)
                 .text();
-        bench(new Names(), new CertificateNode().custom(LEAF + VALID).source().outputs("proxmox.api-endpoint", api))
+        bench(
+                        new CertificateNames(),
+                        new CertificateNode().custom(LEAF + VALID).source().outputs("proxmox.api-endpoint", api))
                 .fails("invalid CA certificate")
                 .advising("have the issuing CA correct");
     }

@@ -50,9 +50,9 @@ final class DriftBench {
         return policies.base();
     }
 
-    private List<Member<Drift.Facts>> members() {
+    private List<Member<ConfigDrift.Facts>> members() {
         Set<String> guests = now.getOrDefault(ConfigSnapshot.GUESTS, "").lines().collect(Collectors.toSet());
-        Drift.Facts facts = new Drift.Facts(
+        ConfigDrift.Facts facts = new ConfigDrift.Facts(
                 new ConfigFiles("pve1", true, Map.of(), now, guests, guests),
                 List.of(),
                 List.of(),
@@ -63,18 +63,18 @@ final class DriftBench {
 
     /** Evaluates the check, and stores nothing. */
     Verdict verdict() {
-        return new Drift().evaluate(members(), policy(mode));
+        return new ConfigDrift().evaluate(members(), policy(mode));
     }
 
     private Verdict scan() {
         Verdict verdict = verdict();
-        new Drift()
+        new ConfigDrift()
                 .accepted(members(), policy(mode))
                 .ifPresent(work -> work.items()
                         .forEach((key, text) ->
                                 changes.add(new ConfigChange("one", "", ConfigChange.Kind.ACCEPTED, key, "", text))));
         assertThat(verdict().getClass()).as("the next scan").isEqualTo(verdict.getClass());
-        assertThat(new Drift().accepted(members(), policy(mode)))
+        assertThat(new ConfigDrift().accepted(members(), policy(mode)))
                 .as("the next scan")
                 .isEmpty();
         return verdict;

@@ -30,10 +30,10 @@ final class OwnChangesTest {
         changes.add(new ConfigChange("one", "A", kind, item, ConfigChange.digest(before), Optional.of(after)));
     }
 
-    private Comparison compare(boolean accept) {
+    private ChangeTriage compare(boolean accept) {
         var baseline = new ConfigSnapshot.Approved("first", Instant.EPOCH, approved, changes);
-        Comparison comparison =
-                new Comparison(baseline, now, Set.of(), DriftBench.policy(accept ? "accept" : "report"));
+        ChangeTriage comparison =
+                new ChangeTriage(baseline, now, Set.of(), DriftBench.policy(accept ? "accept" : "report"));
         comparison.compare(item -> true, new OwnRuns(Map.of()));
         return comparison;
     }
@@ -52,14 +52,14 @@ final class OwnChangesTest {
         assertThat(compare(false).reportedRoutine()).hasSize(1);
 
         now.put(USERS, ANN);
-        assertThat(compare(true).open()).map(Difference::text).containsExactly("user ann@pve enabled");
+        assertThat(compare(true).open()).map(ItemDifference::text).containsExactly("user ann@pve enabled");
     }
 
     @Test
     void earlierChangeOfTheSameFileIsReportedAsSuch() {
         disableAnn(ANN + "acl:1:/:ann@pve:Administrator:\n");
-        Comparison comparison = compare(true);
-        assertThat(comparison.open()).map(Difference::text).containsExactly("ann@pve got Administrator on /");
+        ChangeTriage comparison = compare(true);
+        assertThat(comparison.open()).map(ItemDifference::text).containsExactly("ann@pve got Administrator on /");
         assertThat(comparison.withRoutine.runAfter(comparison.open().getFirst()))
                 .contains("A");
     }

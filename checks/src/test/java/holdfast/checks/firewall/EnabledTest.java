@@ -1017,9 +1017,10 @@ final class EnabledTest {
                 .keeping()
                 .orElseThrow()
                 .apply(List.of(clients))));
-        Obstacles known = ((TrafficComparison) Queries.query((Remedy.Steps) found.getFirst(), "may block traffic")
-                        .keeping()
-                        .orElseThrow())
+        FirewallObstacles known = ((TrafficComparison)
+                        Queries.query((Remedy.Steps) found.getFirst(), "may block traffic")
+                                .keeping()
+                                .orElseThrow())
                 .earlier();
         return known.isEmpty() ? found.getFirst() : known.refusal();
     }

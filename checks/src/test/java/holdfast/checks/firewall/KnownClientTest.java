@@ -28,7 +28,7 @@ final class KnownClientTest {
                 .program("ntpq", "");
     }
 
-    private List<String> clients() throws Refusal {
+    private List<String> clients() throws FirewallRefusal {
         List<String> lines = Queries.run(KnownClient.QUERY, root);
         for (String line : lines) {
             KnownClient client = KnownClient.parse(line);
@@ -143,12 +143,12 @@ final class KnownClientTest {
     }
 
     @Test
-    void newNodeHasNoClients() throws Refusal {
+    void newNodeHasNoClients() throws FirewallRefusal {
         assertThat(clients()).isEmpty();
     }
 
     @Test
-    void timeServerListsAllowedNetworksAndRecentClients() throws Refusal {
+    void timeServerListsAllowedNetworksAndRecentClients() throws FirewallRefusal {
         node.file("/proc/net/udp", "  12: 00000000:007B 00000000:0000 07\n")
                 .program(
                         "chronyd",
@@ -170,7 +170,7 @@ final class KnownClientTest {
     }
 
     @Test
-    void configurationFilesNameTheirClients() throws Refusal {
+    void configurationFilesNameTheirClients() throws FirewallRefusal {
         node.file("/var/lib/nfs/etab", "/tank\t10.2.0.0/255.255.255.0(rw,sync)\n/iso\t*.example.org(ro)\n")
                 .file("/etc/samba/smb.conf", "[global]\n  hosts allow = 10.3. EXCEPT 10.3.0.9\n# hosts allow = 10.4.\n")
                 .file("/etc/postfix/main.cf", "mynetworks = 127.0.0.0/8,\n  [2001:db8::]/64\n")
@@ -191,7 +191,7 @@ final class KnownClientTest {
     }
 
     @Test
-    void onlyStandaloneAcmePluginNeedsPort80() throws Refusal {
+    void onlyStandaloneAcmePluginNeedsPort80() throws FirewallRefusal {
         node.file("/etc/pve/local/config", "acme: account=default\nacmedomain0: pve1.example.org,plugin=dns\n");
         assertThat(clients()).isEmpty();
         node.file("/etc/pve/local/config", "acmedomain0: pve1.example.org\n");
@@ -199,7 +199,7 @@ final class KnownClientTest {
     }
 
     @Test
-    void closedConnectionShowsClient() throws Refusal {
+    void closedConnectionShowsClient() throws FirewallRefusal {
         node.program(
                 "ss",
                 "echo '0 0 [::ffff:10.1.0.11]:9100 [::ffff:10.9.0.5]:40000'; echo '0 0 10.1.0.11:40001 10.9.0.6:443'");

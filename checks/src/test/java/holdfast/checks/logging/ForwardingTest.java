@@ -169,7 +169,8 @@ final class ForwardingTest {
         lookedUp(FIXED.replace(CONNECTION, ""), 0).fails("TCP connection");
         lookedUp("rsyslog not-found inactive\nmarker pending holdfast-marker-1-2\n", 0)
                 .passes("only the journal");
-        assertThat(new Forwarding.State(Rows.parse("marker sent $(id)"), "", new LogPath(Map.of(), "recorded", "kept"))
+        assertThat(new Forwarding.State(
+                                KeywordRows.parse("marker sent $(id)"), "", new LogPath(Map.of(), "recorded", "kept"))
                         .marker())
                 .isEmpty();
     }

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("openssh")
 final class LoginExceptionsTest {
 
-    private static final RootLogin ROOT = new RootLogin();
+    private static final SshRootLogin ROOT = new SshRootLogin();
     private static final PasswordAuthentication PASSWORD = new PasswordAuthentication();
     private static final String OWN = "/etc/ssh/sshd_config.d/50-own.conf";
     private static final String BOTH =
@@ -263,7 +263,7 @@ final class LoginExceptionsTest {
 
         assertThat(scan(ROOT).because()).contains("cannot log in from the members in 10.9.0.0/24");
         fix(ROOT);
-        assertThat(root.resolve(RootLogin.DROP_IN.substring(1)))
+        assertThat(root.resolve(SshRootLogin.DROP_IN.substring(1)))
                 .content()
                 .contains(" 10.0.0.11,10.0.0.12,10.9.0.11,10.9.0.12\n");
     }

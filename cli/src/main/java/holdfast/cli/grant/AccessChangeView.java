@@ -11,7 +11,7 @@ import holdfast.cli.fix.ChangeOperation;
 import holdfast.cli.fix.FixView;
 import holdfast.operation.grant.AccessPlan;
 import holdfast.operation.grant.FollowUp;
-import holdfast.operation.grant.Verification;
+import holdfast.operation.grant.GrantVerification;
 import holdfast.remote.probe.Reading;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -61,10 +61,10 @@ final class AccessChangeView {
     }
 
     /** Prints each result once, with its nodes, and returns the exit code. */
-    int verifications(List<Verification.Result> results) {
+    int verifications(List<GrantVerification.Result> results) {
         Map<List<String>, List<String>> nodes = new LinkedHashMap<>();
         int code = ExitCode.OK;
-        for (Verification.Result result : results) {
+        for (GrantVerification.Result result : results) {
             List<String> key = List.of("verified:    ", result.claim(), "");
             if (result.problem() instanceof Reading.Unknown<Optional<String>>(var why)) {
                 key = List.of(terminal.paint("UNKNOWN:     ", "1;33"), result.claim(), ": " + why);

@@ -17,7 +17,7 @@ import holdfast.operation.fix.Share;
 import holdfast.operation.grant.AccessChange;
 import holdfast.operation.grant.AccessPlan;
 import holdfast.operation.grant.FollowUp;
-import holdfast.operation.grant.Verification;
+import holdfast.operation.grant.GrantVerification;
 import holdfast.operation.journal.Entry.State;
 import holdfast.remote.session.Sessions;
 import java.util.List;
@@ -82,7 +82,7 @@ record AccessOperation(
             view.outcomes(run.id(), done);
             int verified = options.confirmation().isDryRun() || done.declined()
                     ? ExitCode.OK
-                    : view.verifications(Verification.run(due(plan, done), fleet.sessions(), forks));
+                    : view.verifications(GrantVerification.run(due(plan, done), fleet.sessions(), forks));
             // The person could log in and make changes until now.
             AccessPlan left = change.canBeRepeated() && done.touched()
                     ? plan.updatedBy(plan(fleet.sessions(), nodes, forks, Progress.NONE))
@@ -104,7 +104,7 @@ record AccessOperation(
     }
 
     /** The verifications of the nodes whose changes were all applied. A failure rolls nothing back: that could restore access. */
-    private static List<Verification> due(AccessPlan plan, ChangeOperation.Result done) {
+    private static List<GrantVerification> due(AccessPlan plan, ChangeOperation.Result done) {
         return plan.verifications().stream()
                 .filter(test -> done.outcomes().stream()
                         .allMatch(outcome -> outcome.state() == State.APPLIED

@@ -3,8 +3,8 @@ package holdfast.cli.init;
 import holdfast.cli.console.OutputFile;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
-import holdfast.cli.inventory.ClusterReader;
 import holdfast.cli.inventory.MemberAddress;
+import holdfast.cli.inventory.MemberDiscovery;
 import holdfast.inventory.Inventory;
 import holdfast.inventory.discovery.Discovered;
 import java.io.IOException;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 record ClusterDiscovery(
         Project project,
         @Nullable Path knownHosts,
-        ClusterReader reader,
+        MemberDiscovery reader,
         LoginQuestions logins,
         boolean confirmsHostKeys) {
 

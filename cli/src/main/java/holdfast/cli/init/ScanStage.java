@@ -74,7 +74,7 @@ record ScanStage(InitContext init, Surveyed surveyed) {
             init.println("To add one: %s init --admin-user NAME".formatted(ProgramName.asTyped()));
         }
         init.backupTrial().run(fleet, surveyed.nodes());
-        new NextCommands(init.ssh(), init.options().store, init.options().inventory, terminal.out())
+        new CommandsAfterInit(init.ssh(), init.options().store, init.options().inventory, terminal.out())
                 .print(
                         init.project(),
                         fleet,

@@ -7,8 +7,8 @@ import holdfast.base.yaml.YamlEditor;
 import holdfast.cli.console.OutputFile;
 import holdfast.cli.console.Prompts;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.inventory.ClusterReader;
 import holdfast.cli.inventory.MemberAddress;
+import holdfast.cli.inventory.MemberDiscovery;
 import holdfast.cli.inventory.OverrideRepair;
 import holdfast.cli.operation.Confirmation;
 import holdfast.cli.options.SshOptionGroup;
@@ -325,7 +325,7 @@ final class SurveyStage {
     }
 
     private ClusterDiscovery discovery() {
-        ClusterReader reader = new ClusterReader(ssh, options.addresses, init.notices(), init.screen());
+        MemberDiscovery reader = new MemberDiscovery(ssh, options.addresses, init.notices(), init.screen());
         return new ClusterDiscovery(project, options.knownHosts, reader, logins, confirmsHostKeys());
     }
 

@@ -105,13 +105,14 @@ public final class DiscoverCommand implements Callable<Integer> {
         Optional<OutputFile> inventory =
                 Optional.ofNullable(output).map(file -> new OutputFile("--output", file).check(force));
         Optional<KeyFile> keys = keyFile();
-        ClusterReader reader = new ClusterReader(ssh, addresses, new Notices(environment, view.quiet), screen);
+        MemberDiscovery reader = new MemberDiscovery(ssh, addresses, new Notices(environment, view.quiet), screen);
         return reader.read(first)
                 .map(found -> write(reader, found, inventory, keys))
                 .orElse(ExitCode.INCOMPLETE);
     }
 
-    private int write(ClusterReader reader, Discovered found, Optional<OutputFile> inventory, Optional<KeyFile> keys) {
+    private int write(
+            MemberDiscovery reader, Discovered found, Optional<OutputFile> inventory, Optional<KeyFile> keys) {
         Terminal screen = reader.screen();
         String text = found.inventory(
                 environment.now(),
@@ -128,7 +129,7 @@ public final class DiscoverCommand implements Callable<Integer> {
         if (!quietly) {
             reader.show(found, messages);
         }
-        Optional<ClusterReader.SavedKeys> saved = keys.map(key -> reader.saveKeys(found, key.file(), key.replaces()));
+        Optional<MemberDiscovery.SavedKeys> saved = keys.map(key -> reader.saveKeys(found, key.file(), key.replaces()));
         inventory.ifPresent(file -> file.write(text, force));
         if (!quietly) {
             inventory.ifPresent(file -> messages.println("wrote " + file.file()));
@@ -137,7 +138,7 @@ public final class DiscoverCommand implements Callable<Integer> {
         }
         int code = found.exitCode();
         return code == ExitCode.OK
-                        && saved.filter(ClusterReader.SavedKeys::hasConflicts).isPresent()
+                        && saved.filter(MemberDiscovery.SavedKeys::hasConflicts).isPresent()
                 ? ExitCode.NEGATIVE
                 : code;
     }

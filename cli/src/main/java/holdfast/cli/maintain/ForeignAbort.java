@@ -68,7 +68,7 @@ record ForeignAbort(LockTakeover takeover, String run, MaintainView console, Not
             notices.error("the run was not aborted: %s".formatted(Clean.line(e.why(), 500)));
             if (takeover.locks().size() > 1) {
                 notices.error("run %1$s may now hold the locks of other clusters: %2$s --from-nodes"
-                        .formatted(to.origin(), NextSteps.command("--abort", to.origin())));
+                        .formatted(to.origin(), MaintainHints.command("--abort", to.origin())));
             }
             return false;
         }

@@ -36,7 +36,7 @@ import holdfast.model.proxmox.NodeFacts;
 import holdfast.operation.journal.JournalDirectory;
 import holdfast.operation.journal.JournalException;
 import holdfast.operation.journal.RecordedRun;
-import holdfast.operation.maintenance.ClusterReader;
+import holdfast.operation.maintenance.ClusterQueries;
 import holdfast.operation.maintenance.Kernels;
 import holdfast.operation.maintenance.MaintenanceState;
 import holdfast.operation.maintenance.SshOperations;
@@ -220,7 +220,7 @@ public final class MaintainCommand implements Callable<Integer> {
                             new MaintainRun(run, context, recorded.directory(), forks.changes(), view.quiet, notifier),
                             guard,
                             confirmation,
-                            new ClusterReader(
+                            new ClusterQueries(
                                     sessions,
                                     recorded.resolveKeys(members),
                                     recorded.resolveKeys(inventory.outside(ssh.login()))),

@@ -40,7 +40,7 @@ sealed interface MaintainMode {
                 throw new UsageError(
                         isAbortUnfinished
                                 ? "run %s cannot be resumed, because its abort has begun; to finish that: %s"
-                                        .formatted(state.origin(), NextSteps.command("--abort", state.origin()))
+                                        .formatted(state.origin(), MaintainHints.command("--abort", state.origin()))
                                 : "run %s was aborted; start a new run".formatted(state.origin()));
             }
             List<String> commands = OperatorCommand.stillRunning(state.origin());

@@ -6,8 +6,8 @@ import holdfast.cli.console.Notices;
 import holdfast.cli.console.Operator;
 import holdfast.operation.maintenance.NodeOutcome;
 import holdfast.operation.maintenance.Remark;
+import holdfast.output.notify.AlertCondition;
 import holdfast.output.notify.Channel;
-import holdfast.output.notify.Condition;
 import holdfast.output.notify.Notice;
 import holdfast.output.notify.Notification;
 import holdfast.output.notify.NotifyException;
@@ -37,7 +37,7 @@ final class MaintainNotifier {
         send(
                 series,
                 Notification.Change.BEGAN,
-                new Condition.Scope("node", outcome.node().name()),
+                new AlertCondition.Scope("node", outcome.node().name()),
                 Topic.FAILURE,
                 "run %s at step %s: %s".formatted(run, outcome.step().label(), outcome.describeStop()));
     }
@@ -46,7 +46,7 @@ final class MaintainNotifier {
         send(
                 series,
                 Notification.Change.ENDED,
-                new Condition.Scope("run", run),
+                new AlertCondition.Scope("run", run),
                 Topic.DRIFT,
                 MaintainView.totals(outcomes)
                         + named("rebooted", outcomes, NodeOutcome::rebooted)
@@ -70,13 +70,14 @@ final class MaintainNotifier {
         return failed;
     }
 
-    private void send(Series series, Notification.Change change, Condition.Scope subject, Topic topic, String message) {
+    private void send(
+            Series series, Notification.Change change, AlertCondition.Scope subject, Topic topic, String message) {
         if (!topics.contains(topic)) {
             return;
         }
         Instant now = notices.environment().now();
         Notification.Event event = new Notification.Event(
-                change, Condition.Kind.MAINTENANCE, subject, "", Optional.empty(), Set.of(topic), message);
+                change, AlertCondition.Kind.MAINTENANCE, subject, "", Optional.empty(), Set.of(topic), message);
         // The time gives a repeated failure its own notice ID.
         Notice notice = Notice.of(
                 series,

@@ -27,7 +27,7 @@ record MaintainRun(
         JournaledRun run, Run.Context context, Path directory, int forks, boolean quiet, MaintainNotifier notifier) {
     List<NodeOutcome> execute(MaintenanceState state, Operations operations) {
         Notices notices = run.fleet().notices();
-        String again = NextSteps.command(state.wasAborted() ? "--abort" : "--resume", state.origin())
+        String again = MaintainHints.command(state.wasAborted() ? "--abort" : "--resume", state.origin())
                 + (state.wasAborted() && state.request().acceptChanges() ? " --accept-changes" : "");
         // The output of a --run command would be erased with the display.
         boolean isLive =
@@ -77,13 +77,14 @@ record MaintainRun(
         if (run.isInterrupted()) {
             return ExitCode.INTERRUPTED;
         }
-        if (NextSteps.isUnfinished(state, outcomes)) {
+        if (MaintainHints.isUnfinished(state, outcomes)) {
             return ExitCode.CHANGE_FAILED;
         }
         if (outcomes.stream().anyMatch(NodeOutcome::isPaused)) {
             return ExitCode.PAUSED;
         }
-        boolean hasFailed = outcomes.stream().anyMatch(NodeOutcome::failed) || NextSteps.leftSomething(state, outcomes);
+        boolean hasFailed =
+                outcomes.stream().anyMatch(NodeOutcome::failed) || MaintainHints.leftSomething(state, outcomes);
         return hasFailed ? ExitCode.NEGATIVE : ofPlan;
     }
 }

@@ -7,7 +7,7 @@ import holdfast.cli.console.Notices;
 import holdfast.cli.history.Archive;
 import holdfast.cli.operation.Confirmation;
 import holdfast.cli.operation.FleetContext;
-import holdfast.operation.maintenance.ClusterReader;
+import holdfast.operation.maintenance.ClusterQueries;
 import holdfast.operation.maintenance.LockTakeover;
 import holdfast.operation.maintenance.Maintenance;
 import holdfast.operation.maintenance.MaintenanceRequest;
@@ -39,7 +39,7 @@ record MaintainWorkflow(
         MaintainRun work,
         RunGuard guard,
         Confirmation confirmation,
-        ClusterReader clusters,
+        ClusterQueries clusters,
         SshOperations.Settings settings,
         MaintainView view,
         String targetOptions) {
@@ -92,7 +92,7 @@ record MaintainWorkflow(
                 .formatted(
                         Plural.count(fleet().hosts().size(), "node"),
                         request.upgrade() ? " and simulating the upgrade" : ""));
-        ClusterReader.Selection selection = clusters.select(fleet().hostNames());
+        ClusterQueries.Selection selection = clusters.select(fleet().hostNames());
         PlanDisplay display = new PlanDisplay(selection.nodes().size(), notices::log);
         List<NodePlan> plans = new ArrayList<>();
         try (LiveProgress progress = notices.progress()) {
@@ -133,7 +133,7 @@ record MaintainWorkflow(
     private int endWithoutWork(Proposal proposal, int exitCode) {
         view.result(Optional.empty(), proposal.plans(), List.of(), exitCode);
         if (mode.request().inPlace() && proposal.state().nodes().isEmpty()) {
-            view.next(NextSteps.reboots(proposal.plans(), List.of(), targetOptions));
+            view.next(MaintainHints.reboots(proposal.plans(), List.of(), targetOptions));
         }
         return exitCode;
     }
@@ -141,9 +141,9 @@ record MaintainWorkflow(
     private void report(Proposal proposal, List<NodeOutcome> outcomes, int exitCode) {
         MaintenanceState state = proposal.state();
         view.result(Optional.of(state.origin()), proposal.plans(), outcomes, exitCode);
-        view.next(NextSteps.after(state, outcomes, confirmation.isGiven()));
-        if (mode.request().inPlace() && !NextSteps.isUnfinished(state, outcomes)) {
-            view.next(NextSteps.reboots(proposal.plans(), outcomes, targetOptions));
+        view.next(MaintainHints.after(state, outcomes, confirmation.isGiven()));
+        if (mode.request().inPlace() && !MaintainHints.isUnfinished(state, outcomes)) {
+            view.next(MaintainHints.reboots(proposal.plans(), outcomes, targetOptions));
         }
         proposal.takeover().ifPresent(ForeignAbort::showRemaining);
     }

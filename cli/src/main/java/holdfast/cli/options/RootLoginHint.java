@@ -3,7 +3,7 @@ package holdfast.cli.options;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import holdfast.base.text.Clean;
-import holdfast.checks.sshd.RootLogin;
+import holdfast.checks.sshd.SshRootLogin;
 import holdfast.operation.journal.Entry;
 import holdfast.operation.journal.JournalDirectory;
 import holdfast.operation.journal.JournalException;
@@ -172,11 +172,11 @@ final class RootLoginHint implements Connector {
                 continue;
             }
             for (Entry.FileChange file : planned.files()) {
-                if (!file.path().equals(RootLogin.DROP_IN)) {
+                if (!file.path().equals(SshRootLogin.DROP_IN)) {
                     continue;
                 }
                 String text = new String(Base64.getDecoder().decode(file.after().orElse("")), UTF_8);
-                if (RootLogin.disablesRoot(text)) {
+                if (SshRootLogin.disablesRoot(text)) {
                     found.putIfAbsent(planned.node(), run.id());
                 } else {
                     found.remove(planned.node());

@@ -18,7 +18,7 @@ import holdfast.base.text.Plural;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
 import holdfast.cli.console.TypedCommand;
-import holdfast.inventory.discovery.Comparison;
+import holdfast.inventory.discovery.InventoryComparison;
 import holdfast.model.policy.Waiver;
 import holdfast.output.report.ExemptedCheck;
 import holdfast.remote.remedy.Advice;
@@ -449,7 +449,7 @@ public final class ConsoleView {
 
     private static final int DIFFERENCES = 40;
 
-    private void discovery(Comparison found) {
+    private void discovery(InventoryComparison found) {
         String count = Plural.count(found.clusters(), "cluster");
         if (!found.differs() && found.unknown().isEmpty()) {
             out.println("  discovery: "

@@ -48,7 +48,7 @@ import holdfast.cli.options.VulnerabilityOptions;
 import holdfast.inventory.Assignment;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
-import holdfast.inventory.discovery.Comparison;
+import holdfast.inventory.discovery.InventoryComparison;
 import holdfast.model.access.ApiUse;
 import holdfast.output.notify.Channel;
 import holdfast.output.notify.Notice;
@@ -388,7 +388,7 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
                     .withGroups(Inventory.groupsOf(hosts))
                     .withWaivers(Waivers.reviewed(registry, loaded, assignments, result, started));
             if (discover) {
-                run = run.withDiscovery(Comparison.of(Candidates.of(loaded.hosts(), result)));
+                run = run.withDiscovery(InventoryComparison.of(Candidates.of(loaded.hosts(), result)));
             }
             return new ScanResult(
                     run,

@@ -8,8 +8,8 @@ import holdfast.operation.grant.RecordedGrant;
 import holdfast.operation.journal.Entry;
 import holdfast.operation.journal.JournalDirectory;
 import holdfast.operation.journal.JournalException;
-import holdfast.operation.journal.Outcome;
 import holdfast.operation.journal.RecordedRun;
+import holdfast.operation.journal.RunOutcome;
 import holdfast.operation.maintenance.MaintainedNode;
 import holdfast.operation.maintenance.MaintenanceState;
 import holdfast.operation.maintenance.RecordedMaintenance;
@@ -76,8 +76,8 @@ record OpenWork(List<Unfinished> unfinished, List<RecordedGrant> grants, List<Re
             List<String> task = task(started);
             if (task.isEmpty()
                     || found.containsKey(task)
-                    || run.outcome() == Outcome.NOT_TOUCHED
-                    || run.outcome() == Outcome.REFUSED) {
+                    || run.outcome() == RunOutcome.NOT_TOUCHED
+                    || run.outcome() == RunOutcome.REFUSED) {
                 continue;
             }
             List<Entry.Started> later = laterByTask.computeIfAbsent(task, first -> new ArrayList<>());

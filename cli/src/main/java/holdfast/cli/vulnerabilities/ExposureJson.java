@@ -1,6 +1,6 @@
 package holdfast.cli.vulnerabilities;
 
-import holdfast.model.vulnerability.Exposure;
+import holdfast.model.vulnerability.VulnerableVersion;
 import java.util.Map;
 import java.util.Set;
 import tools.jackson.databind.json.JsonMapper;
@@ -18,7 +18,7 @@ final class ExposureJson {
         fleet.dataTimes().forEach((release, time) -> data.put(release, time.toString()));
         ArrayNode packages = root.putArray("packages");
         for (Map.Entry<FleetExposure.Version, Set<String>> same : fleet.sortedVersions()) {
-            Exposure latest = same.getKey().latest();
+            VulnerableVersion latest = same.getKey().latest();
             ObjectNode json = packages.addObject()
                     .put("package", latest.name())
                     .put("version", latest.version())

@@ -4,11 +4,11 @@ import holdfast.base.problem.ExitCode;
 import holdfast.base.text.PackageVersion;
 import holdfast.model.vulnerability.Advisory;
 import holdfast.model.vulnerability.Answer;
-import holdfast.model.vulnerability.Exposure;
 import holdfast.model.vulnerability.InstalledPackages;
 import holdfast.model.vulnerability.KernelChangelogs;
 import holdfast.model.vulnerability.NodeExposure;
 import holdfast.model.vulnerability.VulnerabilityData;
+import holdfast.model.vulnerability.VulnerableVersion;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Sections;
 import java.time.Instant;
@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 final class FleetExposure {
 
     /** The vulnerabilities of one version of a package, and the nodes that have it. */
-    record Version(Exposure latest, List<String> ids) {}
+    record Version(VulnerableVersion latest, List<String> ids) {}
 
     record Query(String id, Answer answer) {}
 
@@ -80,14 +80,14 @@ final class FleetExposure {
 
     private void list(String node, NodeExposure matched) {
         matched.fixable().stream()
-                .collect(Collectors.groupingBy(Exposure::subject))
+                .collect(Collectors.groupingBy(VulnerableVersion::subject))
                 .values()
                 .forEach(same -> put(
                         versions,
                         new Version(
-                                Exposure.needingLatest(same),
+                                VulnerableVersion.needingLatest(same),
                                 same.stream()
-                                        .map(Exposure::id)
+                                        .map(VulnerableVersion::id)
                                         .distinct()
                                         .sorted(PackageVersion.ORDER.reversed())
                                         .toList()),

@@ -16,7 +16,7 @@ final class AutoFix {
     private AutoFix() {}
 
     /** For {@code any:}, the first alternative that can be fixed. */
-    static Optional<Remedy> firstOf(List<Result> failed) {
+    static Optional<Remedy> firstOf(List<RuleResult> failed) {
         List<Remedy> remedies =
                 failed.stream().flatMap(one -> one.remedy().get().stream()).toList();
         return remedies.stream()
@@ -25,10 +25,10 @@ final class AutoFix {
                 .or(() -> remedies.stream().findFirst());
     }
 
-    static Optional<Remedy> allOf(List<Result> results) {
+    static Optional<Remedy> allOf(List<RuleResult> results) {
         List<Remedy.Steps> parts = new ArrayList<>();
-        for (Result result : results) {
-            if (result.status() == Result.Status.FAIL) {
+        for (RuleResult result : results) {
+            if (result.status() == RuleResult.Status.FAIL) {
                 Optional<Remedy> remedy = result.remedy().get();
                 if (!(remedy.orElse(null) instanceof Remedy.Steps steps)) {
                     return remedy;
@@ -37,7 +37,7 @@ final class AutoFix {
             }
         }
         return results.stream()
-                .filter(result -> result.status() == Result.Status.UNKNOWN)
+                .filter(result -> result.status() == RuleResult.Status.UNKNOWN)
                 .findFirst()
                 .<Remedy>map(unknown -> Remedy.refused(
                         "a fix cannot be verified while part of the check is unknown",

@@ -35,13 +35,13 @@ final class ClusterRules {
      * @param others the results of the members that are not evaluated, by name
      */
     static Verdict evaluate(List<Participant> members, Map<String, Verdict> others) {
-        List<Result> results = new ArrayList<>();
-        others.forEach((name, verdict) -> results.add(Result.of(
-                verdict instanceof Verdict.Unknown ? Result.Status.UNKNOWN : Result.Status.SKIP,
+        List<RuleResult> results = new ArrayList<>();
+        others.forEach((name, verdict) -> results.add(RuleResult.of(
+                verdict instanceof Verdict.Unknown ? RuleResult.Status.UNKNOWN : RuleResult.Status.SKIP,
                 name + ": " + verdict.because())));
         if (members.isEmpty()) {
-            Result result = Rule.Group.combine(false, results);
-            return result.status() == Result.Status.UNKNOWN
+            RuleResult result = CheckRule.Group.combine(false, results);
+            return result.status() == RuleResult.Status.UNKNOWN
                     ? new Verdict.Unknown(result.messages().getFirst())
                     : Verdict.skip(
                             others.values().iterator().next() instanceof Verdict.NotApplicable first
@@ -66,26 +66,26 @@ final class ClusterRules {
                     });
         }
         if (!compared.isEmpty() && members.size() == 1) {
-            Result alone = Rule.Group.combine(false, results);
-            return alone.status() == Result.Status.PASS
+            RuleResult alone = CheckRule.Group.combine(false, results);
+            return alone.status() == RuleResult.Status.PASS
                     ? Verdict.nothingToExamine(
                             "only %s was evaluated, so there is nothing to compare",
                             members.getFirst().name())
                     : members.getFirst().rules().verdict(alone);
         }
         compared.forEach((label, values) -> results.add(comparison(label, shown.getOrDefault(label, label), values)));
-        return members.getFirst().rules().verdict(Rule.Group.combine(false, results));
+        return members.getFirst().rules().verdict(CheckRule.Group.combine(false, results));
     }
 
-    private static Result named(Participant member) {
-        Result result = member.rules().require().evaluate(member.observer());
-        return new Result(
+    private static RuleResult named(Participant member) {
+        RuleResult result = member.rules().require().evaluate(member.observer());
+        return new RuleResult(
                 result.status(),
                 result.messages().stream()
                         .map(text -> member.name() + ": " + text)
                         .toList(),
                 result.faults().stream()
-                        .map(fault -> new Result.Fault(
+                        .map(fault -> new RuleResult.Fault(
                                 fault.expected(),
                                 fault.actual(),
                                 fault.ids().stream()
@@ -135,16 +135,16 @@ final class ClusterRules {
                             : item.name() + " ";
                     lines.add(name
                             + (attribute.equals(schema.main()) ? "" : attribute.words() + " ")
-                            + Trace.shown(attribute, text));
+                            + ValueTrace.shown(attribute, text));
                 }
             }
             return Reading.known(lines.isEmpty() ? "missing" : String.join(", ", lines));
         });
     }
 
-    private static Result comparison(String id, String label, Map<String, Reading<String>> values) {
+    private static RuleResult comparison(String id, String label, Map<String, Reading<String>> values) {
         Map<String, List<String>> membersByValue = new LinkedHashMap<>();
-        Result result = Result.PASS;
+        RuleResult result = RuleResult.PASS;
         for (Map.Entry<String, Reading<String>> member : values.entrySet()) {
             switch (member.getValue()) {
                 case Reading.Known<String>(var value) ->
@@ -152,8 +152,8 @@ final class ClusterRules {
                             .computeIfAbsent(value, key -> new ArrayList<>())
                             .add(member.getKey());
                 case Reading.Unknown<String>(var why) ->
-                    result = Result.of(
-                            Result.Status.UNKNOWN,
+                    result = RuleResult.of(
+                            RuleResult.Status.UNKNOWN,
                             "%s: %s could not be read: %s".formatted(member.getKey(), label, why));
             }
         }
@@ -166,10 +166,10 @@ final class ClusterRules {
         List<FaultId> ids = membersByValue.values().stream()
                 .map(group -> FaultId.of("differs", id, group))
                 .toList();
-        return new Result(
-                Result.Status.FAIL,
+        return new RuleResult(
+                RuleResult.Status.FAIL,
                 List.of(label + " differs between members: " + actual),
-                List.of(new Result.Fault(label + ": the same on all members", actual, ids, List.of())),
+                List.of(new RuleResult.Fault(label + ": the same on all members", actual, ids, List.of())),
                 Optional::empty);
     }
 }

@@ -162,7 +162,7 @@ public final class DataCheck {
     /** Returns printable lines with each requirement's result and the values that it read on a node. */
     public List<String> trace(Source node, Policy policy) {
         return probe(policy).read(node) instanceof Reading.Known<Reading<NodeView>>(Reading.Known<NodeView>(var view))
-                ? Trace.lines(view.rules(), view)
+                ? ValueTrace.lines(view.rules(), view)
                 : List.of();
     }
 

@@ -8,7 +8,7 @@ import holdfast.base.yaml.Value;
 import holdfast.base.yaml.Value.Mapping;
 import holdfast.base.yaml.Value.Scalar;
 import holdfast.base.yaml.Value.Sequence;
-import holdfast.model.fact.Patterns;
+import holdfast.model.fact.CheckPatterns;
 import holdfast.model.fact.ValueType;
 import holdfast.model.policy.PolicyVariables;
 import java.util.ArrayList;
@@ -156,7 +156,7 @@ final class Fields {
         return literal(value, key)
                 .filter(text -> !REFERENCE.matcher(text).matches() || hasSingleValues(value.where(), text))
                 .flatMap(text -> replaced(
-                        value.where(), text, REFERENCE.matcher(text).matches() ? part -> part : Patterns::quote));
+                        value.where(), text, REFERENCE.matcher(text).matches() ? part -> part : CheckPatterns::quote));
     }
 
     /** Like {@link #texts}, for names. A list inside a name is an error, because its joined items would match nothing. */

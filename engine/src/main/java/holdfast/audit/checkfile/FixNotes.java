@@ -36,8 +36,8 @@ final class FixNotes {
     }
 
     /** Returns the requirements that have no alternative. */
-    private static Stream<Requirement<?>> mandatory(Rule rule) {
-        if (rule instanceof Rule.Group group) {
+    private static Stream<Requirement<?>> mandatory(CheckRule rule) {
+        if (rule instanceof CheckRule.Group group) {
             return group.hasAlternatives()
                     ? Stream.empty()
                     : group.rules().stream().flatMap(FixNotes::mandatory);

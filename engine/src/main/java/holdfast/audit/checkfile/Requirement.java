@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Conditions on the items that one query finds. Every item must satisfy every condition. */
-final class Requirement<S> implements Rule {
+final class Requirement<S> implements CheckRule {
 
     /** Whether the items must exist. */
     enum Presence {
@@ -146,38 +146,39 @@ final class Requirement<S> implements Rule {
     }
 
     @Override
-    public Result evaluate(Observer observer) {
+    public RuleResult evaluate(Observer observer) {
         return switch (selected(observer)) {
             case Reading.Unknown<List<Observation>>(var why) ->
-                Result.of(Result.Status.UNKNOWN, MessageParts.unreadable(subject(), why));
+                RuleResult.of(RuleResult.Status.UNKNOWN, MessageParts.unreadable(subject(), why));
             case Reading.Known<List<Observation>>(var items) ->
-                evaluate(items, observer).showing(pass -> Evidence.add(pass, this, items));
+                evaluate(items, observer).showing(pass -> PassEvidence.add(pass, this, items));
         };
     }
 
-    private Result evaluate(List<Observation> items, Observer observer) {
+    private RuleResult evaluate(List<Observation> items, Observer observer) {
         if (terms.isNegated() && !items.isEmpty()) {
             return noneOf(items, observer);
         }
-        Result result = items.isEmpty() ? missing(observer) : present(items, observer);
+        RuleResult result = items.isEmpty() ? missing(observer) : present(items, observer);
         boolean isExplicit = terms.presence() == Presence.REQUIRED || terms.presence() == Presence.FORBIDDEN;
         return terms.isNegated() && isExplicit ? inverted(result) : result;
     }
 
-    private Result missing(Observer observer) {
+    private RuleResult missing(Observer observer) {
         if (terms.presence() == Presence.FORBIDDEN) {
-            return Result.PASS;
+            return RuleResult.PASS;
         }
         String message = terms.filter().isEmpty()
                 ? fact.describeMissing(query)
                 : "nothing was found for " + subject() + filterText(false);
         if (terms.presence() == Presence.PASS || terms.presence() == Presence.SKIP) {
-            return Result.of(terms.presence() == Presence.PASS ? Result.Status.PASS : Result.Status.SKIP, message);
+            return RuleResult.of(
+                    terms.presence() == Presence.PASS ? RuleResult.Status.PASS : RuleResult.Status.SKIP, message);
         }
         Set<String> attributes = new HashSet<>(Set.of(Deviation.EXISTS));
         Map<String, String> wanted = targets(terms.conditions(), Optional.empty(), attributes);
         wanted.put(Deviation.EXISTS, "true");
-        Result result = failure(
+        RuleResult result = failure(
                 List.of(message),
                 "missing",
                 List.of(FaultId.of("missing", fact.schema().name(), query.subject())),
@@ -189,8 +190,8 @@ final class Requirement<S> implements Rule {
     }
 
     /** The fix for a missing item would replace an item that exists but does not pass the filter. */
-    private Result excluded(Result missing) {
-        return new Result(
+    private RuleResult excluded(RuleResult missing) {
+        return new RuleResult(
                 missing.status(),
                 missing.messages(),
                 missing.faults(),
@@ -201,7 +202,7 @@ final class Requirement<S> implements Rule {
                                 "change %s manually, or move the conditions out of 'where'".formatted(subject()))));
     }
 
-    private Result present(List<Observation> items, Observer observer) {
+    private RuleResult present(List<Observation> items, Observer observer) {
         if (terms.presence() == Presence.FORBIDDEN) {
             return failure(
                     items.stream()
@@ -236,7 +237,7 @@ final class Requirement<S> implements Rule {
                 // "false" would not say what is false.
                 String shown = attribute.type() == ValueType.BOOLEAN
                         ? messages.getLast()
-                        : Trace.shown(attribute, violation.value());
+                        : ValueTrace.shown(attribute, violation.value());
                 actual = actual.isEmpty() ? quoted.orElse(shown) : actual;
             }
             if (!violations.isEmpty()) {
@@ -249,7 +250,9 @@ final class Requirement<S> implements Rule {
         if (!deviations.isEmpty()) {
             return failure(messages, actual, ids, deviations, observer);
         }
-        return unknown.isEmpty() ? Result.PASS : new Result(Result.Status.UNKNOWN, unknown, List.of(), Optional::empty);
+        return unknown.isEmpty()
+                ? RuleResult.PASS
+                : new RuleResult(RuleResult.Status.UNKNOWN, unknown, List.of(), Optional::empty);
     }
 
     /** Returns the conditions that an item must satisfy after {@code fix: auto}. */
@@ -315,40 +318,40 @@ final class Requirement<S> implements Rule {
         return wanted;
     }
 
-    private Result failure(
+    private RuleResult failure(
             List<String> messages, String actual, List<FaultId> ids, List<Deviation> deviations, Observer observer) {
         Optional<S> state = terms.isNegated() ? Optional.empty() : observer.state(this);
-        return new Result(
-                Result.Status.FAIL,
+        return new RuleResult(
+                RuleResult.Status.FAIL,
                 messages,
-                List.of(new Result.Fault(summary, actual, ids, fact.advice(query, deviations))),
+                List.of(new RuleResult.Fault(summary, actual, ids, fact.advice(query, deviations))),
                 () -> state.flatMap(known -> fact.fix(known, query, deviations)));
     }
 
     /** Under {@code not:}, no item may satisfy the conditions. One item that does not must not hide the others. */
-    private Result noneOf(List<Observation> items, Observer observer) {
-        Result outcome = Result.PASS;
+    private RuleResult noneOf(List<Observation> items, Observer observer) {
+        RuleResult outcome = RuleResult.PASS;
         for (Observation item : items) {
-            Result result = inverted(present(List.of(item), observer));
-            if (result.status() == Result.Status.FAIL) {
+            RuleResult result = inverted(present(List.of(item), observer));
+            if (result.status() == RuleResult.Status.FAIL) {
                 return result;
             }
-            outcome = outcome.status() == Result.Status.PASS ? result : outcome;
+            outcome = outcome.status() == RuleResult.Status.PASS ? result : outcome;
         }
         return outcome;
     }
 
-    private Result inverted(Result result) {
+    private RuleResult inverted(RuleResult result) {
         return switch (result.status()) {
-            case FAIL -> Result.PASS;
+            case FAIL -> RuleResult.PASS;
             case UNKNOWN, SKIP -> result;
             case PASS -> {
                 String found = summary.substring("not ".length());
                 FaultId id = FaultId.of("forbidden", fact.schema().name(), query.subject());
-                yield new Result(
-                        Result.Status.FAIL,
+                yield new RuleResult(
+                        RuleResult.Status.FAIL,
                         List.of("the node has a state that is not allowed: " + found),
-                        List.of(new Result.Fault(summary, found, List.of(id), List.of())),
+                        List.of(new RuleResult.Fault(summary, found, List.of(id), List.of())),
                         Optional::empty);
             }
         };

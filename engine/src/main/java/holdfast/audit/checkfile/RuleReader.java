@@ -46,19 +46,19 @@ final class RuleReader {
     }
 
     /** Returns the rules. They are incomplete if there are errors or unset variables. */
-    Rule.Group read(Value list, String key) {
+    CheckRule.Group read(Value list, String key) {
         return group(list, key, false, false);
     }
 
-    private Rule.Group group(Value list, String key, boolean isNegated, boolean isNested) {
-        return new Rule.Group(
+    private CheckRule.Group group(Value list, String key, boolean isNegated, boolean isNested) {
+        return new CheckRule.Group(
                 key.equals("any") != isNegated,
                 fields.items(list, key).stream()
                         .flatMap(item -> rule(item, isNegated, isNested).stream())
                         .toList());
     }
 
-    private Optional<Rule> rule(Value item, boolean isNegated, boolean isNested) {
+    private Optional<CheckRule> rule(Value item, boolean isNegated, boolean isNested) {
         Optional<String> failure = (item instanceof Mapping map ? map.get(FAILURE) : Optional.<Value>empty())
                 .flatMap(value -> fields.text(value, FAILURE));
         if (failure.isPresent() && (isNegated || failure.get().isBlank())) {
@@ -71,10 +71,11 @@ final class RuleReader {
         return withoutMessage(item, isNegated, isNested)
                 .map(rule -> failure.isEmpty()
                         ? rule
-                        : new Rule.Group(false, List.of(rule), failure.map(text -> Clean.line(text.strip(), 300))));
+                        : new CheckRule.Group(
+                                false, List.of(rule), failure.map(text -> Clean.line(text.strip(), 300))));
     }
 
-    private Optional<Rule> withoutMessage(Value item, boolean isNegated, boolean isNested) {
+    private Optional<CheckRule> withoutMessage(Value item, boolean isNegated, boolean isNested) {
         return fields.map(item, "a requirement").flatMap(map -> {
             Optional<String> group =
                     GROUPS.stream().filter(map.entries()::containsKey).findFirst();
@@ -139,7 +140,7 @@ final class RuleReader {
     }
 
     /** A list of subjects is short for one requirement for each, also under {@code not:}. */
-    private <S> Optional<Rule> requirements(Fact<S> fact, Mapping map, boolean isNegated, boolean isNested) {
+    private <S> Optional<CheckRule> requirements(Fact<S> fact, Mapping map, boolean isNegated, boolean isNested) {
         FactSchema schema = fact.schema();
         ConditionReader conditions = new ConditionReader(fact, fields);
         int before = fields.problems.size();
@@ -176,7 +177,7 @@ final class RuleReader {
             fact.compared().forEach(attribute -> attributes.add(attribute.name()));
         }
 
-        List<Rule> rules = new ArrayList<>();
+        List<CheckRule> rules = new ArrayList<>();
         Optional<List<String>> subjects = subjects(fact, map);
         for (String subject : subjects.orElse(List.of())) {
             Query query = new Query(subject, options, attributes);
@@ -199,7 +200,7 @@ final class RuleReader {
             return fields.error(
                     map.where(), "the list for '%s' is empty: give at least one item".formatted(schema.name()));
         }
-        return Optional.of(rules.size() == 1 ? rules.getFirst() : new Rule.Group(false, rules));
+        return Optional.of(rules.size() == 1 ? rules.getFirst() : new CheckRule.Group(false, rules));
     }
 
     private Requirement.Presence presence(Mapping map) {

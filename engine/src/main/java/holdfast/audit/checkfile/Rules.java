@@ -32,9 +32,9 @@ import java.util.stream.Stream;
 record Rules(
         String id,
         String title,
-        Optional<Rule.Group> when,
-        Rule.Group require,
-        Optional<Rule.Group> recognized,
+        Optional<CheckRule.Group> when,
+        CheckRule.Group require,
+        Optional<CheckRule.Group> recognized,
         Optional<Exemption> exception,
         boolean fixesAutomatically,
         Optional<Remedy.Steps> steps,
@@ -46,7 +46,7 @@ record Rules(
     private static final int SHOWN = 3;
 
     /** The value of {@code deviation:}. */
-    record Exemption(String reason, Rule.Group when) {
+    record Exemption(String reason, CheckRule.Group when) {
 
         static Optional<Exemption> read(Mapping map, Map<String, Fact<?>> facts, Fields fields) {
             fields.allowOnly(map, List.of("reason", "when"), "'deviation'");
@@ -62,12 +62,12 @@ record Rules(
         boolean comparesAll = check.get(RuleReader.SAME)
                 .flatMap(value -> fields.flag(value, RuleReader.SAME))
                 .orElse(false);
-        Optional<Rule.Group> when = check.get("applies_to")
+        Optional<CheckRule.Group> when = check.get("applies_to")
                 .flatMap(value -> value instanceof Mapping map ? map.get("when") : Optional.empty())
                 .map(list -> new RuleReader(facts, fields, false).read(list, "when"));
-        Rule.Group require = fields.required(check, "require")
+        CheckRule.Group require = fields.required(check, "require")
                 .map(list -> new RuleReader(facts, fields, comparesAll).read(list, "require"))
-                .orElse(new Rule.Group(false, List.of()));
+                .orElse(new CheckRule.Group(false, List.of()));
         Optional<Value> fix = check.get("fix");
         boolean isAuto = fix.stream()
                 .flatMap(value -> value instanceof Sequence list ? list.items().stream() : Stream.of(value))
@@ -105,7 +105,7 @@ record Rules(
     }
 
     /** The rules to read; none while a variable is unset. */
-    Stream<Rule.Group> groups() {
+    Stream<CheckRule.Group> groups() {
         return unset.isEmpty()
                 ? Stream.of(when, Optional.of(require), recognized, exception.map(Exemption::when))
                         .flatMap(Optional::stream)
@@ -113,7 +113,7 @@ record Rules(
     }
 
     Stream<Requirement<?>> requirements() {
-        return groups().flatMap(Rule::requirements);
+        return groups().flatMap(CheckRule::requirements);
     }
 
     /** Returns the result if the check does not apply, or if it is unknown whether it does. */
@@ -134,18 +134,18 @@ record Rules(
 
     /** Evaluates the requirements on a node that the check applies to. */
     Verdict evaluate(Observer observer) {
-        Result result = require.evaluate(observer);
-        if (result.status() == Result.Status.PASS && recognized.isPresent()) {
-            Result known = recognized.get().evaluate(observer);
-            if (known.status() != Result.Status.PASS) {
+        RuleResult result = require.evaluate(observer);
+        if (result.status() == RuleResult.Status.PASS && recognized.isPresent()) {
+            RuleResult known = recognized.get().evaluate(observer);
+            if (known.status() != RuleResult.Status.PASS) {
                 return Verdict.unknown(
                         "not recognized: %s; to accept that: holdfast waive %s", sentence(known.messages()), id);
             }
         }
-        if (result.status() != Result.Status.FAIL || exception.isEmpty()) {
+        if (result.status() != RuleResult.Status.FAIL || exception.isEmpty()) {
             return verdict(result);
         }
-        Result needed = exception.get().when().evaluate(observer);
+        RuleResult needed = exception.get().when().evaluate(observer);
         return switch (needed.status()) {
             case PASS ->
                 Verdict.skip(
@@ -155,7 +155,7 @@ record Rules(
         };
     }
 
-    Verdict verdict(Result result) {
+    Verdict verdict(RuleResult result) {
         return switch (result.status()) {
             case PASS ->
                 result.evidence()
@@ -169,9 +169,9 @@ record Rules(
         };
     }
 
-    private Verdict failure(Result result) {
+    private Verdict failure(RuleResult result) {
         List<String> messages = result.messages().stream().distinct().toList();
-        Result.Fault first = result.faults().getFirst();
+        RuleResult.Fault first = result.faults().getFirst();
         // A command or file can affect logins in ways that its text does not show, so every fix is guarded.
         Optional<Remedy> remedy = (fixesAutomatically
                         ? result.remedy().get().map(this::withExplicitSteps)
@@ -217,7 +217,7 @@ record Rules(
         return noted;
     }
 
-    private static Verdict unknown(Result result) {
+    private static Verdict unknown(RuleResult result) {
         List<String> messages = result.messages().stream().distinct().toList();
         String because = sentence(messages);
         // The result of a rule is only text, which can have the command that reloads a service.

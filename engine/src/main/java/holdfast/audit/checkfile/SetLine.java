@@ -1,6 +1,6 @@
 package holdfast.audit.checkfile;
 
-import holdfast.model.fact.Patterns;
+import holdfast.model.fact.CheckPatterns;
 import holdfast.model.fact.linux.FileWrites;
 import holdfast.remote.remedy.Edit;
 import holdfast.remote.remedy.EditException;
@@ -35,7 +35,7 @@ record SetLine(String line, Optional<String> replaces, String mode, boolean isMo
             lines.removeLast();
         }
         Predicate<String> isReplaced =
-                replaces.map(Patterns::finder).orElse(other -> false).or(line::equals);
+                replaces.map(CheckPatterns::finder).orElse(other -> false).or(line::equals);
         List<String> edited = new ArrayList<>();
         boolean isSet = false;
         for (String old : lines) {

@@ -5,7 +5,7 @@ import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
 import holdfast.base.yaml.Value;
 import holdfast.base.yaml.Value.Mapping;
-import holdfast.model.fact.Patterns;
+import holdfast.model.fact.CheckPatterns;
 import holdfast.model.fact.ValueType;
 import holdfast.model.fact.linux.FileWrites;
 import holdfast.model.fact.linux.ReplaceContent;
@@ -199,7 +199,7 @@ final class StepReader {
         Optional<String> replaces = map.get("replaces")
                 .flatMap(pattern -> fields.pattern(pattern, "replaces").flatMap(text -> {
                     try {
-                        return Patterns.finder(text).test("")
+                        return CheckPatterns.finder(text).test("")
                                 ? fields.error(
                                         pattern.where(), "this pattern matches an empty line: make it more specific")
                                 : Optional.of(text);

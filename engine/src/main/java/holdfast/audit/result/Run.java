@@ -2,7 +2,7 @@ package holdfast.audit.result;
 
 import holdfast.audit.check.Severity;
 import holdfast.base.problem.ExitCode;
-import holdfast.inventory.discovery.Comparison;
+import holdfast.inventory.discovery.InventoryComparison;
 import holdfast.model.policy.PolicySummary;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -36,7 +36,7 @@ public record Run(
         List<NodeResult> nodes,
         List<ClusterResult> clusters,
         List<WaiverReview> waivers,
-        Optional<Comparison> discovery) {
+        Optional<InventoryComparison> discovery) {
 
     /** Creates a run without waivers or discovery results. */
     public Run(
@@ -67,7 +67,7 @@ public record Run(
     }
 
     /** Returns a copy with these discovery results. */
-    public Run withDiscovery(Comparison found) {
+    public Run withDiscovery(InventoryComparison found) {
         return new Run(
                 id, command, startedAt, finishedAt, context, checks, nodes, clusters, waivers, Optional.of(found));
     }
@@ -197,7 +197,7 @@ public record Run(
         boolean failed = findings()
                 .anyMatch(finding -> finding.status() == Finding.Status.FAIL
                         && (finding.severity().compareTo(failOn) >= 0 || finding.waiverExpired()));
-        return failed || discovery.filter(Comparison::differs).isPresent() ? ExitCode.NEGATIVE : ExitCode.OK;
+        return failed || discovery.filter(InventoryComparison::differs).isPresent() ? ExitCode.NEGATIVE : ExitCode.OK;
     }
 
     /**
@@ -209,7 +209,9 @@ public record Run(
                 ? ExitCode.INCOMPLETE
                 : drifted
                                 || findings().anyMatch(Finding::waiverExpired)
-                                || discovery.filter(Comparison::differs).isPresent()
+                                || discovery
+                                        .filter(InventoryComparison::differs)
+                                        .isPresent()
                         ? ExitCode.NEGATIVE
                         : ExitCode.OK;
     }

@@ -4,7 +4,7 @@ import holdfast.audit.check.Severity;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Digests;
 import holdfast.base.text.Plural;
-import holdfast.inventory.discovery.Comparison;
+import holdfast.inventory.discovery.InventoryComparison;
 import holdfast.model.policy.PolicySummary;
 import holdfast.model.policy.Waiver;
 import holdfast.model.proxmox.NodeFacts;
@@ -400,7 +400,7 @@ public record ShardMerge(Run run, List<String> split) {
     }
 
     private static Run discovery(Run run, List<Run> parts) {
-        List<Comparison> found =
+        List<InventoryComparison> found =
                 parts.stream().flatMap(part -> part.discovery().stream()).toList();
         if (found.isEmpty()) {
             return run;
@@ -410,15 +410,17 @@ public record ShardMerge(Run run, List<String> split) {
                 .flatMap(node -> node.facts().map(NodeFacts::hostname).stream()
                         .map(name -> List.of(node.cluster().orElse(""), name)))
                 .collect(Collectors.toSet());
-        return run.withDiscovery(new Comparison(
+        return run.withDiscovery(new InventoryComparison(
                 run.clusters().size(),
                 once(
                         found.stream()
                                 .flatMap(one -> one.missing().stream())
                                 .filter(one -> !present.contains(List.of(one.cluster(), one.member()))),
                         one -> List.of(one.cluster(), one.clusterId(), one.member())),
-                once(found.stream().flatMap(one -> one.notInCluster().stream()), Comparison.NotInCluster::host),
-                once(found.stream().flatMap(one -> one.unknown().stream()), Comparison.Unknown::host)));
+                once(
+                        found.stream().flatMap(one -> one.notInCluster().stream()),
+                        InventoryComparison.NotInCluster::host),
+                once(found.stream().flatMap(one -> one.unknown().stream()), InventoryComparison.Unknown::host)));
     }
 
     private static <T> List<T> once(Stream<T> all, Function<T, Object> keyOf) {

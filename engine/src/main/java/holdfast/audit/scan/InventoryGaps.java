@@ -3,7 +3,7 @@ package holdfast.audit.scan;
 import holdfast.audit.check.InventoryGap;
 import holdfast.audit.result.ClusterResult;
 import holdfast.inventory.Host;
-import holdfast.inventory.discovery.Comparison;
+import holdfast.inventory.discovery.InventoryComparison;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -19,28 +19,28 @@ import java.util.stream.Stream;
 public final class InventoryGaps {
 
     private final Map<String, Host> hosts = new LinkedHashMap<>();
-    private final Map<String, Comparison.Candidate> candidates = new HashMap<>();
+    private final Map<String, InventoryComparison.Candidate> candidates = new HashMap<>();
     private final List<ClusterResult> clusters;
-    private final Comparison comparison;
+    private final InventoryComparison comparison;
     private final Set<String> listed;
     private final List<Host> unidentified;
 
     public InventoryGaps(List<Host> inventory, Scan.Result result) {
-        List<Comparison.Candidate> all = Candidates.of(inventory, result);
+        List<InventoryComparison.Candidate> all = Candidates.of(inventory, result);
         inventory.forEach(host -> hosts.put(host.name(), host));
         all.forEach(candidate -> candidates.put(candidate.name(), candidate));
         clusters = result.clusters();
-        comparison = Comparison.of(all);
+        comparison = InventoryComparison.of(all);
         listed = listed(inventory.stream());
         unidentified = inventory.stream()
-                .filter(host -> status(host) instanceof Comparison.Unreachable && !isIdentified(host))
+                .filter(host -> status(host) instanceof InventoryComparison.Unreachable && !isIdentified(host))
                 .toList();
     }
 
     public InventoryGap of(ClusterResult cluster) {
         List<String> missing = comparison.missing().stream()
                 .filter(member -> member.reportedBy().stream().anyMatch(cluster.members()::contains))
-                .map(Comparison.NotInInventory::member)
+                .map(InventoryComparison.NotInInventory::member)
                 .toList();
         List<InventoryGap.Former> former = comparison.notInCluster().stream()
                 .filter(found -> hasLeft(found, cluster, !missing.isEmpty()))
@@ -54,7 +54,7 @@ public final class InventoryGaps {
                 former,
                 missing.isEmpty()
                         ? List.of()
-                        : names(host -> status(host) instanceof Comparison.NotSelected
+                        : names(host -> status(host) instanceof InventoryComparison.NotSelected
                                 && (groups.contains(host.groups().getLast())
                                         || host.groups().stream().skip(1).anyMatch(groups::contains))
                                 && host.ringAddresses().isEmpty()
@@ -69,8 +69,8 @@ public final class InventoryGaps {
     public List<String> unasked(ClusterResult cluster) {
         Set<String> groups = groups(cluster);
         Set<String> own = listed(cluster.members().stream().map(this::host));
-        return names(host -> (status(host) instanceof Comparison.NotSelected
-                        || status(host) instanceof Comparison.Unclear)
+        return names(host -> (status(host) instanceof InventoryComparison.NotSelected
+                        || status(host) instanceof InventoryComparison.Unclear)
                 && groups.contains(host.groups().getLast())
                 && Stream.concat(Stream.of(host.shortName()), addresses(host)).anyMatch(own::contains));
     }
@@ -88,7 +88,7 @@ public final class InventoryGaps {
         return Objects.requireNonNull(hosts.get(name));
     }
 
-    private Comparison.MembershipStatus status(Host host) {
+    private InventoryComparison.MembershipStatus status(Host host) {
         return Objects.requireNonNull(candidates.get(host.name())).status();
     }
 
@@ -97,9 +97,9 @@ public final class InventoryGaps {
     }
 
     /** Groups may hold several clusters and other machines, so only the cluster's own group says what is expected. */
-    private boolean hasLeft(Comparison.NotInCluster found, ClusterResult cluster, boolean lacksHost) {
+    private boolean hasLeft(InventoryComparison.NotInCluster found, ClusterResult cluster, boolean lacksHost) {
         Host host = host(found.host());
-        if (found.reason() == Comparison.Reason.REMOVED) {
+        if (found.reason() == InventoryComparison.Reason.REMOVED) {
             return cluster.members().contains(found.host());
         }
         String name = cluster.name().replaceAll("\\W", "_");
@@ -108,14 +108,14 @@ public final class InventoryGaps {
                 && groups(cluster).contains(host.groups().getLast())
                 && Stream.of(name, "cluster_" + name, name + "_cluster").anyMatch(host.groups()::contains);
         return isExpected
-                && (found.reason() != Comparison.Reason.UNLISTED
+                && (found.reason() != InventoryComparison.Reason.UNLISTED
                         || (addresses(host).noneMatch(listed::contains)
                                 && !(lacksHost && host.ringAddresses().isEmpty())));
     }
 
-    private boolean isRemovable(Comparison.NotInCluster found) {
-        return found.reason() == Comparison.Reason.REMOVED
-                || (found.reason() != Comparison.Reason.OTHER_CLUSTER
+    private boolean isRemovable(InventoryComparison.NotInCluster found) {
+        return found.reason() == InventoryComparison.Reason.REMOVED
+                || (found.reason() != InventoryComparison.Reason.OTHER_CLUSTER
                         && !host(found.host()).ringAddresses().isEmpty());
     }
 
@@ -134,7 +134,7 @@ public final class InventoryGaps {
     private Set<String> listed(Stream<Host> reporters) {
         Set<String> all = new HashSet<>();
         reporters.forEach(host -> {
-            if (status(host) instanceof Comparison.Inside inside) {
+            if (status(host) instanceof InventoryComparison.Inside inside) {
                 all.addAll(inside.members().keySet());
                 inside.members().values().forEach(all::addAll);
             }

@@ -1,11 +1,11 @@
 package holdfast.base.template;
 
 import holdfast.base.text.AlgorithmSetting;
-import holdfast.base.text.CalendarEvent;
 import holdfast.base.text.Labelled;
 import holdfast.base.text.MatchCriteria;
 import holdfast.base.text.Pem;
 import holdfast.base.text.Printable;
+import holdfast.base.text.SystemdCalendar;
 import holdfast.base.text.UnitArgument;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -72,7 +72,7 @@ final class TemplateValues {
             case MatchCriteria criteria -> criteria.text();
             case Pem pem -> pem.text();
             case Printable printable -> word(template, model, component, printable.text());
-            case CalendarEvent event -> event(template, model, component, event.text());
+            case SystemdCalendar event -> event(template, model, component, event.text());
             case UnitArgument argument -> argument(template, model, component, argument.text());
             case List<?> list ->
                 list.stream()

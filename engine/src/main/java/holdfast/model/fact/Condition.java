@@ -43,7 +43,7 @@ public final class Condition {
         this.attribute = attribute;
         this.matcher = matcher;
         this.values = List.copyOf(values);
-        pattern = matcher.takesPattern() ? Patterns.compile(values.getFirst()) : null;
+        pattern = matcher.takesPattern() ? CheckPatterns.compile(values.getFirst()) : null;
         if ((matcher == Matcher.AT_LEAST || matcher == Matcher.AT_MOST)
                 && attribute.type().atMost(values.getFirst(), values.getFirst()).isEmpty()) {
             throw new IllegalArgumentException(

@@ -55,11 +55,11 @@ sealed interface Action {
      * @param ports the possible new ports; empty if the port is kept
      * @param redirect whether the new address is that of the incoming interface
      */
-    record Translate(Optional<AddressSet> addresses, Optional<Condition.Ports> ports, boolean redirect)
+    record Translate(Optional<AddressSet> addresses, Optional<RuleCondition.Ports> ports, boolean redirect)
             implements Action {
 
         static Translate unknown(boolean ipv6) {
-            return new Translate(Optional.of(AddressSet.all(ipv6)), Optional.of(Condition.Ports.ALL), false);
+            return new Translate(Optional.of(AddressSet.all(ipv6)), Optional.of(RuleCondition.Ports.ALL), false);
         }
     }
 

@@ -104,7 +104,7 @@ public final class BridgedPaths {
                 .flatMap(rules -> rules.reachable(stage -> stage != Stage.INPUT).stream())
                 .flatMap(rule -> rule.conditions().stream())
                 .flatMap(condition ->
-                        condition instanceof Condition.Destinations some ? Stream.of(some.where()) : Stream.empty())
+                        condition instanceof RuleCondition.Destinations some ? Stream.of(some.where()) : Stream.empty())
                 .distinct()
                 .toList();
     }
@@ -151,7 +151,7 @@ public final class BridgedPaths {
                         .flatMap(rules -> rules.translations().stream())
                         .filter(nat -> nat.conditions().stream()
                                 .noneMatch(condition ->
-                                        condition instanceof Condition.Link link && !link.matches(bridge.name())))
+                                        condition instanceof RuleCondition.Link link && !link.matches(bridge.name())))
                         .flatMap(nat -> nat.target().addresses().flatMap(AddressSet::first).stream())
                         .anyMatch(to -> !interfaces.isOwn(to)
                                 && (bridge.isFirewallBridge()
@@ -167,7 +167,7 @@ public final class BridgedPaths {
                         base -> base.rules().chain(base.hook().chain()).stream().limit(1))
                 .allMatch(rule -> rule.action() instanceof Action.Accept
                         && rule.conditions().stream()
-                                .allMatch(condition -> condition instanceof Condition.Link link
+                                .allMatch(condition -> condition instanceof RuleCondition.Link link
                                         && !link.outgoing()
                                         && link.matches(bridge.name())));
     }
@@ -178,14 +178,16 @@ public final class BridgedPaths {
         Endpoint to = new Endpoint(address("192.0.2.1"), FirewallPreview.CLIENT_PORT);
         return preview.netfilter(false, packets, List.of(preview.closedToGuests(packets)))
                 .evaluate(
-                        new Connection(to.address(), to.port(), bridge.name()), new Goal(to, packet -> true), to.port())
+                        new ConnectionAttempt(to.address(), to.port(), bridge.name()),
+                        new Goal(to, packet -> true),
+                        to.port())
                 .in()
                 .isMajority();
     }
 
     /** Hundreds of firewall bridges can be connected in the same way. */
     private Collection<Bridge> distinct(List<Bridge> bridges) {
-        List<Condition.Link> links = netfilter.linkConditions().distinct().toList();
+        List<RuleCondition.Link> links = netfilter.linkConditions().distinct().toList();
         Map<List<Object>, Bridge> first = new LinkedHashMap<>();
         bridges.forEach(bridge -> first.putIfAbsent(
                 List.of(
@@ -240,7 +242,7 @@ public final class BridgedPaths {
         return netfilter.translations().stream()
                 .flatMap(nat -> nat.conditions().stream())
                 .flatMap(condition ->
-                        condition instanceof Condition.Destinations some ? Stream.of(some.where()) : Stream.empty())
+                        condition instanceof RuleCondition.Destinations some ? Stream.of(some.where()) : Stream.empty())
                 .filter(AddressSet::isSingle)
                 .reduce(AddressSet.none(ipv6), AddressSet::or);
     }
@@ -251,8 +253,8 @@ public final class BridgedPaths {
      * @param needed the sources that guests cannot do without
      */
     private void sweep(Bridge bridge, InetAddress to, AddressSet sources, AddressSet needed) {
-        for (int port = 1; port <= Condition.Ports.ALL.to() && !preview.isExhausted(); port++) {
-            Connection connection = new Connection(to, port, bridge.name());
+        for (int port = 1; port <= RuleCondition.Ports.ALL.to() && !preview.isExhausted(); port++) {
+            ConnectionAttempt connection = new ConnectionAttempt(to, port, bridge.name());
             Endpoint wanted = new Endpoint(to, port);
             Goal goal = new Goal(
                     wanted,
@@ -266,14 +268,15 @@ public final class BridgedPaths {
                 AddressSet lost = sources.minus(result.in());
                 if (!lost.isEmpty()) {
                     chains.removeLast();
-                    report(bridge, base, result.of(lost), needed, new Condition.Ports(port, matching.lastPort()));
+                    report(bridge, base, result.of(lost), needed, new RuleCondition.Ports(port, matching.lastPort()));
                 }
             }
             port = matching.lastPort();
         }
     }
 
-    private void report(Bridge bridge, BaseChain base, Reachability result, AddressSet needed, Condition.Ports ports) {
+    private void report(
+            Bridge bridge, BaseChain base, Reachability result, AddressSet needed, RuleCondition.Ports ports) {
         PacketKind packets = netfilter.packets();
         boolean hasPorts =
                 packets.protocol() == PacketKind.TCP.protocol() || packets.protocol() == PacketKind.UDP.protocol();
@@ -350,11 +353,11 @@ public final class BridgedPaths {
                 .toList());
         for (AddressSet destinations : classes(targets.minus(AddressSet.of(ipv6, NO_HOSTS)))) {
             InetAddress to = destinations.first().orElseThrow();
-            for (int port = 1; port <= Condition.Ports.ALL.to() && !preview.isExhausted(); port++) {
-                int last = Condition.Ports.ALL.to();
+            for (int port = 1; port <= RuleCondition.Ports.ALL.to() && !preview.isExhausted(); port++) {
+                int last = RuleCondition.Ports.ALL.to();
                 List<Optional<String>> rules = new ArrayList<>();
                 for (String arrival : List.of(link, bridge.name())) {
-                    Connection connection = new Connection(to, port, arrival);
+                    ConnectionAttempt connection = new ConnectionAttempt(to, port, arrival);
                     Matching matching = new Matching(nat, connection, FirewallPreview.CLIENT_PORT, false);
                     // On the bridge, only destination NAT can apply instead.
                     Goal goal = new Goal(new Endpoint(to, port), packet -> arrival.equals(link));
@@ -385,7 +388,7 @@ public final class BridgedPaths {
                 .anyMatch(rule -> rule.texts().getFirst().text().matches(".*(-j CT .*--zone|ct zone).*")
                         && rule.conditions().stream()
                                 .anyMatch(condition ->
-                                        condition instanceof Condition.Link link && link.matches(bridge.name())));
+                                        condition instanceof RuleCondition.Link link && link.matches(bridge.name())));
     }
 
     /** Divides addresses into the classes that the rules treat alike as destinations. */

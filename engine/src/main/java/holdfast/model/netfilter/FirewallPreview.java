@@ -93,7 +93,7 @@ public final class FirewallPreview {
                                 .map(Shell::quote)
                                 .collect(Collectors.joining(" ")),
                         Perl.command(script("paths.pl")),
-                        Observation.QUERY,
+                        TrafficObservation.QUERY,
                         Perl.command(KernelRules.SCRIPT));
     }
 

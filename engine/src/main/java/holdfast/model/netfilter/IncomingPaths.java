@@ -77,10 +77,10 @@ public final class IncomingPaths {
                     .rules()
                     .filter(one -> one.action() instanceof Action.Untrack)
                     .toList()) {
-                int server = IntStream.rangeClosed(1, Condition.Ports.ALL.to())
+                int server = IntStream.rangeClosed(1, RuleCondition.Ports.ALL.to())
                         .filter(port -> rule.conditions().stream()
-                                .noneMatch(condition -> condition instanceof Condition.Port tested
-                                        && tested.side() == Condition.Side.SOURCE
+                                .noneMatch(condition -> condition instanceof RuleCondition.Port tested
+                                        && tested.side() == RuleCondition.Side.SOURCE
                                         && !tested.matches(port)))
                         .findFirst()
                         .orElse(1);
@@ -90,7 +90,8 @@ public final class IncomingPaths {
                         .forEach((link, behind) -> interfaces.own(link, ipv6).stream()
                                 .limit(1)
                                 .forEach(own -> {
-                                    Connection reply = new Connection(own, FirewallPreview.CLIENT_PORT, link);
+                                    ConnectionAttempt reply =
+                                            new ConnectionAttempt(own, FirewallPreview.CLIENT_PORT, link);
                                     Goal goal = new Goal(
                                             new Endpoint(own, reply.port()),
                                             packet -> !packet.isForwarded()
@@ -140,7 +141,7 @@ public final class IncomingPaths {
             sources.entrySet().stream()
                     .map(link -> compare(
                             rules,
-                            new Connection(to, port, link.getKey()),
+                            new ConnectionAttempt(to, port, link.getKey()),
                             goal,
                             link.getValue().and(scope)))
                     .reduce(Loss::or)
@@ -165,7 +166,7 @@ public final class IncomingPaths {
     }
 
     /** Returns the result for one connection, wherever NAT takes it. */
-    public Loss compare(PacketKind packets, Connection connection, AddressSet sources) {
+    public Loss compare(PacketKind packets, ConnectionAttempt connection, AddressSet sources) {
         return compare(
                 rules(sources.isIpv6(), packets),
                 connection,
@@ -173,7 +174,7 @@ public final class IncomingPaths {
                 sources);
     }
 
-    private static Loss compare(Rules rules, Connection connection, Goal goal, AddressSet sources) {
+    private static Loss compare(Rules rules, ConnectionAttempt connection, Goal goal, AddressSet sources) {
         boolean udp = rules.after().packets().protocol() == PacketKind.UDP.protocol();
         boolean fixed = udp && SOURCE_PORTS.containsKey(connection.port());
         int sourcePort = udp
@@ -197,7 +198,8 @@ public final class IncomingPaths {
             // Another program's unrecognized rule does the same as before, so only the new chains can end a path.
             doubtful = doubtful.minus(rules.planned()
                     .evaluate(
-                            new Connection(connection.to(), goal.endpoint().port(), connection.arrival()),
+                            new ConnectionAttempt(
+                                    connection.to(), goal.endpoint().port(), connection.arrival()),
                             new Goal(goal.endpoint(), packet -> true),
                             sourcePort)
                     .in());
@@ -215,7 +217,7 @@ public final class IncomingPaths {
                     ipv6, packets, preview.before(ipv6, packets).values());
             Netfilter after = preview.netfilter(
                     ipv6, packets, preview.after(ipv6, packets).values());
-            List<Condition.Link> tested = Stream.concat(before.linkConditions(), after.linkConditions())
+            List<RuleCondition.Link> tested = Stream.concat(before.linkConditions(), after.linkConditions())
                     .distinct()
                     .toList();
             Map<List<Object>, String> first = new HashMap<>();

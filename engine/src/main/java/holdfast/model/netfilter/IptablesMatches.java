@@ -1,14 +1,14 @@
 package holdfast.model.netfilter;
 
-import static holdfast.model.netfilter.Condition.UNRECOGNIZED;
-import static holdfast.model.netfilter.Condition.always;
-import static holdfast.model.netfilter.Condition.usually;
+import static holdfast.model.netfilter.RuleCondition.UNRECOGNIZED;
+import static holdfast.model.netfilter.RuleCondition.always;
+import static holdfast.model.netfilter.RuleCondition.usually;
 
 import holdfast.base.text.Cidr;
-import holdfast.model.netfilter.Condition.Ports;
-import holdfast.model.netfilter.Condition.Side;
 import holdfast.model.netfilter.Packet.Marks;
 import holdfast.model.netfilter.Packet.Tracking;
+import holdfast.model.netfilter.RuleCondition.Ports;
+import holdfast.model.netfilter.RuleCondition.Side;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -80,8 +80,8 @@ record IptablesMatches(boolean ipv6, PacketKind packets, IpSets sets, Set<String
      *
      * @param words the part of the rule between its chain and its target
      */
-    List<Condition> parse(List<String> words) {
-        List<Condition> conditions = new ArrayList<>();
+    List<RuleCondition> parse(List<String> words) {
+        List<RuleCondition> conditions = new ArrayList<>();
         List<Option> options = new ArrayList<>();
         String module = "";
         for (Option option : options(words)) {
@@ -115,22 +115,22 @@ record IptablesMatches(boolean ipv6, PacketKind packets, IpSets sets, Set<String
         return options;
     }
 
-    private Condition basic(Option option) {
+    private RuleCondition basic(Option option) {
         boolean not = option.not();
         if (option.values().size() != (option.name().equals("-f") ? 0 : 1)) {
             return UNRECOGNIZED;
         }
         return switch (option.name()) {
-            case "-s" -> addresses(option, Condition.Sources::new);
-            case "-d" -> addresses(option, where -> new Condition.Destinations(where, false));
-            case "-i", "-o" -> new Condition.Link(option.name().equals("-o"), option.values(), not);
+            case "-s" -> addresses(option, RuleCondition.Sources::new);
+            case "-d" -> addresses(option, where -> new RuleCondition.Destinations(where, false));
+            case "-i", "-o" -> new RuleCondition.Link(option.name().equals("-o"), option.values(), not);
             case "-p" ->
                 Set.of("all", "0").contains(option.value()) ? always(!not) : packets.isIn(option.values(), not);
             default -> always(not);
         };
     }
 
-    private List<Condition> module(String module, List<Option> options) {
+    private List<RuleCondition> module(String module, List<Option> options) {
         if (HEADERS.contains(module)) {
             return List.of(usually(false));
         }
@@ -144,16 +144,16 @@ record IptablesMatches(boolean ipv6, PacketKind packets, IpSets sets, Set<String
         }
         // The source of a bridged packet need not be routed to that bridge.
         if (SELECTIVE.contains(module) || (module.equals("rpfilter") && packets.bridged())) {
-            return List.of(Condition.UNDECIDED);
+            return List.of(RuleCondition.UNDECIDED);
         }
-        List<Condition> conditions = new ArrayList<>();
+        List<RuleCondition> conditions = new ArrayList<>();
         for (Option option : options) {
             if (option.values().size() > 1
                     || !PARAMETER.matcher(module + " " + option.name()).matches()) {
                 conditions.add(condition(module, option));
             }
             if (option.name().startsWith("--ctorig")) {
-                conditions.add(Condition.TRACKED);
+                conditions.add(RuleCondition.TRACKED);
             }
         }
         return conditions.contains(UNRECOGNIZED)
@@ -162,20 +162,20 @@ record IptablesMatches(boolean ipv6, PacketKind packets, IpSets sets, Set<String
                 : conditions;
     }
 
-    private Condition condition(String module, Option option) {
+    private RuleCondition condition(String module, Option option) {
         boolean not = option.not();
         String value = option.value();
         return switch ((PORTS.contains(module) ? "port" : module) + " " + option.name()) {
             case "port --dport", "multiport --dports" -> ports(Side.DESTINATION, option);
             case "port --sport", "multiport --sports" -> ports(Side.SOURCE, option);
             case "conntrack --ctorigdstport" -> ports(Side.ORIGINAL, option);
-            case "conntrack --ctorigdst" -> addresses(option, where -> new Condition.Destinations(where, true));
-            case "conntrack --ctorigsrc", "iprange --src-range" -> addresses(option, Condition.Sources::new);
-            case "iprange --dst-range" -> addresses(option, where -> new Condition.Destinations(where, false));
+            case "conntrack --ctorigdst" -> addresses(option, where -> new RuleCondition.Destinations(where, true));
+            case "conntrack --ctorigsrc", "iprange --src-range" -> addresses(option, RuleCondition.Sources::new);
+            case "iprange --dst-range" -> addresses(option, where -> new RuleCondition.Destinations(where, false));
             case "conntrack --ctstate", "state --state" -> state(option);
             case "conntrack --ctproto" -> packets.isIn(option.values(), not);
             case "conntrack --ctdir" ->
-                value.equals("ORIGINAL") ? Condition.TRACKED : value.equals("REPLY") ? always(false) : UNRECOGNIZED;
+                value.equals("ORIGINAL") ? RuleCondition.TRACKED : value.equals("REPLY") ? always(false) : UNRECOGNIZED;
             case "port --syn" -> always(!not);
             case "port --tcp-flags" -> flags(option);
             case "port --tcp-option" -> usually(value.matches("[12348]") != not);
@@ -208,13 +208,13 @@ record IptablesMatches(boolean ipv6, PacketKind packets, IpSets sets, Set<String
                 .map(networks -> AddressSet.of(ipv6, networks));
     }
 
-    private Condition addresses(Option option, Function<AddressSet, Condition> condition) {
+    private RuleCondition addresses(Option option, Function<AddressSet, RuleCondition> condition) {
         return addresses(option.value())
                 .map(set -> condition.apply(set.complement(option.not())))
                 .orElse(UNRECOGNIZED);
     }
 
-    private Condition set(Option option) {
+    private RuleCondition set(Option option) {
         if (option.values().size() != 2
                 || !DIRECTIONS.matcher(option.values().get(1)).matches()) {
             return UNRECOGNIZED;
@@ -224,11 +224,14 @@ record IptablesMatches(boolean ipv6, PacketKind packets, IpSets sets, Set<String
         AddressSet members = sets.addresses().get(name);
         if (members == null) {
             Double share = sets.large().get(name);
-            return share != null && source ? new Condition.LargeSet(name, share, option.not()) : Condition.UNDECIDED;
+            return share != null && source
+                    ? new RuleCondition.LargeSet(name, share, option.not())
+                    : RuleCondition.UNDECIDED;
         }
         AddressSet matching = members.inFamily(ipv6).complement(option.not());
-        Condition now = source ? new Condition.Sources(matching) : new Condition.Destinations(matching, false);
-        return filled.contains(name) ? new Condition.Adjustable(now, !option.not()) : now;
+        RuleCondition now =
+                source ? new RuleCondition.Sources(matching) : new RuleCondition.Destinations(matching, false);
+        return filled.contains(name) ? new RuleCondition.Adjustable(now, !option.not()) : now;
     }
 
     static Optional<Ports> range(String text) {
@@ -240,17 +243,17 @@ record IptablesMatches(boolean ipv6, PacketKind packets, IpSets sets, Set<String
                 : Optional.empty();
     }
 
-    private static Condition ports(Side side, Option option) {
+    private static RuleCondition ports(Side side, Option option) {
         List<Optional<Ports>> ranges = Stream.of(option.value().split(",", -1))
                 .map(IptablesMatches::range)
                 .toList();
         return ranges.contains(Optional.<Ports>empty())
                 ? UNRECOGNIZED
-                : new Condition.Port(
+                : new RuleCondition.Port(
                         side, ranges.stream().flatMap(Optional::stream).toList(), option.not());
     }
 
-    private static Condition state(Option option) {
+    private static RuleCondition state(Option option) {
         Set<Tracking> named = new HashSet<>();
         for (String word : option.value().split(",", -1)) {
             Set<Tracking> states = STATES.get(word);
@@ -259,10 +262,10 @@ record IptablesMatches(boolean ipv6, PacketKind packets, IpSets sets, Set<String
             }
             named.addAll(states);
         }
-        return Condition.State.of(state -> named.contains(state) != option.not());
+        return RuleCondition.State.of(state -> named.contains(state) != option.not());
     }
 
-    private Condition addressType(Option option) {
+    private RuleCondition addressType(Option option) {
         List<String> types = List.of(option.value().split(",", -1));
         if (!ADDRESS_TYPES.containsAll(types)) {
             return UNRECOGNIZED;
@@ -272,11 +275,11 @@ record IptablesMatches(boolean ipv6, PacketKind packets, IpSets sets, Set<String
         }
         boolean remote = types.contains("UNICAST") != option.not();
         boolean local = types.contains("LOCAL") != option.not();
-        return option.name().equals("--src-type") || local == remote ? always(remote) : new Condition.Local(remote);
+        return option.name().equals("--src-type") || local == remote ? always(remote) : new RuleCondition.Local(remote);
     }
 
     /** The first packet of a connection has only SYN set. */
-    private static Condition flags(Option option) {
+    private static RuleCondition flags(Option option) {
         List<List<String>> lists = option.values().stream()
                 .map(text -> text.equals("ALL")
                         ? FLAGS
@@ -289,10 +292,10 @@ record IptablesMatches(boolean ipv6, PacketKind packets, IpSets sets, Set<String
         return always(Set.copyOf(lists.get(1)).equals(present) != option.not());
     }
 
-    private static Condition mark(Option option, boolean connection) {
+    private static RuleCondition mark(Option option, boolean connection) {
         Matcher mark = MARK.matcher(option.value());
         return mark.matches()
-                ? new Condition.Marked(
+                ? new RuleCondition.Marked(
                         Marks.bits(Long.decode(mark.group(1)), connection),
                         Marks.bits(mark.group(2) == null ? Marks.PACKET : Long.decode(mark.group(2)), connection),
                         option.not())

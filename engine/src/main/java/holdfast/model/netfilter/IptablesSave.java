@@ -1,8 +1,8 @@
 package holdfast.model.netfilter;
 
 import holdfast.base.text.Cidr;
-import holdfast.model.netfilter.Condition.Ports;
 import holdfast.model.netfilter.Packet.Marks;
+import holdfast.model.netfilter.RuleCondition.Ports;
 import holdfast.model.netfilter.Ruleset.Stage;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -126,7 +126,7 @@ final class IptablesSave {
                 && !words.get(end).equals("-g")) {
             end += words.get(end).equals("--comment") ? 2 : 1;
         }
-        List<Condition> conditions = matches.parse(words.subList(0, Math.min(end, words.size())));
+        List<RuleCondition> conditions = matches.parse(words.subList(0, Math.min(end, words.size())));
         if (end + 1 >= words.size()) {
             // Without a target, a rule only counts packets. An unknown short option could be a new kind of target.
             boolean counts = words.stream().noneMatch(UNKNOWN_OPTION.asMatchPredicate());

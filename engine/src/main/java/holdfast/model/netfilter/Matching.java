@@ -1,7 +1,7 @@
 package holdfast.model.netfilter;
 
-import holdfast.model.netfilter.Condition.Fit;
-import holdfast.model.netfilter.Condition.Side;
+import holdfast.model.netfilter.RuleCondition.Fit;
+import holdfast.model.netfilter.RuleCondition.Side;
 
 /** Tests the conditions of rules for one client, and records which other clients would get the same results. */
 final class Matching {
@@ -14,11 +14,11 @@ final class Matching {
     record Match(Fit fit, AddressSet who) {}
 
     private final Netfilter netfilter;
-    private final Connection connection;
+    private final ConnectionAttempt connection;
     private final int sourcePort;
     private final boolean adjusting;
-    private int lastSourcePort = Condition.Ports.ALL.to();
-    private int lastPort = Condition.Ports.ALL.to();
+    private int lastSourcePort = RuleCondition.Ports.ALL.to();
+    private int lastPort = RuleCondition.Ports.ALL.to();
     private boolean adjustable;
 
     /**
@@ -26,7 +26,7 @@ final class Matching {
      *
      * @param adjusting whether the client tries to influence rate limits and similar conditions
      */
-    Matching(Netfilter netfilter, Connection connection, int sourcePort, boolean adjusting) {
+    Matching(Netfilter netfilter, ConnectionAttempt connection, int sourcePort, boolean adjusting) {
         this.netfilter = netfilter;
         this.connection = connection;
         this.sourcePort = sourcePort;
@@ -51,9 +51,9 @@ final class Matching {
     Match match(Rule rule, Packet packet, AddressSet all) {
         AddressSet who = all;
         Fit fit = Fit.YES;
-        for (Condition written : rule.conditions()) {
-            Condition condition = written instanceof Condition.Adjustable some ? adjusted(some, rule) : written;
-            if (condition instanceof Condition.Sources(AddressSet sources)) {
+        for (RuleCondition written : rule.conditions()) {
+            RuleCondition condition = written instanceof RuleCondition.Adjustable some ? adjusted(some, rule) : written;
+            if (condition instanceof RuleCondition.Sources(AddressSet sources)) {
                 who = who.and(sources);
             } else {
                 Fit one = fit(condition, packet);
@@ -66,30 +66,31 @@ final class Matching {
         return new Match(fit, who);
     }
 
-    private Condition adjusted(Condition.Adjustable condition, Rule rule) {
+    private RuleCondition adjusted(RuleCondition.Adjustable condition, Rule rule) {
         // Matching a drop rule more often does not help a client.
         boolean helps = !(condition.widens() && rule.action() instanceof Action.Drop);
         adjustable |= helps;
-        return helps && adjusting ? Condition.UNDECIDED : condition.usual();
+        return helps && adjusting ? RuleCondition.UNDECIDED : condition.usual();
     }
 
-    private Fit fit(Condition condition, Packet packet) {
+    private Fit fit(RuleCondition condition, Packet packet) {
         return switch (condition) {
-            case Condition.Always(Fit fit) -> fit;
-            case Condition.LargeSet set -> netfilter.outsideLargeSets() ? Fit.of(set.not()) : Fit.PERHAPS;
-            case Condition.Destinations(AddressSet where, boolean original) ->
+            case RuleCondition.Always(Fit fit) -> fit;
+            case RuleCondition.LargeSet set -> netfilter.outsideLargeSets() ? Fit.of(set.not()) : Fit.PERHAPS;
+            case RuleCondition.Destinations(AddressSet where, boolean original) ->
                 Fit.of(where.contains(original ? connection.to() : packet.to().address()));
-            case Condition.Local(boolean not) ->
+            case RuleCondition.Local(boolean not) ->
                 Fit.of(netfilter.routing().interfaces().isOwn(packet.to().address()) != not);
-            case Condition.Port port -> Fit.of(port.matches(port(port, packet)));
-            case Condition.Link link -> Fit.of(link.matches(link.outgoing() ? packet.exit() : connection.arrival()));
-            case Condition.Marked marked -> packet.marks().fit(marked);
-            case Condition.State(var states) -> Fit.of(states.contains(packet.tracking()));
+            case RuleCondition.Port port -> Fit.of(port.matches(port(port, packet)));
+            case RuleCondition.Link link ->
+                Fit.of(link.matches(link.outgoing() ? packet.exit() : connection.arrival()));
+            case RuleCondition.Marked marked -> packet.marks().fit(marked);
+            case RuleCondition.State(var states) -> Fit.of(states.contains(packet.tracking()));
             default -> Fit.PERHAPS;
         };
     }
 
-    private int port(Condition.Port condition, Packet packet) {
+    private int port(RuleCondition.Port condition, Packet packet) {
         if (condition.side() == Side.SOURCE) {
             lastSourcePort = Math.min(lastSourcePort, condition.sameUpTo(sourcePort));
             return sourcePort;

@@ -47,7 +47,7 @@ public record MemberAccess(PacketFilter filter, List<InetAddress> members) {
     /** Returns the addresses behind an interface that reach the service with this node as their gateway. */
     public Reachability routed(Endpoint service, String link) {
         return netfilter(service)
-                .evaluate(new Connection(service.address(), service.port(), link), goal(service))
+                .evaluate(new ConnectionAttempt(service.address(), service.port(), link), goal(service))
                 .of(filter.behind(link, service.isIpv6()).minus(AddressSet.LINK_LOCAL.inFamily(service.isIpv6())));
     }
 

@@ -1,6 +1,6 @@
 package holdfast.model.netfilter;
 
-import holdfast.model.netfilter.Condition.Ports;
+import holdfast.model.netfilter.RuleCondition.Ports;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -45,7 +45,7 @@ record Netfilter(
      *
      * @param conditions the rule's conditions
      */
-    record Translation(List<Condition> conditions, Action.Translate target) {
+    record Translation(List<RuleCondition> conditions, Action.Translate target) {
         boolean leadsTo(int port) {
             return target.ports().filter(range -> range.has(port)).isPresent();
         }
@@ -68,10 +68,10 @@ record Netfilter(
                 }
             }
             for (Rule rule : rules.reachable(stage -> true)) {
-                for (Condition condition : rule.conditions()) {
-                    if (condition instanceof Condition.Destinations tested) {
+                for (RuleCondition condition : rule.conditions()) {
+                    if (condition instanceof RuleCondition.Destinations tested) {
                         destinations.add(tested.where());
-                    } else if (condition instanceof Condition.LargeSet set) {
+                    } else if (condition instanceof RuleCondition.LargeSet set) {
                         large.put(set.name(), set.share());
                     }
                 }
@@ -129,13 +129,13 @@ record Netfilter(
     }
 
     /** The tests of an interface in rules and base chains. */
-    Stream<Condition.Link> linkConditions() {
+    Stream<RuleCondition.Link> linkConditions() {
         return Stream.concat(
                 baseChains.stream()
-                        .map(base -> new Condition.Link(false, base.hook().links(), false)),
+                        .map(base -> new RuleCondition.Link(false, base.hook().links(), false)),
                 rules().flatMap(rule -> rule.conditions().stream())
-                        .filter(Condition.Link.class::isInstance)
-                        .map(Condition.Link.class::cast));
+                        .filter(RuleCondition.Link.class::isInstance)
+                        .map(RuleCondition.Link.class::cast));
     }
 
     /** All rules that a packet can reach. */
@@ -148,7 +148,7 @@ record Netfilter(
     }
 
     /** Returns the addresses that reach the goal as ordinary clients with this source port. */
-    Reachability evaluate(Connection connection, Goal goal, int sourcePort) {
+    Reachability evaluate(ConnectionAttempt connection, Goal goal, int sourcePort) {
         return new RuleTraversal(this, connection, goal, new Matching(this, connection, sourcePort, false)).evaluate();
     }
 
@@ -173,7 +173,7 @@ record Netfilter(
     }
 
     /** Returns the addresses that reach the goal with this connection. */
-    Reachability evaluate(Connection connection, Goal goal) {
+    Reachability evaluate(ConnectionAttempt connection, Goal goal) {
         return tryAll(connection, goal).reachability();
     }
 
@@ -183,7 +183,7 @@ record Netfilter(
         Goal redirected = goal.redirected();
         for (int port = 1; port <= Ports.ALL.to() && !isExhausted(); port++) {
             if (port != goal.endpoint().port()) {
-                Result result = tryAll(new Connection(to, port, arrival), redirected);
+                Result result = tryAll(new ConnectionAttempt(to, port, arrival), redirected);
                 if (!result.reachability().possible().isEmpty()) {
                     results.put(port, result.reachability());
                 }
@@ -194,7 +194,7 @@ record Netfilter(
     }
 
     /** A client chooses its source port, so one port of each range that the rules distinguish is tried. */
-    private Result tryAll(Connection connection, Goal goal) {
+    private Result tryAll(ConnectionAttempt connection, Goal goal) {
         Reachability reachability = Reachability.none(ipv6);
         int lastPort = Ports.ALL.to();
         for (int sourcePort = 1; sourcePort <= Ports.ALL.to(); sourcePort++) {

@@ -1,13 +1,13 @@
 package holdfast.model.netfilter;
 
-import static holdfast.model.netfilter.Condition.UNRECOGNIZED;
-import static holdfast.model.netfilter.Condition.always;
+import static holdfast.model.netfilter.RuleCondition.UNRECOGNIZED;
+import static holdfast.model.netfilter.RuleCondition.always;
 
 import holdfast.base.text.Cidr;
-import holdfast.model.netfilter.Condition.Ports;
-import holdfast.model.netfilter.Condition.Side;
 import holdfast.model.netfilter.Packet.Marks;
 import holdfast.model.netfilter.Packet.Tracking;
+import holdfast.model.netfilter.RuleCondition.Ports;
+import holdfast.model.netfilter.RuleCondition.Side;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -78,7 +78,7 @@ record NftMatches(boolean ipv6, PacketKind packets, NftTable table) {
     }
 
     /** The conditions for one element of a set or key of a map. */
-    List<Condition> element(JsonNode key, JsonNode element) {
+    List<RuleCondition> element(JsonNode key, JsonNode element) {
         if (isCatchAll(element)) {
             return List.of();
         }
@@ -88,7 +88,7 @@ record NftMatches(boolean ipv6, PacketKind packets, NftTable table) {
         if (key.path("concat").size() != element.path("concat").size()) {
             return List.of(UNRECOGNIZED);
         }
-        List<Condition> conditions = new ArrayList<>();
+        List<RuleCondition> conditions = new ArrayList<>();
         for (int i = 0; i < key.path("concat").size(); i++) {
             conditions.addAll(compare(
                     key.path("concat").path(i), "==", element.path("concat").path(i)));
@@ -96,24 +96,26 @@ record NftMatches(boolean ipv6, PacketKind packets, NftTable table) {
         return conditions;
     }
 
-    List<Condition> compare(JsonNode left, String operator, JsonNode right) {
+    List<RuleCondition> compare(JsonNode left, String operator, JsonNode right) {
         boolean masked = left.path("&").size() == 2;
         String field = field(masked ? left.path("&").path(0) : left);
         boolean not = operator.equals("!=");
         JsonNode share = table.object(right.asString("")).path("share");
         if (NftTable.isReference(right) && share.isNumber() && field.matches("ip6? saddr") && !masked) {
-            return List.of(new Condition.LargeSet(table.name() + " " + right.asString(""), share.asDouble(1), not));
+            return List.of(new RuleCondition.LargeSet(table.name() + " " + right.asString(""), share.asDouble(1), not));
         }
-        Condition condition = table.elements(right)
+        RuleCondition condition = table.elements(right)
                 .map(values -> masked
                         ? bitwise(field, Optional.of(left.path("&").path(1)), operator, values)
                         : condition(field, operator, values))
                 .orElse(UNRECOGNIZED);
-        Condition now = table.isUpdated(right) ? new Condition.Adjustable(condition, !not) : condition;
-        return field.startsWith("ct ") && !field.equals("ct state") ? List.of(Condition.TRACKED, now) : List.of(now);
+        RuleCondition now = table.isUpdated(right) ? new RuleCondition.Adjustable(condition, !not) : condition;
+        return field.startsWith("ct ") && !field.equals("ct state")
+                ? List.of(RuleCondition.TRACKED, now)
+                : List.of(now);
     }
 
-    private Condition condition(String field, String operator, List<JsonNode> values) {
+    private RuleCondition condition(String field, String operator, List<JsonNode> values) {
         if (field.matches("tcp flags|ct (state|status|mark)|meta mark")) {
             return bitwise(field, Optional.empty(), operator, values);
         }
@@ -131,9 +133,9 @@ record NftMatches(boolean ipv6, PacketKind packets, NftTable table) {
                 .toList();
         return switch (field) {
             case "ip saddr", "ip6 saddr", "ct original ip saddr", "ct original ip6 saddr" ->
-                addresses(values, not, Condition.Sources::new);
+                addresses(values, not, RuleCondition.Sources::new);
             case "ip daddr", "ip6 daddr", "ct original ip daddr", "ct original ip6 daddr" ->
-                addresses(values, not, where -> new Condition.Destinations(where, field.startsWith("ct")));
+                addresses(values, not, where -> new RuleCondition.Destinations(where, field.startsWith("ct")));
             case "ip protocol", "ip6 nexthdr", "meta l4proto", "ct protocol" -> packets.isIn(words, not);
             case "meta nfproto" -> oneOf(words, ipv6 ? "ipv6" : "ipv4", "ipv[46]", not);
             case "meta protocol", "ether type" -> oneOf(words, ipv6 ? "ip6" : "ip", "ip6?|arp|vlan|8021(q|ad)", not);
@@ -147,27 +149,27 @@ record NftMatches(boolean ipv6, PacketKind packets, NftTable table) {
             case "ip6 hoplimit" -> packets.hasHopLimit(words, not);
             case "ct direction" -> oneOf(words, "original", "original|reply", not);
             case "meta iifname", "meta iif", "meta oifname", "meta oif" ->
-                words.contains("?") ? UNRECOGNIZED : new Condition.Link(field.startsWith("meta o"), words, not);
+                words.contains("?") ? UNRECOGNIZED : new RuleCondition.Link(field.startsWith("meta o"), words, not);
             case "fib saddr type", "fib daddr type" -> addressType(words, field.contains("daddr"), not);
             // Clients are only considered on the interface that their address is routed to.
             case "fib saddr . iif oif", "fib saddr . mark . iif oif", "fib saddr oif", "fib saddr . iif check" ->
-                packets.bridged() ? Condition.UNDECIDED : oneOf(words, "true", "true|false|0", not);
+                packets.bridged() ? RuleCondition.UNDECIDED : oneOf(words, "true", "true|false|0", not);
             // Only a related connection has a helper to match.
             case "ct helper" -> always(false);
-            case "exthdr" -> Condition.usually(words.equals(List.of("false")) && !not);
-            case "ether saddr", "meta iifgroup", "meta ipsec" -> Condition.UNDECIDED;
+            case "exthdr" -> RuleCondition.usually(words.equals(List.of("false")) && !not);
+            case "ether saddr", "meta iifgroup", "meta ipsec" -> RuleCondition.UNDECIDED;
             default -> UNRECOGNIZED;
         };
     }
 
     /** A field that has the same value for every new connection. */
-    private static Condition oneOf(List<String> words, String actual, String known, boolean not) {
+    private static RuleCondition oneOf(List<String> words, String actual, String known, boolean not) {
         return words.stream().allMatch(word -> word.matches(known))
                 ? always(words.stream().anyMatch(word -> word.matches(actual)) != not)
                 : UNRECOGNIZED;
     }
 
-    private Condition addressType(List<String> types, boolean destination, boolean not) {
+    private RuleCondition addressType(List<String> types, boolean destination, boolean not) {
         if (!types.stream()
                 .allMatch(type -> type.matches("local|(uni|broad|any|multi)cast|blackhole|unreachable|prohibit"))) {
             return UNRECOGNIZED;
@@ -177,10 +179,11 @@ record NftMatches(boolean ipv6, PacketKind packets, NftTable table) {
         }
         boolean remote = types.contains("unicast") != not;
         boolean local = types.contains("local") != not;
-        return !destination || local == remote ? always(remote) : new Condition.Local(remote);
+        return !destination || local == remote ? always(remote) : new RuleCondition.Local(remote);
     }
 
-    private static Condition bitwise(String field, Optional<JsonNode> mask, String operator, List<JsonNode> values) {
+    private static RuleCondition bitwise(
+            String field, Optional<JsonNode> mask, String operator, List<JsonNode> values) {
         Map<String, Long> names = switch (field) {
             case "tcp flags" -> TCP_FLAGS;
             case "ct state" -> STATES;
@@ -203,17 +206,17 @@ record NftMatches(boolean ipv6, PacketKind packets, NftTable table) {
             // The first packet of a connection has only SYN set.
             case "tcp flags" -> always(matches.test(SYN));
             case "ct state" ->
-                Condition.State.of(state -> matches.test(STATES.getOrDefault(
+                RuleCondition.State.of(state -> matches.test(STATES.getOrDefault(
                         state == Tracking.INVALID ? "invalid" : state == Tracking.UNTRACKED ? "untracked" : "new",
                         0L)));
             // The status has internal bits as well, so a comparison of all bits cannot be evaluated.
             case "ct status" ->
                 any || mask.isPresent()
-                        ? Condition.State.of(state -> matches.test(state == Tracking.TRANSLATED ? DNAT : 0))
+                        ? RuleCondition.State.of(state -> matches.test(state == Tracking.TRANSLATED ? DNAT : 0))
                         : UNRECOGNIZED;
             case "meta mark", "ct mark" ->
                 wanted.size() == 1 && !any
-                        ? new Condition.Marked(
+                        ? new RuleCondition.Marked(
                                 Marks.bits(wanted.getFirst(), field.equals("ct mark")),
                                 Marks.bits(tested.get(), field.equals("ct mark")),
                                 not)
@@ -237,7 +240,7 @@ record NftMatches(boolean ipv6, PacketKind packets, NftTable table) {
         return all;
     }
 
-    private Condition addresses(List<JsonNode> values, boolean not, Function<AddressSet, Condition> condition) {
+    private RuleCondition addresses(List<JsonNode> values, boolean not, Function<AddressSet, RuleCondition> condition) {
         return addresses(values)
                 .map(set -> condition.apply(set.complement(not)))
                 .orElse(UNRECOGNIZED);
@@ -264,7 +267,7 @@ record NftMatches(boolean ipv6, PacketKind packets, NftTable table) {
         return from.isInt() && to.isInt() ? Optional.of(new Ports(from.asInt(0), to.asInt(0))) : Optional.empty();
     }
 
-    private static Condition ports(Side side, String operator, List<JsonNode> values) {
+    private static RuleCondition ports(Side side, String operator, List<JsonNode> values) {
         List<Ports> ports =
                 values.stream().flatMap(value -> range(value).stream()).toList();
         if (ports.size() != values.size() || !operator.matches(ports.size() == 1 ? "[=!]=|in|[<>]=?" : "[=!]=|in")) {
@@ -272,10 +275,12 @@ record NftMatches(boolean ipv6, PacketKind packets, NftTable table) {
         }
         return switch (operator) {
             case "<", ">=" ->
-                new Condition.Port(side, List.of(new Ports(0, ports.getFirst().from() - 1)), operator.equals(">="));
+                new RuleCondition.Port(
+                        side, List.of(new Ports(0, ports.getFirst().from() - 1)), operator.equals(">="));
             case "<=", ">" ->
-                new Condition.Port(side, List.of(new Ports(0, ports.getFirst().from())), operator.equals(">"));
-            default -> new Condition.Port(side, ports, operator.equals("!="));
+                new RuleCondition.Port(
+                        side, List.of(new Ports(0, ports.getFirst().from())), operator.equals(">"));
+            default -> new RuleCondition.Port(side, ports, operator.equals("!="));
         };
     }
 }

@@ -1,10 +1,10 @@
 package holdfast.model.netfilter;
 
-import static holdfast.model.netfilter.Condition.UNRECOGNIZED;
+import static holdfast.model.netfilter.RuleCondition.UNRECOGNIZED;
 
 import holdfast.base.text.Cidr;
-import holdfast.model.netfilter.Condition.Ports;
 import holdfast.model.netfilter.Packet.Marks;
+import holdfast.model.netfilter.RuleCondition.Ports;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -60,7 +60,7 @@ final class NftStatements {
     }
 
     private Rule from(int start) {
-        List<Condition> conditions = new ArrayList<>();
+        List<RuleCondition> conditions = new ArrayList<>();
         for (int i = start; i < statements.size(); i++) {
             String kind = NftRuleset.kind(statements.path(i));
             JsonNode body = statements.path(i).path(kind);
@@ -177,22 +177,22 @@ final class NftStatements {
         elements.get()
                 .forEach(element -> rules.add(new Rule(text, matches.element(match.path("left"), element), member)));
         if (matches.table().isUpdated(match.path("right"))) {
-            rules.add(new Rule(text, List.of(Condition.usually(false)), member));
+            rules.add(new Rule(text, List.of(RuleCondition.usually(false)), member));
         }
         rules.add(unconditional(not ? rest : new Action.Nothing()));
         return new Action.Block(rules, true);
     }
 
-    private Condition limit(String kind, JsonNode body) {
+    private RuleCondition limit(String kind, JsonNode body) {
         JsonNode limit = body.isString() ? matches.table().object(kind + " " + body.asString("")) : body;
         return limit.has("rate") || limit.has("val") || limit.has("bytes")
-                ? Condition.usually(!limit.path("inv").asBoolean(false))
+                ? RuleCondition.usually(!limit.path("inv").asBoolean(false))
                 : UNRECOGNIZED;
     }
 
     /** The statements that a set keeps for each of its elements. */
-    private List<Condition> limits(JsonNode attached) {
-        List<Condition> conditions = new ArrayList<>();
+    private List<RuleCondition> limits(JsonNode attached) {
+        List<RuleCondition> conditions = new ArrayList<>();
         for (JsonNode statement : attached.isObject() ? List.of(attached) : attached) {
             String kind = NftRuleset.kind(statement);
             if (!HARMLESS.contains(kind)) {

@@ -1,6 +1,6 @@
 package holdfast.model.netfilter;
 
-import holdfast.model.netfilter.Condition.Fit;
+import holdfast.model.netfilter.RuleCondition.Fit;
 import java.net.InetAddress;
 import java.util.Optional;
 
@@ -57,7 +57,7 @@ record Packet(
             return new Marks(bits & ~open, open);
         }
 
-        Fit fit(Condition.Marked wanted) {
+        Fit fit(RuleCondition.Marked wanted) {
             long open = unknown & wanted.mask();
             boolean equal = (value & wanted.mask()) == (wanted.value() & ~open);
             return equal && open != 0 ? Fit.PERHAPS : Fit.of(equal != wanted.not());

@@ -234,7 +234,7 @@ public final class PacketFilter {
                 own.stream(),
                 translations.stream()
                         .flatMap(nat -> nat.conditions().stream())
-                        .flatMap(condition -> condition instanceof Condition.Destinations(var where, var original)
+                        .flatMap(condition -> condition instanceof RuleCondition.Destinations(var where, var original)
                                         && own.stream().noneMatch(where::contains)
                                 ? where.first().stream()
                                 : Stream.empty())
@@ -272,7 +272,7 @@ public final class PacketFilter {
             // Last, so that it reports an exhausted budget.
             results.merge(
                     requested,
-                    netfilter.evaluate(new Connection(to, requested, link), goals.apply(to, requested)),
+                    netfilter.evaluate(new ConnectionAttempt(to, requested, link), goals.apply(to, requested)),
                     Reachability::or);
         }
         return results;

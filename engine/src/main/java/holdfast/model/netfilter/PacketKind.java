@@ -80,30 +80,30 @@ public record PacketKind(int protocol, int icmpType, Delivery delivery, boolean 
     }
 
     /** Whether it is one of these protocols, or is not; a name that is not recognized could mean any protocol. */
-    Condition isIn(List<String> protocols, boolean not) {
+    RuleCondition isIn(List<String> protocols, boolean not) {
         if (protocols.contains(Integer.toString(protocol))
                 || protocols.stream().anyMatch(name -> PROTOCOLS.getOrDefault(name, -1) == protocol)) {
-            return Condition.always(!not);
+            return RuleCondition.always(!not);
         }
         return protocols.stream().allMatch(name -> PROTOCOLS.containsKey(name) || name.matches("[1-9]\\d{0,2}"))
-                ? Condition.always(not)
-                : Condition.UNRECOGNIZED;
+                ? RuleCondition.always(not)
+                : RuleCondition.UNRECOGNIZED;
     }
 
-    Condition hasIcmpType(List<String> types, boolean not) {
+    RuleCondition hasIcmpType(List<String> types, boolean not) {
         if (icmpType < 0) {
-            return Condition.always(false);
+            return RuleCondition.always(false);
         }
         String own = "any|" + icmpType + "(/0)?|" + ICMP_TYPES.get(icmpType);
         return types.contains("?")
-                ? Condition.UNRECOGNIZED
-                : Condition.always(types.stream().anyMatch(type -> type.matches(own)) != not);
+                ? RuleCondition.UNRECOGNIZED
+                : RuleCondition.always(types.stream().anyMatch(type -> type.matches(own)) != not);
     }
 
     /** Only neighbor discovery and multicast listener discovery have a fixed hop limit. */
-    Condition hasHopLimit(List<String> limits, boolean not) {
+    RuleCondition hasHopLimit(List<String> limits, boolean not) {
         return isUntracked() && !limits.contains("?")
-                ? Condition.always(limits.contains(icmpType == 130 ? "1" : "255") != not)
-                : Condition.UNRECOGNIZED;
+                ? RuleCondition.always(limits.contains(icmpType == 130 ? "1" : "255") != not)
+                : RuleCondition.UNRECOGNIZED;
     }
 }

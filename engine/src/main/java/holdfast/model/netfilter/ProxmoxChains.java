@@ -128,12 +128,12 @@ public record ProxmoxChains(
      */
     private record Search(Ruleset ruleset, boolean suspicious) {
 
-        Stream<String> bypass(Predicate<Condition.Ports> relevant) {
+        Stream<String> bypass(Predicate<RuleCondition.Ports> relevant) {
             return Stream.concat(bypass("filter INPUT", 0, relevant), bypass(HOOK, 0, relevant));
         }
 
         /** Searches a chain up to the jump into the firewall's next chain. */
-        private Stream<String> bypass(String chain, int depth, Predicate<Condition.Ports> relevant) {
+        private Stream<String> bypass(String chain, int depth, Predicate<RuleCondition.Ports> relevant) {
             List<String> found = new ArrayList<>();
             for (Rule rule : rules(ruleset, chain)) {
                 if (depth > DEPTH || Set.of(HOOK, HOST).contains(target(rule))) {
@@ -161,8 +161,8 @@ public record ProxmoxChains(
         Stream<String> open(List<Rule> rules, boolean followGroups) {
             List<String> found = new ArrayList<>();
             for (Rule rule : rules) {
-                Optional<String> text =
-                        matchingAnyAddress(rule, ports -> ports.from() <= 1 && ports.to() >= Condition.Ports.ALL.to());
+                Optional<String> text = matchingAnyAddress(
+                        rule, ports -> ports.from() <= 1 && ports.to() >= RuleCondition.Ports.ALL.to());
                 if (text.isEmpty()) {
                     continue;
                 }
@@ -187,7 +187,7 @@ public record ProxmoxChains(
         }
 
         /** Returns the rule's text if it matches new connections from most addresses, on all ports or on a relevant one. */
-        private Optional<String> matchingAnyAddress(Rule rule, Predicate<Condition.Ports> relevant) {
+        private Optional<String> matchingAnyAddress(Rule rule, Predicate<RuleCondition.Ports> relevant) {
             boolean matches = rule.conditions().stream().allMatch(condition -> matches(condition, relevant));
             return rule.texts().stream()
                     .filter(text -> matches && text.who().stream().allMatch(AddressSet::isMajority))
@@ -195,20 +195,20 @@ public record ProxmoxChains(
                     .findFirst();
         }
 
-        private boolean matches(Condition condition, Predicate<Condition.Ports> relevant) {
+        private boolean matches(RuleCondition condition, Predicate<RuleCondition.Ports> relevant) {
             return switch (condition) {
-                case Condition.Always(var fit) -> fit == Condition.Fit.YES;
-                case Condition.Sources(var sources) -> sources.isMajority();
-                case Condition.LargeSet set -> set.not() && set.share() < 0.5;
-                case Condition.State(var states) -> states.contains(Packet.Tracking.NEW);
-                case Condition.Local(var not) -> !not;
-                case Condition.Adjustable(var usual, var widens) -> matches(usual, relevant);
+                case RuleCondition.Always(var fit) -> fit == RuleCondition.Fit.YES;
+                case RuleCondition.Sources(var sources) -> sources.isMajority();
+                case RuleCondition.LargeSet set -> set.not() && set.share() < 0.5;
+                case RuleCondition.State(var states) -> states.contains(Packet.Tracking.NEW);
+                case RuleCondition.Local(var not) -> !not;
+                case RuleCondition.Adjustable(var usual, var widens) -> matches(usual, relevant);
                 // A client chooses its source port, but not port 0.
-                case Condition.Port(var side, var ports, var not)
-                when side == Condition.Side.SOURCE -> not || ports.stream().anyMatch(range -> range.to() > 0);
-                case Condition.Port(var side, var ports, var not) ->
+                case RuleCondition.Port(var side, var ports, var not)
+                when side == RuleCondition.Side.SOURCE -> not || ports.stream().anyMatch(range -> range.to() > 0);
+                case RuleCondition.Port(var side, var ports, var not) ->
                     !not && ports.stream().anyMatch(relevant);
-                case Condition.Unrecognized() -> suspicious;
+                case RuleCondition.Unrecognized() -> suspicious;
                 default -> false;
             };
         }
@@ -217,9 +217,9 @@ public record ProxmoxChains(
     /** Whether a rule that matches any address leaves no connection for the rules after it. */
     private static boolean endsChain(Rule rule) {
         return rule.conditions().stream()
-                        .noneMatch(condition -> condition instanceof Condition.Port
-                                || condition instanceof Condition.Adjustable
-                                || condition instanceof Condition.Unrecognized)
+                        .noneMatch(condition -> condition instanceof RuleCondition.Port
+                                || condition instanceof RuleCondition.Adjustable
+                                || condition instanceof RuleCondition.Unrecognized)
                 && (rule.action() instanceof Action.Drop
                         || rule.action() instanceof Action.Return
                         || REJECTS.contains(target(rule)));

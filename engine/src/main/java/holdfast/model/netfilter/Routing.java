@@ -1,6 +1,6 @@
 package holdfast.model.netfilter;
 
-import holdfast.model.netfilter.Condition.Fit;
+import holdfast.model.netfilter.RuleCondition.Fit;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -9,7 +9,7 @@ import java.util.List;
  * @param texts each rule as the kernel lists it, with its source addresses
  * @param conditions all must be met
  */
-record Rule(List<Text> texts, List<Condition> conditions, Action action) {
+record Rule(List<Text> texts, List<RuleCondition> conditions, Action action) {
 
     /**
      * The text of one rule.
@@ -23,7 +23,7 @@ record Rule(List<Text> texts, List<Condition> conditions, Action action) {
         conditions = List.copyOf(conditions);
     }
 
-    Rule(String text, List<Condition> conditions, Action action) {
+    Rule(String text, List<RuleCondition> conditions, Action action) {
         this(List.of(new Text(text, List.of())), conditions, action);
     }
 
@@ -50,22 +50,22 @@ record Rule(List<Text> texts, List<Condition> conditions, Action action) {
             all.add(rule.sources().getFirst());
             texts.add(new Text(rule.texts.getFirst().text(), rule.sources()));
         }
-        List<Condition> conditions = new ArrayList<>(rules.getFirst().others());
-        conditions.add(new Condition.Sources(AddressSet.union(all)));
+        List<RuleCondition> conditions = new ArrayList<>(rules.getFirst().others());
+        conditions.add(new RuleCondition.Sources(AddressSet.union(all)));
         return new Rule(texts, conditions, rules.getFirst().action);
     }
 
     List<AddressSet> sources() {
         return conditions.stream()
-                .flatMap(condition -> condition instanceof Condition.Sources(AddressSet who)
+                .flatMap(condition -> condition instanceof RuleCondition.Sources(AddressSet who)
                         ? List.of(who).stream()
                         : List.<AddressSet>of().stream())
                 .toList();
     }
 
-    private List<Condition> others() {
+    private List<RuleCondition> others() {
         return conditions.stream()
-                .filter(condition -> !(condition instanceof Condition.Sources))
+                .filter(condition -> !(condition instanceof RuleCondition.Sources))
                 .toList();
     }
 

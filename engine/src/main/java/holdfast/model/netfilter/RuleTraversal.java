@@ -1,8 +1,8 @@
 package holdfast.model.netfilter;
 
-import holdfast.model.netfilter.Condition.Fit;
 import holdfast.model.netfilter.Packet.Tracking;
 import holdfast.model.netfilter.Reachability.Effect;
+import holdfast.model.netfilter.RuleCondition.Fit;
 import holdfast.model.netfilter.Ruleset.Hook;
 import holdfast.model.netfilter.Ruleset.Stage;
 import java.net.InetAddress;
@@ -42,7 +42,7 @@ final class RuleTraversal {
 
     private final Netfilter netfilter;
     private final Interfaces interfaces;
-    private final Connection connection;
+    private final ConnectionAttempt connection;
     private final Goal goal;
     private final Matching matching;
     private final boolean ipv6;
@@ -50,7 +50,7 @@ final class RuleTraversal {
     private AddressSet reached;
     private AddressSet missed;
 
-    RuleTraversal(Netfilter netfilter, Connection connection, Goal goal, Matching matching) {
+    RuleTraversal(Netfilter netfilter, ConnectionAttempt connection, Goal goal, Matching matching) {
         this.netfilter = netfilter;
         this.interfaces = netfilter.routing().interfaces();
         this.connection = connection;

@@ -64,7 +64,7 @@ record Ruleset(boolean ipv6, List<Hook> hooks, Map<String, List<Rule>> chains, L
         Consumer<List<Rule>> enter = rules -> {
             if (seen.add(rules)) {
                 rules.stream()
-                        .filter(rule -> !rule.conditions().contains(Condition.always(false)))
+                        .filter(rule -> !rule.conditions().contains(RuleCondition.always(false)))
                         .forEach(all::add);
             }
         };

@@ -17,7 +17,10 @@ import java.util.OptionalInt;
  * @param servesDevice whether the server of this cluster's own QDevice runs on the member, or in one of its containers
  */
 public record RunningCorosync(
-        Reading<Settings> settings, Reading<Links> links, Reading<QuorumDevice> device, Reading<Boolean> servesDevice) {
+        Reading<Settings> settings,
+        Reading<LinkStates> links,
+        Reading<QuorumDevice> device,
+        Reading<Boolean> servesDevice) {
 
     /**
      * The running settings.
@@ -93,13 +96,13 @@ public record RunningCorosync(
             ExpectedLines.of(STATE, "cluster.corosync", Map.of("map", CorosyncConf.MAP_LINES));
 
     /** Only the links, for checks that need their addresses. A corosync that does not run makes just this value unknown. */
-    public static final Probe<Reading<Links>> LINKS =
+    public static final Probe<Reading<LinkStates>> LINKS =
             new Probe.Excerpt<>(Probe.attempt(STATE), state -> state.then(RunningCorosync::links));
 
     static RunningCorosync of(Sections sections) {
         return new RunningCorosync(
                 parsed(sections.text("map"), Settings::parse),
-                parsed(sections.text("links"), Links::parse),
+                parsed(sections.text("links"), LinkStates::parse),
                 sections.section("device").isEmpty()
                         ? Reading.unknown("corosync-qdevice is not installed")
                         : QuorumDevice.of(sections),

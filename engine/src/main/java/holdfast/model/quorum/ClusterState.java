@@ -5,7 +5,7 @@ import holdfast.model.proxmox.ClusterFiles;
 import holdfast.model.proxmox.CorosyncConf;
 import holdfast.model.proxmox.Guest;
 import holdfast.model.proxmox.HighAvailability;
-import holdfast.model.proxmox.Links;
+import holdfast.model.proxmox.LinkStates;
 import holdfast.model.proxmox.Membership;
 import holdfast.model.proxmox.Quorum;
 import holdfast.model.proxmox.RunningCorosync;
@@ -662,7 +662,7 @@ public final class ClusterState {
                         .state()
                         .corosync()
                         .then(RunningCorosync::links)
-                        .matches(Links::isolated))
+                        .matches(LinkStates::isolated))
                 .toList();
     }
 
@@ -673,10 +673,11 @@ public final class ClusterState {
         Set<Integer> responded = new TreeSet<>();
         responding.forEach(responder -> idOf(responder.node()).ifPresent(responded::add));
         for (RespondingMember responder : responding()) {
-            if (responder.state().corosync().then(RunningCorosync::links) instanceof Reading.Known<Links>(var links)) {
+            if (responder.state().corosync().then(RunningCorosync::links)
+                    instanceof Reading.Known<LinkStates>(var links)) {
                 Set<Integer> seen = new TreeSet<>(responder.sees());
                 seen.addAll(responded);
-                for (Links.Link link : links.links()) {
+                for (LinkStates.Link link : links.links()) {
                     link.peers().keySet().stream()
                             .filter(id -> !link.reaches(id) && seen.contains(id))
                             .forEach(id -> dead.add(new DeadLink(

@@ -1,7 +1,7 @@
 package holdfast.model.quorum;
 
 import holdfast.model.proxmox.HighAvailability;
-import holdfast.model.proxmox.Links;
+import holdfast.model.proxmox.LinkStates;
 import holdfast.model.proxmox.QuorumDevice;
 import holdfast.model.proxmox.RunningCorosync;
 import holdfast.remote.probe.Reading;
@@ -117,7 +117,7 @@ record DecisionDetails(ClusterState cluster, Set<Integer> without) {
     }
 
     private static OptionalInt reaching(MemberState state, holdfast.model.proxmox.Quorum count) {
-        if (!(state.corosync().then(RunningCorosync::links) instanceof Reading.Known<Links>(var links))) {
+        if (!(state.corosync().then(RunningCorosync::links) instanceof Reading.Known<LinkStates>(var links))) {
             return OptionalInt.empty();
         }
         OptionalInt fewest = count.members().stream()

@@ -151,7 +151,7 @@ public record Headroom(
                             ? "no other member responded"
                             : "the other members did not report their free capacity");
         }
-        Comparator<Destination> tightest = Comparator.comparingLong(member -> member.free);
+        Comparator<TargetMember> tightest = Comparator.comparingLong(member -> member.free);
         Packing spread =
                 packing(members, tightest.reversed(), migration, starts).place(guests);
         Packing packed = packing(members, tightest, migration, starts).place(guests);
@@ -176,7 +176,7 @@ public record Headroom(
 
     private static Packing packing(
             Map<String, MemberLoad> members,
-            Comparator<Destination> preference,
+            Comparator<TargetMember> preference,
             Optional<Migration> migration,
             Map<String, GuestStarts> starts) {
         GuestPlacement placement =
@@ -184,7 +184,7 @@ public record Headroom(
         return new Packing(
                 placement,
                 members.entrySet().stream()
-                        .map(member -> new Destination(
+                        .map(member -> new TargetMember(
                                 member.getKey(),
                                 member.getValue(),
                                 placement,

@@ -1,7 +1,7 @@
 package holdfast.model.quorum;
 
 import holdfast.base.text.Plural;
-import holdfast.model.proxmox.Links;
+import holdfast.model.proxmox.LinkStates;
 import holdfast.model.proxmox.RunningCorosync;
 import holdfast.remote.probe.Reading;
 import java.util.ArrayList;
@@ -59,11 +59,11 @@ final class LinkAssessment {
 
     private void count(ClusterState.RespondingMember member, int minLinks) {
         switch (member.state().corosync().then(RunningCorosync::links)) {
-            case Reading.Unknown<Links>(var why) -> {
+            case Reading.Unknown<LinkStates>(var why) -> {
                 unknown.add("the links of %s could not be read: %s".formatted(member.node(), why));
                 next.add("on %s: corosync-cfgtool -s".formatted(member.node()));
             }
-            case Reading.Known<Links>(var links) -> {
+            case Reading.Known<LinkStates>(var links) -> {
                 fewestConfigured = Math.min(fewestConfigured, links.links().size());
                 for (int peer : member.sees()) {
                     if (peer != links.nodeId() && links.reaching(peer) < minLinks) {
@@ -74,8 +74,8 @@ final class LinkAssessment {
         }
     }
 
-    private void addDown(String node, Links links, int peer) {
-        for (Links.Link link : links.links()) {
+    private void addDown(String node, LinkStates links, int peer) {
+        for (LinkStates.Link link : links.links()) {
             if (link.peers().containsKey(peer) && !link.reaches(peer)) {
                 needed.add(link.number());
                 affected.add(node);

@@ -26,8 +26,8 @@ final class Packing {
     final Map<String, MoveObstacle> stranded = new LinkedHashMap<>();
 
     private final GuestPlacement placement;
-    private final List<Destination> members;
-    private final Comparator<Destination> preference;
+    private final List<TargetMember> members;
+    private final Comparator<TargetMember> preference;
     private final Optional<Migration> migration;
     private final Map<String, OlderScheduler> older = new TreeMap<>();
 
@@ -44,8 +44,8 @@ final class Packing {
 
     Packing(
             GuestPlacement placement,
-            List<Destination> members,
-            Comparator<Destination> preference,
+            List<TargetMember> members,
+            Comparator<TargetMember> preference,
             Optional<Migration> migration) {
         this.placement = placement;
         this.members = members;
@@ -89,11 +89,11 @@ final class Packing {
                 .ifPresent(obstacle -> stranded.put(guest.id(), obstacle));
     }
 
-    private long leastFree(Destination member) {
+    private long leastFree(TargetMember member) {
         return Math.min(member.free, older(member).free);
     }
 
-    private OlderScheduler older(Destination member) {
+    private OlderScheduler older(TargetMember member) {
         return Objects.requireNonNull(older.get(member.name));
     }
 
@@ -103,13 +103,13 @@ final class Packing {
 
     /** Returns the obstacle, if the guest was not placed. */
     private Optional<MoveObstacle> place(GuestConfig guest, MigrationFacts source) {
-        Map<Destination, GuestNeed> lacking = new LinkedHashMap<>();
+        Map<TargetMember, GuestNeed> lacking = new LinkedHashMap<>();
         members.forEach(member -> member.lack(guest, source)
                 .or(() -> rulesAllow(guest, member) ? Optional.empty() : Optional.of(RULES))
                 .ifPresent(lack -> lacking.put(member, lack)));
-        Optional<Destination> target = members.stream()
+        Optional<TargetMember> target = members.stream()
                 .filter(member -> !lacking.containsKey(member) && member.free >= guest.memory())
-                .min(Comparator.comparing((Destination member) -> member.mayNotStart(guest))
+                .min(Comparator.comparing((TargetMember member) -> member.mayNotStart(guest))
                         .thenComparing(preference));
         if (target.isPresent()) {
             return put(guest, target.get());
@@ -130,13 +130,13 @@ final class Packing {
                 .mapToInt(member -> placement.priority(member.name, guest.id()))
                 .max()
                 .orElse(0);
-        List<Destination> candidates = members.stream()
+        List<TargetMember> candidates = members.stream()
                 .filter(member -> placement.priority(member.name, guest.id()) == highest && rulesAllow(guest, member))
                 .toList();
         if (candidates.isEmpty()) {
             return Optional.of(new MoveObstacle.NoTarget(RULES));
         }
-        for (Destination member : candidates) {
+        for (TargetMember member : candidates) {
             Optional<GuestNeed> need = member.lack(guest, source);
             if (need.isPresent() || leastFree(member) < guest.memory()) {
                 return Optional.of(new MoveObstacle.HaChoice(member.name, need.orElse(GuestNeed.MEMORY)));
@@ -149,13 +149,13 @@ final class Packing {
         return put(guest, Collections.min(candidates, Comparator.comparingInt(member -> member.guests.size())));
     }
 
-    private Optional<MoveObstacle> put(GuestConfig guest, Destination member) {
+    private Optional<MoveObstacle> put(GuestConfig guest, TargetMember member) {
         member.take(guest);
         targets.put(guest.id(), member.name);
         return Optional.empty();
     }
 
-    private boolean rulesAllow(GuestConfig guest, Destination member) {
+    private boolean rulesAllow(GuestConfig guest, TargetMember member) {
         Set<String> together = placement.together(guest.id());
         return placement.allows(member.name, guest.id())
                 && Collections.disjoint(member.guests, placement.apart(guest.id()))

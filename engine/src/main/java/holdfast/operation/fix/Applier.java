@@ -59,7 +59,7 @@ final class Applier {
 
     private final Sessions sessions;
     private final Logins logins;
-    private final Health health;
+    private final NodeHealth health;
     private final ChangeVerifier verifier;
     private final OperatorVerifier operator;
     private final Clock time;
@@ -98,7 +98,7 @@ final class Applier {
         this.operator = operator;
         this.sessions = sessions;
         this.logins = new Logins(sessions);
-        this.health = new Health(sessions, logins);
+        this.health = new NodeHealth(sessions, logins);
         this.verifier = new ChangeVerifier(logins, health, settings.confirm());
         this.time = sessions.time();
         this.settings = settings;

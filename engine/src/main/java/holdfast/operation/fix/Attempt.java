@@ -43,9 +43,9 @@ final class Attempt {
     List<String> causes = List.of();
 
     /** What worked before the change, and must also work after its rollback. */
-    List<Health.Baseline> healthy = List.of();
+    List<NodeHealth.Baseline> healthy = List.of();
 
-    Health.MemberResults memberResults = Health.MemberResults.NONE;
+    NodeHealth.MemberResults memberResults = NodeHealth.MemberResults.NONE;
 
     List<String> breakGlass = List.of();
     ApiState api = ApiState.UNKNOWN;

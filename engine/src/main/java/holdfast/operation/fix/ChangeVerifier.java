@@ -43,7 +43,7 @@ final class ChangeVerifier {
     private static final String UNREAD = "";
 
     private final Logins logins;
-    private final Health health;
+    private final NodeHealth health;
     private final Duration confirm;
 
     /**
@@ -51,7 +51,7 @@ final class ChangeVerifier {
      *
      * @param confirm how long the node waits for confirmation before it rolls back
      */
-    ChangeVerifier(Logins logins, Health health, Duration confirm) {
+    ChangeVerifier(Logins logins, NodeHealth health, Duration confirm) {
         this.health = health;
         this.logins = logins;
         this.confirm = confirm;

@@ -19,14 +19,14 @@ final class Rollback {
     private static final Duration GRACE = Duration.ofSeconds(45);
 
     private final Sessions sessions;
-    private final Health health;
+    private final NodeHealth health;
     private final RolloutListener watcher;
     private final Attempt attempt;
 
     /** The failures that the rollback script reported. */
     private String failures = "";
 
-    Rollback(Sessions sessions, Health health, RolloutListener watcher, Attempt attempt) {
+    Rollback(Sessions sessions, NodeHealth health, RolloutListener watcher, Attempt attempt) {
         this.sessions = sessions;
         this.health = health;
         this.watcher = watcher;

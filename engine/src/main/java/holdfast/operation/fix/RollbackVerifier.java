@@ -23,7 +23,7 @@ final class RollbackVerifier {
     private static final String AWAIT_WORKERS = ScriptFile.beside(RollbackVerifier.class, "await-workers.sh");
 
     private final Logins logins;
-    private final Health health;
+    private final NodeHealth health;
     private final Attempt attempt;
     private final RootSession session;
     private final List<Service> reloaded;
@@ -35,7 +35,7 @@ final class RollbackVerifier {
      *
      * @param session the session that ran the rollback, which may be the last access to the node
      */
-    RollbackVerifier(Logins logins, Health health, Attempt attempt, RootSession session) {
+    RollbackVerifier(Logins logins, NodeHealth health, Attempt attempt, RootSession session) {
         this.logins = logins;
         this.health = health;
         this.attempt = attempt;
@@ -50,7 +50,7 @@ final class RollbackVerifier {
             RootSession working = logIn(round, attempt.target).orElse(session);
             verifyBreakGlass();
             verifyApi(working);
-            for (Health.Baseline before : attempt.healthy) {
+            for (NodeHealth.Baseline before : attempt.healthy) {
                 if (before.node().name().equals(attempt.target.name())) {
                     verifyOtherClients(before, working);
                 } else {
@@ -122,7 +122,7 @@ final class RollbackVerifier {
     }
 
     /** The members' logins need /etc/pve, whose absence is the reason for the rollback already. */
-    private void verifyOtherClients(Health.Baseline before, RootSession working)
+    private void verifyOtherClients(NodeHealth.Baseline before, RootSession working)
             throws NodeException, InterruptedException {
         if (!losses.isEmpty() || StoppedPmxcfs.find(attempt.plan, working).isPresent()) {
             return;
@@ -131,8 +131,8 @@ final class RollbackVerifier {
             List<HealthItem> items = before.working().stream()
                     .filter(item -> item.needs(service))
                     .toList();
-            for (Health.Failure failure :
-                    health.settled(new Health.Baseline(before.node(), items), attempt.plan, working, deadline())) {
+            for (NodeHealth.Failure failure :
+                    health.settled(new NodeHealth.Baseline(before.node(), items), attempt.plan, working, deadline())) {
                 lose(failure.item().what() + " no longer works", service);
             }
         }

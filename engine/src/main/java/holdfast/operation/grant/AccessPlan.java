@@ -22,7 +22,7 @@ public record AccessPlan(
         List<String> refusals,
         Map<String, String> skipped,
         List<FollowUp> followUps,
-        List<Verification> verifications) {
+        List<GrantVerification> verifications) {
 
     /** What the operator should know about one cluster before confirming. */
     public record Preview(String cluster, Optional<AccessImpact> impact, List<String> notes) {}

@@ -105,7 +105,7 @@ public record GrantRevocation(String id) implements AccessChange {
                 .forEach(member -> plan.targets().add(DirectPlans.onNode(member.node(), member.membership(), removal)));
         cluster.members()
                 .forEach(member -> plan.verifications()
-                        .add(Verification.of(
+                        .add(GrantVerification.of(
                                 member.node(),
                                 "the grant %s has ended".formatted(id),
                                 AccessFiles.PROBE,

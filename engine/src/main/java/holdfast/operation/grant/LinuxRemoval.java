@@ -104,7 +104,7 @@ public record LinuxRemoval(List<String> accounts, List<String> keys) {
                         .declaring(Effect.Kind.ACCOUNT_EXPIRY.of(name)));
             }
             plan.verifications()
-                    .add(new Verification(
+                    .add(new GrantVerification(
                             member.node(),
                             "PAM refuses the Linux account " + name,
                             login(name, accounts.indexOf(name))));
@@ -139,7 +139,7 @@ public record LinuxRemoval(List<String> accounts, List<String> keys) {
         }
         if (!keys.isEmpty()) {
             plan.verifications()
-                    .add(Verification.of(
+                    .add(GrantVerification.of(
                             member.node(),
                             "no key file of a remaining account lists the SSH keys"
                                     + (failed.isEmpty() ? "" : ", except " + String.join(", ", failed)),

@@ -222,9 +222,9 @@ public record Offboarding(Principal user, LinuxRemoval linux, NextCommands next,
                 .toList();
     }
 
-    private List<Verification> verifications(Member member, UserConfig config, Optional<Principal> administrator) {
-        List<Verification> all = new ArrayList<>();
-        all.add(Verification.of(
+    private List<GrantVerification> verifications(Member member, UserConfig config, Optional<Principal> administrator) {
+        List<GrantVerification> all = new ArrayList<>();
+        all.add(GrantVerification.of(
                 member.node(),
                 "%s is disabled and has no tokens, groups or ACL entries".formatted(user),
                 AccessFiles.PROBE,

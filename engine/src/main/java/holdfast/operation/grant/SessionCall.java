@@ -29,21 +29,21 @@ record SessionCall(Assignment node, Principal user) {
     private static final String SCRIPT =
             PmxcfsMount.FUNCTIONS + ScriptFile.beside(SessionCall.class, "session-call.sh");
 
-    Verification returns(int status, String path, String claim) {
+    GrantVerification returns(int status, String path, String claim) {
         return request(status, path, "", List.of(), claim);
     }
 
     /** Proxmox VE itself must report these privileges for the session. */
-    Verification has(Collection<String> privileges, String aclPath, String claim) {
+    GrantVerification has(Collection<String> privileges, String aclPath, String claim) {
         return request(200, "/access/permissions?path=" + aclPath, "", privileges, claim);
     }
 
-    Verification rejectsInvalidTicket() {
+    GrantVerification rejectsInvalidTicket() {
         return request(
                 401, "/version", "%3A0", List.of(), "the API still rejects an invalid login ticket with status 401");
     }
 
-    private Verification request(
+    private GrantVerification request(
             int expected, String path, String suffix, Collection<String> privileges, String claim) {
         int port = node.policy().get(PolicyKeys.PVEPROXY_PORT);
         String script = ApiEndpoint.address(port)
@@ -54,7 +54,7 @@ record SessionCall(Assignment node, Principal user) {
                                 Shell.quote(path),
                                 Shell.quote(suffix))
                 + SCRIPT;
-        return new Verification(
+        return new GrantVerification(
                 node, claim, Probe.any("access.call-" + expected, script, Duration.ofSeconds(40), output -> {
                     Optional<ApiCall.Status> status = ApiCall.status(output.stdout());
                     if (status.isEmpty() || status.get().code() >= 500) {

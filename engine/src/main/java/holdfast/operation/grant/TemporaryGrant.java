@@ -236,7 +236,8 @@ public record TemporaryGrant(Principal user, String role, String path, Duration 
         return steps;
     }
 
-    private List<Verification> verifications(SessionCall call, Member member, Permissions after, Set<String> wanted) {
+    private List<GrantVerification> verifications(
+            SessionCall call, Member member, Permissions after, Set<String> wanted) {
         List<String> overridden = after.listedPaths().stream()
                 .filter(other -> other.startsWith(path.equals("/") ? path : path + "/"))
                 .filter(other -> !after.at(user, other).privileges().keySet().containsAll(wanted))

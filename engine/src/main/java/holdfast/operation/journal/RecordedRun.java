@@ -96,45 +96,45 @@ public record RecordedRun(String id, List<Entry> entries, boolean torn) {
     }
 
     /** Returns the overall outcome. The most severe result takes precedence. */
-    public Outcome outcome() {
+    public RunOutcome outcome() {
         List<String> targets = targets();
         Set<Entry.State> states = new LinkedHashSet<>();
         targets.forEach(target -> stateOf(target).ifPresent(states::add));
         if (states.contains(Entry.State.UNCONFIRMED)) {
-            return Outcome.UNCONFIRMED;
+            return RunOutcome.UNCONFIRMED;
         }
         Optional<Entry.Ended> ended = ended();
         // A rollback after Ctrl-C is complete, so it is reported as one.
         if (ended.isEmpty()
                 || (ended.get().exitCode() == ExitCode.INTERRUPTED && !states.contains(Entry.State.ROLLED_BACK))) {
-            return Outcome.INTERRUPTED;
+            return RunOutcome.INTERRUPTED;
         }
         if (started().check()) {
-            return Outcome.DRY_RUN;
+            return RunOutcome.DRY_RUN;
         }
         if (targets.stream().anyMatch(target -> stateOf(target).isEmpty())) {
             // Maintenance records no outcome for a node that it stopped on.
-            return started().command().equals("maintain") ? Outcome.PARTLY_APPLIED : Outcome.INTERRUPTED;
+            return started().command().equals("maintain") ? RunOutcome.PARTLY_APPLIED : RunOutcome.INTERRUPTED;
         }
         if (states.contains(Entry.State.ROLLED_BACK)) {
-            return Outcome.ROLLED_BACK;
+            return RunOutcome.ROLLED_BACK;
         }
         boolean stopped = states.contains(Entry.State.REFUSED) || states.contains(Entry.State.NOT_TOUCHED);
         if (states.contains(Entry.State.APPLIED)) {
-            return stopped ? Outcome.PARTLY_APPLIED : Outcome.APPLIED;
+            return stopped ? RunOutcome.PARTLY_APPLIED : RunOutcome.APPLIED;
         }
         if (stopped) {
-            return states.contains(Entry.State.REFUSED) ? Outcome.REFUSED : Outcome.NOT_TOUCHED;
+            return states.contains(Entry.State.REFUSED) ? RunOutcome.REFUSED : RunOutcome.NOT_TOUCHED;
         }
-        return Outcome.UNCHANGED;
+        return RunOutcome.UNCHANGED;
     }
 
     /** Whether some of the run's changes were applied and others were not, whatever its most severe result is. */
     public boolean isPartlyApplied() {
-        Outcome outcome = outcome();
+        RunOutcome outcome = outcome();
         List<Optional<Entry.State>> states =
                 targets().stream().map(this::stateOf).toList();
-        return outcome == Outcome.PARTLY_APPLIED
+        return outcome == RunOutcome.PARTLY_APPLIED
                 || (states.contains(Optional.of(Entry.State.APPLIED))
                         && states.stream()
                                 .anyMatch(state -> state.filter(
@@ -217,7 +217,7 @@ public record RecordedRun(String id, List<Entry> entries, boolean torn) {
     public record Summary(
             String id,
             Entry.Started started,
-            Outcome outcome,
+            RunOutcome outcome,
             boolean partlyApplied,
             List<String> failedNodes,
             List<String> changedNodes,
@@ -230,8 +230,8 @@ public record RecordedRun(String id, List<Entry> entries, boolean torn) {
 
         /** Returns the outcome for a reader, who would take "rolled-back" to mean that nothing changed. */
         public String description() {
-            return partlyApplied && outcome != Outcome.PARTLY_APPLIED
-                    ? Outcome.PARTLY_APPLIED.label() + ", " + outcome.label()
+            return partlyApplied && outcome != RunOutcome.PARTLY_APPLIED
+                    ? RunOutcome.PARTLY_APPLIED.label() + ", " + outcome.label()
                     : outcome.label();
         }
     }

@@ -33,7 +33,7 @@ import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
 /** Decides where a node's running guests go, with the rules of {@code holdfast quorum} and Proxmox VE's own checks. */
-record GuestPlanner(ClusterReader clusters, NodeShell shell) {
+record GuestPlanner(ClusterQueries clusters, NodeShell shell) {
 
     /** Each query starts a Perl program on a node that still runs its guests. */
     private static final int QUERIES = 3;
@@ -45,8 +45,8 @@ record GuestPlanner(ClusterReader clusters, NodeShell shell) {
     GuestPlan plan(MaintainedNode node, HighAvailability ha, MaintenanceRequest request)
             throws NodeException, InterruptedException {
         MemberLoad load = clusters.read(node.name(), MemberLoad.WITH_MIGRATION);
-        List<GuestConfig> guests = ClusterReader.known(node.name(), load.guests());
-        MigrationFacts facts = ClusterReader.known(node.name(), load.migration());
+        List<GuestConfig> guests = ClusterQueries.known(node.name(), load.guests());
+        MigrationFacts facts = ClusterQueries.known(node.name(), load.migration());
         List<String> running = guests.stream().map(GuestConfig::id).toList();
         Set<String> managed =
                 ha.services().stream().map(HighAvailability.Service::id).collect(Collectors.toSet());
@@ -235,7 +235,7 @@ record GuestPlanner(ClusterReader clusters, NodeShell shell) {
         });
         Map<String, T> known = new HashMap<>();
         for (int i = 0; i < all.size(); i++) {
-            known.put(all.get(i), ClusterReader.known(all.get(i), results.get(i)));
+            known.put(all.get(i), ClusterQueries.known(all.get(i), results.get(i)));
         }
         return known;
     }

@@ -93,9 +93,9 @@ public final class LockTakeover {
     }
 
     /** Reads the locks that a run holds in the clusters of these hosts. Changes nothing. */
-    public static LockTakeover find(ClusterReader clusters, List<String> hosts, String run)
+    public static LockTakeover find(ClusterQueries clusters, List<String> hosts, String run)
             throws InterruptedException {
-        ClusterReader.Selection selection = clusters.select(hosts);
+        ClusterQueries.Selection selection = clusters.select(hosts);
         LockTakeover found = new LockTakeover(new NodeShell(clusters, run));
         Map<Set<String>, List<MaintainedNode>> lanes = Stream.concat(
                         selection.nodes().stream(), selection.refused().stream().map(NodePlan::node))

@@ -17,7 +17,7 @@ import tools.jackson.databind.json.JsonMapper;
  *
  * @param origin the ID of the run that began the maintenance
  */
-record NodeShell(ClusterReader clusters, String origin) {
+record NodeShell(ClusterQueries clusters, String origin) {
 
     static final Duration LIMIT = Duration.ofMinutes(1);
 

@@ -65,7 +65,7 @@ public final class SshOperations implements Operations {
     private static final Pattern CLUSTER_TASK = Pattern.compile("vzdump|.*migrate.*");
 
     private final Sessions sessions;
-    private final ClusterReader clusters;
+    private final ClusterQueries clusters;
     private final Settings settings;
     private final Probe<NodeStatus> status;
     private final NodeShell shell;
@@ -94,7 +94,7 @@ public final class SshOperations implements Operations {
         }
     }
 
-    public SshOperations(Sessions sessions, ClusterReader clusters, Settings settings) {
+    public SshOperations(Sessions sessions, ClusterQueries clusters, Settings settings) {
         this.sessions = sessions;
         this.clusters = clusters;
         this.settings = settings;
@@ -146,7 +146,7 @@ public final class SshOperations implements Operations {
 
     @Override
     public Map<String, String> owners(String node) throws NodeException {
-        List<Guest> guests = ClusterReader.known(
+        List<Guest> guests = ClusterQueries.known(
                 node, clusters.read(node, ClusterFiles.PROBE).guests());
         return guests.stream().collect(Collectors.toMap(Guest::serviceId, Guest::node));
     }

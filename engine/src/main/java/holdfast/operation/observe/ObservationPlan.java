@@ -5,7 +5,7 @@ import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
 import holdfast.inventory.Assignment;
-import holdfast.model.netfilter.Observation;
+import holdfast.model.netfilter.TrafficObservation;
 import holdfast.model.proxmox.Membership;
 import holdfast.operation.fix.DirectPlans;
 import holdfast.operation.fix.PlannedCommand;
@@ -43,7 +43,7 @@ public record ObservationPlan(List<TargetPlan> targets, Map<String, String> coun
             Membership.PROBE,
             Probe.command(
                     "firewall.observation",
-                    "ls /run | sed -n 's/^%s//p'".formatted(Observation.PREFIX),
+                    "ls /run | sed -n 's/^%s//p'".formatted(TrafficObservation.PREFIX),
                     Duration.ofSeconds(10),
                     output -> output.stdout().lines().findFirst()),
             State::new);
@@ -52,7 +52,7 @@ public record ObservationPlan(List<TargetPlan> targets, Map<String, String> coun
             throws InterruptedException {
         ObservationPlan plan = new ObservationPlan(new ArrayList<>(), new LinkedHashMap<>(), new LinkedHashMap<>());
         DirectPlans.Steps steps = new DirectPlans.Steps(
-                List.of(start(Observation.PREFIX + run, duration)),
+                List.of(start(TrafficObservation.PREFIX + run, duration)),
                 List.of(),
                 List.of("the service records addresses and ports, but no payload; a reboot ends it early"),
                 false);
@@ -80,8 +80,8 @@ public record ObservationPlan(List<TargetPlan> targets, Map<String, String> coun
                                 Shell.word(name),
                                 Shell.quote(SCRIPT),
                                 duration.toSeconds(),
-                                Observation.ENTRIES_PER_PORT,
-                                Observation.ENTRIES),
+                                TrafficObservation.ENTRIES_PER_PORT,
+                                TrafficObservation.ENTRIES),
                 "count TCP connection attempts, ping, and UDP to listening ports for " + Plural.duration(duration),
                 new UndoScript(
                                 "stop counting, and remove the counts",

@@ -120,13 +120,13 @@ record Charts(Html page, Evidence evidence) {
             // It would be one red bar for a fixed check and an open one alike.
             return;
         }
-        List<Optional<Result>> worst = IntStream.range(evidence.firstDay, evidence.period.days())
+        List<Optional<AuditResult>> worst = IntStream.range(evidence.firstDay, evidence.period.days())
                 .mapToObj(check::worst)
                 .toList();
         page.raw(Html.format(
                 "<svg class=\"strip\" viewBox=\"0 0 %d 12\" preserveAspectRatio=\"none\" aria-hidden=\"true\">",
                 period.days()));
-        for (Result result : Result.values()) {
+        for (AuditResult result : AuditResult.values()) {
             for (Period days : period.ranges(day -> worst.get(day).equals(Optional.of(result)))) {
                 page.raw(Html.format(
                         "<rect class=\"%s\" x=\"%d\" y=\"%d\" width=\"%d\" height=\"%d\"><title>%s: %s</title></rect>",
@@ -142,7 +142,7 @@ record Charts(Html page, Evidence evidence) {
         page.raw("</svg>");
     }
 
-    private static int height(Result result) {
+    private static int height(AuditResult result) {
         return switch (result) {
             case FAILED -> 12;
             case WAIVED, EXEMPTED -> 9;
@@ -158,7 +158,7 @@ record Charts(Html page, Evidence evidence) {
         }
         page.raw("<p class=\"legend\"><span>A strip shows each day's worst result, from " + shown()
                 + ". It is empty where the check did not run.</span>");
-        for (Result result : Result.values()) {
+        for (AuditResult result : AuditResult.values()) {
             page.raw(Html.format(
                     "<span class=\"key\"><svg class=\"swatch\" viewBox=\"0 0 12 12\" aria-hidden=\"true\"><rect class=\"%s\" y=\"%d\" width=\"12\" height=\"%d\"/></svg> %s</span>",
                     result.label(), 12 - height(result), height(result), name(result)));
@@ -166,7 +166,7 @@ record Charts(Html page, Evidence evidence) {
         page.raw("</p>\n");
     }
 
-    private static String name(Result result) {
-        return result == Result.SKIPPED ? "no evidence" : result.label();
+    private static String name(AuditResult result) {
+        return result == AuditResult.SKIPPED ? "no evidence" : result.label();
     }
 }

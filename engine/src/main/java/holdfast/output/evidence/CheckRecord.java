@@ -64,7 +64,7 @@ final class CheckRecord {
         Set<String> routine = Set.of();
 
         int day = -1;
-        Result worstOfDay = Result.SKIPPED;
+        AuditResult worstOfDay = AuditResult.SKIPPED;
 
         @Nullable
         Kind kind;
@@ -100,7 +100,7 @@ final class CheckRecord {
     final List<RoutineChange> routineChanges = new ArrayList<>();
 
     /** For each result and day, the number of nodes and clusters whose worst result it was. */
-    private final Map<Result, int[]> counts = new EnumMap<>(Result.class);
+    private final Map<AuditResult, int[]> counts = new EnumMap<>(AuditResult.class);
 
     private final Map<String, Track> tracks = new LinkedHashMap<>();
     /** The days on which it ran without {@code --limit}. */
@@ -121,11 +121,11 @@ final class CheckRecord {
      * @param before the finding in the last scan before the period
      */
     void add(Observation seen, Origin origin, Optional<Observation> before) {
-        Result result = Result.of(seen.finding());
+        AuditResult result = AuditResult.of(seen.finding());
         Track track = tracks.computeIfAbsent(seen.subject(), subject -> new Track(seen, origin.series()));
         int day = period.index(Period.day(seen.at()));
         // Another series has another baseline, so its skips do not override the results of the regular scans.
-        if (result == Result.SKIPPED
+        if (result == AuditResult.SKIPPED
                 && seen.finding().status() == Finding.Status.SKIP
                 && track.lastKnown != null
                 && (!origin.hasAllChecks() || (!track.series.equals(origin.series()) && track.day >= day - 1))) {
@@ -133,13 +133,13 @@ final class CheckRecord {
         }
         count(track, seen.at(), result);
         allHosts.set(day, allHosts.get(day) || origin.hasAllHosts());
-        if (result == Result.UNKNOWN) {
+        if (result == AuditResult.UNKNOWN) {
             track.unknown = extended(track.unknown, seen, start(track, seen, origin, before));
         } else {
             close(track.unknown, seen.at(), Episode.End.KNOWN);
             track.unknown = null;
             track.isDropped = seen.finding().unchecked()
-                    && (track.isDropped || (track.open != null && track.open.result == Result.FAILED));
+                    && (track.isDropped || (track.open != null && track.open.result == AuditResult.FAILED));
             if (track.open != null
                     && (track.open.result != result.ignoringWaiver()
                             || !track.open
@@ -149,7 +149,7 @@ final class CheckRecord {
                 close(track.open, seen.at(), end(track.open, seen.finding(), origin));
                 track.open = null;
             }
-            if (result == Result.PASSED || result == Result.SKIPPED) {
+            if (result == AuditResult.PASSED || result == AuditResult.SKIPPED) {
                 group(track, seen);
             } else {
                 track.open = extended(track.open, seen, start(track, seen, origin, before));
@@ -181,15 +181,16 @@ final class CheckRecord {
     }
 
     private static Episode.Start start(Track track, Observation seen, Origin origin, Optional<Observation> before) {
-        Optional<Result> earlier = before.filter(one -> track.lastKnown == null)
-                .map(one -> Result.of(one.finding()).ignoringWaiver());
-        if (earlier.equals(Optional.of(Result.of(seen.finding()).ignoringWaiver()))) {
+        Optional<AuditResult> earlier = before.filter(one -> track.lastKnown == null)
+                .map(one -> AuditResult.of(one.finding()).ignoringWaiver());
+        if (earlier.equals(Optional.of(AuditResult.of(seen.finding()).ignoringWaiver()))) {
             return Episode.Start.EARLIER;
         }
         Instant known = Optional.ofNullable(track.lastKnown)
                 .or(() -> before.map(Observation::at))
                 .orElse(Instant.MIN);
-        return earlier.equals(Optional.of(Result.UNKNOWN)) || origin.lastLost().isAfter(known)
+        return earlier.equals(Optional.of(AuditResult.UNKNOWN))
+                        || origin.lastLost().isAfter(known)
                 ? Episode.Start.UNKNOWN
                 : known.equals(Instant.MIN) ? Episode.Start.FIRST_SCAN : Episode.Start.FOUND;
     }
@@ -222,11 +223,11 @@ final class CheckRecord {
                     Optional.empty(),
                     true,
                     fix.id());
-            Episode episode = new Episode(Result.FAILED, subject, fix.startedAt(), Episode.Start.UNKNOWN, failure);
+            Episode episode = new Episode(AuditResult.FAILED, subject, fix.startedAt(), Episode.Start.UNKNOWN, failure);
             episode.close(fix.startedAt(), Episode.End.PASSED);
             episodes.add(episode);
             Observation seen = new Observation(subject, fix.startedAt(), fix.id(), failure);
-            count(tracks.computeIfAbsent(subject, key -> new Track(seen, Series.NONE)), seen.at(), Result.FAILED);
+            count(tracks.computeIfAbsent(subject, key -> new Track(seen, Series.NONE)), seen.at(), AuditResult.FAILED);
         }
     }
 
@@ -234,7 +235,7 @@ final class CheckRecord {
     void addUnread(Observation seen, Origin origin) {
         Track track = tracks.computeIfAbsent(seen.subject(), subject -> new Track(seen, origin.series()));
         track.isUnread = true;
-        count(track, seen.at(), Result.UNKNOWN);
+        count(track, seen.at(), AuditResult.UNKNOWN);
         if (origin.hasAllHosts()) {
             allHosts.set(period.index(Period.day(seen.at())));
         }
@@ -258,7 +259,7 @@ final class CheckRecord {
     }
 
     private static Episode.End end(Episode episode, Finding finding, Origin origin) {
-        return switch (Result.of(finding)) {
+        return switch (AuditResult.of(finding)) {
             case EXEMPTED -> Episode.End.EXEMPTED;
             case PASSED, SKIPPED -> finding.unchecked() ? Episode.End.UNCHECKED : episode.passedIn(origin.context());
             case FAILED, WAIVED, UNKNOWN -> Episode.End.FAILED;
@@ -275,7 +276,7 @@ final class CheckRecord {
         Episode episode = open;
         if (episode == null) {
             episode = new Episode(
-                    Result.of(seen.finding()).ignoringWaiver(), seen.subject(), seen.at(), start, seen.finding());
+                    AuditResult.of(seen.finding()).ignoringWaiver(), seen.subject(), seen.at(), start, seen.finding());
             episodes.add(episode);
         }
         episode.extend(seen.at(), seen.finding());
@@ -289,14 +290,14 @@ final class CheckRecord {
                 || previous.status() != seen.finding().status()
                 || !previous.message().equals(seen.finding().message())) {
             kind = kinds.computeIfAbsent(
-                    Result.label(seen.finding()) + seen.finding().groupingKey(), key -> new Kind(seen));
+                    AuditResult.label(seen.finding()) + seen.finding().groupingKey(), key -> new Kind(seen));
             kind.subjects.add(seen.subject());
             track.kind = kind;
         }
         kind.latest = seen;
     }
 
-    private void count(Track track, Instant at, Result result) {
+    private void count(Track track, Instant at, AuditResult result) {
         int day = period.index(Period.day(at));
         if (track.day == day) {
             if (result.compareTo(track.worstOfDay) >= 0) {
@@ -309,25 +310,25 @@ final class CheckRecord {
         counts(result)[day]++;
     }
 
-    int[] counts(Result result) {
+    int[] counts(AuditResult result) {
         return counts.computeIfAbsent(result, key -> new int[period.days()]);
     }
 
     /** The worst result of a day; empty if the check did not run. */
-    Optional<Result> worst(int day) {
-        return Stream.of(Result.values())
+    Optional<AuditResult> worst(int day) {
+        return Stream.of(AuditResult.values())
                 .filter(result -> counts(result)[day] > 0)
                 .findFirst();
     }
 
     /** The number of days on which a node or cluster had one of these results. */
-    long days(Result... results) {
+    long days(AuditResult... results) {
         return IntStream.range(0, period.days())
                 .filter(day -> Stream.of(results).anyMatch(result -> counts(result)[day] > 0))
                 .count();
     }
 
-    long daysWithWorst(Result result) {
+    long daysWithWorst(AuditResult result) {
         return IntStream.range(0, period.days())
                 .filter(day -> worst(day).equals(Optional.of(result)))
                 .count();
@@ -365,7 +366,7 @@ final class CheckRecord {
 
     private EndState state(Track track) {
         Episode open = track.open;
-        if (open != null && open.result == Result.FAILED) {
+        if (open != null && open.result == AuditResult.FAILED) {
             return (open.isAcceptedOn(period.to()) ? EndState.Kind.WAIVED : EndState.Kind.OPEN).state();
         }
         if (track.isUnread || track.unknown != null) {
@@ -374,7 +375,7 @@ final class CheckRecord {
         if (open != null) {
             return EndState.Kind.EXEMPTED.state();
         }
-        if (Result.of(track.latest.finding()) == Result.PASSED) {
+        if (AuditResult.of(track.latest.finding()) == AuditResult.PASSED) {
             return EndState.Kind.PASSED.state();
         }
         return track.isDropped ? EndState.NO_LONGER_CHECKED : EndState.ofSkip(track.latest.finding());

@@ -69,7 +69,7 @@ record CheckTables(Evidence evidence, List<Framework> frameworks) {
                                 episode.days().days(),
                                 end(episode),
                                 episode.timeToFix()
-                                        .filter(time -> episode.result == Result.FAILED)
+                                        .filter(time -> episode.result == AuditResult.FAILED)
                                         .map(FleetTables::inDays)
                                         .orElse(""),
                                 accepted(episode),
@@ -126,7 +126,7 @@ record CheckTables(Evidence evidence, List<Framework> frameworks) {
     }
 
     private static String accepted(Episode episode) {
-        if (episode.result == Result.EXEMPTED) {
+        if (episode.result == AuditResult.EXEMPTED) {
             return "the policy\n" + Clean.line(episode.latest.exemption().orElse(""));
         }
         return episode.waivers.isEmpty()
@@ -170,7 +170,8 @@ record CheckTables(Evidence evidence, List<Framework> frameworks) {
                         .map(kind -> Stream.of(
                                         Stream.of(
                                                 check.id,
-                                                Result.of(kind.latest.finding()).label()),
+                                                AuditResult.of(kind.latest.finding())
+                                                        .label()),
                                         row(kind, 200, 100).stream().skip(1),
                                         Stream.of(reason(kind.latest.finding())))
                                 .<Object>flatMap(cells -> cells)
@@ -191,7 +192,7 @@ record CheckTables(Evidence evidence, List<Framework> frameworks) {
     private static List<Object> row(CheckRecord.Kind kind, int names, int values) {
         CheckRecord.Observation latest = kind.latest;
         return List.of(
-                Result.label(latest.finding()),
+                AuditResult.label(latest.finding()),
                 Plural.list(kind.subjects, names),
                 Period.day(kind.first),
                 Period.day(latest.at()),
@@ -212,7 +213,7 @@ record CheckTables(Evidence evidence, List<Framework> frameworks) {
                                 seen.subject(),
                                 Period.day(seen.at()),
                                 seen.run(),
-                                Result.of(seen.finding()).label(),
+                                AuditResult.of(seen.finding()).label(),
                                 values(seen.finding(), 100),
                                 reason(seen.finding()))));
     }
@@ -229,7 +230,7 @@ record CheckTables(Evidence evidence, List<Framework> frameworks) {
                         .filter(day -> check.worst(day).isPresent())
                         .mapToObj(day -> Stream.<Object>concat(
                                         Stream.of(check.id, evidence.period.get(day)),
-                                        Stream.of(Result.values()).map(result -> check.counts(result)[day]))
+                                        Stream.of(AuditResult.values()).map(result -> check.counts(result)[day]))
                                 .toList())));
     }
 
@@ -272,7 +273,7 @@ record CheckTables(Evidence evidence, List<Framework> frameworks) {
         }
         List<String> parts = new ArrayList<>();
         List<Episode> failures = check.episodes.stream()
-                .filter(episode -> episode.result == Result.FAILED)
+                .filter(episode -> episode.result == AuditResult.FAILED)
                 .toList();
         List<Episode> open =
                 failures.stream().filter(episode -> episode.end.isEmpty()).toList();
@@ -285,19 +286,19 @@ record CheckTables(Evidence evidence, List<Framework> frameworks) {
                     .max(Comparator.naturalOrder())
                     .ifPresent(day -> parts.add("Fixed on %s.".formatted(day)));
         }
-        long failing = check.days(Result.FAILED, Result.WAIVED);
+        long failing = check.days(AuditResult.FAILED, AuditResult.WAIVED);
         if (failing > 0) {
-            long waived = failing - check.days(Result.FAILED);
+            long waived = failing - check.days(AuditResult.FAILED);
             parts.add("Failed on %s%s, on %s."
                     .formatted(
                             Plural.count(failing, "day"),
                             waived == 0 ? "" : " (%d of them waived)".formatted(waived),
                             subjects(failures)));
         }
-        days("Passed", check.daysWithWorst(Result.PASSED), parts);
-        days("Exempted", check.daysWithWorst(Result.EXEMPTED), parts);
-        days("Unknown", check.daysWithWorst(Result.UNKNOWN), parts);
-        days("Gave no evidence", check.daysWithWorst(Result.SKIPPED), parts);
+        days("Passed", check.daysWithWorst(AuditResult.PASSED), parts);
+        days("Exempted", check.daysWithWorst(AuditResult.EXEMPTED), parts);
+        days("Unknown", check.daysWithWorst(AuditResult.UNKNOWN), parts);
+        days("Gave no evidence", check.daysWithWorst(AuditResult.SKIPPED), parts);
         days(
                 "Left out of the scans",
                 IntStream.range(0, evidence.period.days())

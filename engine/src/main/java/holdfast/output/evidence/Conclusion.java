@@ -34,7 +34,7 @@ record Conclusion(Html page, Evidence evidence, Export export) {
                     omission -> page.raw("<p>").text(omission).raw("</p>\n"));
             return;
         }
-        List<Episode> open = unresolved(Result.FAILED)
+        List<Episode> open = unresolved(AuditResult.FAILED)
                 .sorted(Comparator.comparing((Episode one) -> one.latest.severity())
                         .reversed()
                         .thenComparing(one -> one.first))
@@ -46,7 +46,7 @@ record Conclusion(Html page, Evidence evidence, Export export) {
         }
         page.raw("<h3>Active waivers</h3>\n");
         waivers().write(page);
-        List<String> exemptions = unresolved(Result.EXEMPTED)
+        List<String> exemptions = unresolved(AuditResult.EXEMPTED)
                 .map(one -> "%s (%s)"
                         .formatted(one.latest.check(), one.latest.exemption().orElse("")))
                 .distinct()
@@ -61,7 +61,7 @@ record Conclusion(Html page, Evidence evidence, Export export) {
         page.raw("</ul>\n");
     }
 
-    private Stream<Episode> unresolved(Result result) {
+    private Stream<Episode> unresolved(AuditResult result) {
         return evidence.fleet.checks.values().stream()
                 .flatMap(check -> check.episodes.stream())
                 .filter(episode -> episode.result == result && episode.end.isEmpty());
@@ -175,7 +175,7 @@ record Conclusion(Html page, Evidence evidence, Export export) {
                 "active waivers",
                 "Check, Nodes, Covers, Owner, Reason, Expires",
                 Stream.concat(
-                                unresolved(Result.FAILED).flatMap(one -> one.latest.basis().waivers().stream()),
+                                unresolved(AuditResult.FAILED).flatMap(one -> one.latest.basis().waivers().stream()),
                                 evidence.fleet.lastWaivers.stream())
                         .filter(waiver -> !waiver.expiredOn(end))
                         .distinct()
@@ -207,7 +207,7 @@ record Conclusion(Html page, Evidence evidence, Export export) {
                 .ifPresent(gaps::add);
         names(
                         "Result unknown at the end",
-                        unresolved(Result.UNKNOWN)
+                        unresolved(AuditResult.UNKNOWN)
                                 .map(one -> "%s (since %s)"
                                         .formatted(
                                                 one.latest.check(), one.days().from())))

@@ -46,7 +46,7 @@ record EndState(Kind kind, String label) implements Comparable<EndState> {
             case DEVIATION -> Kind.EXEMPTED;
             default -> Kind.UNCHECKED;
         };
-        return new EndState(kind, Result.label(finding));
+        return new EndState(kind, AuditResult.label(finding));
     }
 
     /** A control is never better than its worst check, or than its coverage. */

@@ -52,8 +52,8 @@ final class Episode {
         }
     }
 
-    /** {@link Result#FAILED} also for a waived failure. */
-    final Result result;
+    /** {@link AuditResult#FAILED} also for a waived failure. */
+    final AuditResult result;
 
     final String subject;
     final Instant first;
@@ -77,7 +77,7 @@ final class Episode {
     Optional<End> end = Optional.empty();
     Instant ended = Instant.MAX;
 
-    Episode(Result result, String subject, Instant first, Start start, Finding finding) {
+    Episode(AuditResult result, String subject, Instant first, Start start, Finding finding) {
         this.result = result;
         this.subject = subject;
         this.first = first;
@@ -87,7 +87,7 @@ final class Episode {
     }
 
     void extend(Instant at, Finding finding) {
-        if (result == Result.FAILED
+        if (result == AuditResult.FAILED
                 && !latest.fingerprint().equals(finding.fingerprint())
                 && !latest.message().equals(finding.message())) {
             earlier.add("until %s: %s".formatted(Period.day(last), latest.message()));
@@ -121,7 +121,7 @@ final class Episode {
     }
 
     boolean isFixed() {
-        return result == Result.FAILED && end.equals(Optional.of(End.PASSED));
+        return result == AuditResult.FAILED && end.equals(Optional.of(End.PASSED));
     }
 
     /** Whether waivers covered all of its latest result, and none of them has expired by this day. */
@@ -142,7 +142,7 @@ final class Episode {
 
     /** How a pass in this run ends it. A digest covers only the policies of the selected hosts. */
     End passedIn(Run.Context run) {
-        return context.filter(before -> result == Result.FAILED
+        return context.filter(before -> result == AuditResult.FAILED
                         && before.limit().equals(run.limit())
                         && !before.policyDigest().equals(run.policyDigest())
                         // Another waiver or node changes the digest too.

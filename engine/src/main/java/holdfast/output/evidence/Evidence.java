@@ -61,7 +61,7 @@ public final class Evidence {
     final Period period;
     final FleetRecord fleet;
     final List<Approval> approvals = new ArrayList<>();
-    final List<Change> changes = new ArrayList<>();
+    final List<ChangingRun> changes = new ArrayList<>();
 
     /** What the history does not contain, as sentences. */
     final List<String> omissions = new ArrayList<>();
@@ -179,7 +179,7 @@ public final class Evidence {
             // Only a scan and a fix take --series, a token run has no series, and a killed run is not in the history.
             if ((run != null && selection.includes(run.series()))
                     || started.inventory().stream().anyMatch(this::isInventory)) {
-                Optional.of(Change.of(journals.read(summary.id()), run != null, changes))
+                Optional.of(ChangingRun.of(journals.read(summary.id()), run != null, changes))
                         .filter(change -> !change.targets().isEmpty())
                         .ifPresent(changes::add);
             } else {
@@ -187,10 +187,10 @@ public final class Evidence {
             }
         }
         stored.keySet().removeAll(fleet.idleFixes);
-        List<Change> foreign = new ArrayList<>();
+        List<ChangingRun> foreign = new ArrayList<>();
         for (StoredRun run : stored.values()) {
             if (selection.includes(run.series()) || isInventory(run.series().fleet())) {
-                foreign.add(Change.of(run));
+                foreign.add(ChangingRun.of(run));
             } else {
                 others.add(run.id());
             }
@@ -200,7 +200,7 @@ public final class Evidence {
                     .formatted(Plural.count(others.size(), "change"), Plural.of(others.size(), "is", "are")));
         }
         changes.addAll(foreign);
-        changes.sort(Comparator.comparing(Change::at));
+        changes.sort(Comparator.comparing(ChangingRun::at));
         if (!foreign.isEmpty()) {
             omissions.add(
                     "The content, reason and outcome of %s are missing. Their journals are on another machine, deleted or corrupt."

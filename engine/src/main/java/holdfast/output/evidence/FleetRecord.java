@@ -175,7 +175,7 @@ final class FleetRecord {
         for (Finding finding : scope.findings()) {
             if (!isRead) {
                 recordOf(finding).addUnread(seen(scope, run, finding), origin);
-            } else if (!lacksMembers || Result.of(finding).ignoringWaiver() == Result.FAILED) {
+            } else if (!lacksMembers || AuditResult.of(finding).ignoringWaiver() == AuditResult.FAILED) {
                 recordOf(finding)
                         .add(seen(scope, run, finding), origin, Optional.ofNullable(earlier.get(finding.check())));
             }
@@ -227,7 +227,7 @@ final class FleetRecord {
     Stream<Episode> failures() {
         return checks.values().stream()
                 .flatMap(check -> check.episodes.stream())
-                .filter(episode -> episode.result == Result.FAILED);
+                .filter(episode -> episode.result == AuditResult.FAILED);
     }
 
     /** Whether an episode's node or check was missing from the scans of the last scanned day. */

@@ -226,7 +226,7 @@ record FleetTables(Evidence evidence) {
                                 .map(target -> row(change, target.name(), target.state(), target.what()))));
     }
 
-    private static List<String> row(Change change, String... more) {
+    private static List<String> row(ChangingRun change, String... more) {
         return Stream.concat(
                         Stream.of(
                                 MINUTE.format(change.at()),
@@ -239,7 +239,7 @@ record FleetTables(Evidence evidence) {
                 .toList();
     }
 
-    private static String why(Change change) {
+    private static String why(ChangingRun change) {
         return change.why().isEmpty() ? "not recorded" : change.why();
     }
 }

@@ -19,7 +19,7 @@ public final class ConfigEvents {
      * @param notified the channel's state of the check; empty if it has received no failure
      */
     static Event withNews(Event event, Run run, String notified) {
-        boolean isFailure = event.kind() == Condition.Kind.FAILING || event.kind() == Condition.Kind.WAIVED;
+        boolean isFailure = event.kind() == AlertCondition.Kind.FAILING || event.kind() == AlertCondition.Kind.WAIVED;
         if (!isFailure || !event.check().equals(CHECK)) {
             return event;
         }
@@ -58,7 +58,7 @@ public final class ConfigEvents {
     }
 
     private static Optional<Finding> finding(Event event, Run run) {
-        return Condition.findings(run, event.subject())
+        return AlertCondition.findings(run, event.subject())
                 .filter(finding -> finding.check().equals(CHECK))
                 .findFirst();
     }

@@ -38,17 +38,19 @@ record EventLines(List<Event> events, Map<Event, Event> causes, TextFormat forma
 
     /** Finds the events that follow from an unreachable member, or from a failure that began or ended with them. */
     static Map<Event, Event> causes(List<Event> events, Run run) {
-        Map<Condition.Scope, List<Event>> bySubject = events.stream().collect(Collectors.groupingBy(Event::subject));
+        Map<AlertCondition.Scope, List<Event>> bySubject =
+                events.stream().collect(Collectors.groupingBy(Event::subject));
         Map<String, Event> lost = new LinkedHashMap<>();
         events.stream()
-                .filter(event -> event.kind() == Condition.Kind.LOST && event.change() == Notification.Change.BEGAN)
+                .filter(event ->
+                        event.kind() == AlertCondition.Kind.LOST && event.change() == Notification.Change.BEGAN)
                 .forEach(event -> lost.put(event.subject().name(), event));
         Map<Event, Event> causes = new HashMap<>();
         bySubject.forEach((subject, own) -> {
-            List<Finding> findings = Condition.findings(run, subject).toList();
+            List<Finding> findings = AlertCondition.findings(run, subject).toList();
             List<String> hosts = run.clusters().stream()
-                    .filter(cluster ->
-                            !lost.isEmpty() && Condition.subject(cluster, run).equals(subject))
+                    .filter(cluster -> !lost.isEmpty()
+                            && AlertCondition.subject(cluster, run).equals(subject))
                     .flatMap(cluster -> cluster.members().stream())
                     .toList();
             for (Event event : own) {
@@ -70,7 +72,7 @@ record EventLines(List<Event> events, Map<Event, Event> causes, TextFormat forma
     /** A failure that has ended has no finding that could confirm its cause. */
     private static boolean explains(Event cause, Event event, Optional<Finding> finding, List<Finding> findings) {
         return cause.isLike(event)
-                && event.kind() == Condition.Kind.FAILING
+                && event.kind() == AlertCondition.Kind.FAILING
                 && Causes.isCausedBy(event.check(), cause.check())
                 && (event.change() == Notification.Change.ENDED
                         || finding.flatMap(one -> Causes.causeOf(one, findings)).isPresent());

@@ -29,7 +29,7 @@ final class FailureChanges {
     }
 
     /** Across fingerprint versions, a failure has changed only if its severity is known to differ. */
-    boolean hasChanged(Condition now, String former) {
+    boolean hasChanged(AlertCondition now, String former) {
         String before = FailureState.fingerprint(former);
         String after = FailureState.fingerprint(now.state());
         return Fingerprint.areComparable(before, after)
@@ -37,7 +37,7 @@ final class FailureChanges {
                 : otherSeverity(now, former).isPresent();
     }
 
-    Notification.Detail detail(Condition now, String former) {
+    Notification.Detail detail(AlertCondition now, String former) {
         FaultChange change = change(now, former);
         if (!change.isKnown()
                 || isFurther(change)
@@ -50,7 +50,7 @@ final class FailureChanges {
     }
 
     /** Returns the old and the new values, followed by the message. */
-    String describe(Condition now, String former) {
+    String describe(AlertCondition now, String former) {
         // Its faults are digests of files, while its message says what has changed.
         if (now.check().equals(ConfigEvents.CHECK)) {
             return now.message();
@@ -78,7 +78,7 @@ final class FailureChanges {
      *
      * @param notified the state that the channel has for this check, if any
      */
-    Optional<String> underWaiver(Condition now, Optional<String> notified) {
+    Optional<String> underWaiver(AlertCondition now, Optional<String> notified) {
         return notified.or(() ->
                         lastSeen(now).map(old -> old.failing() && !old.undetermined() ? FailureState.of(old) : ""))
                 .flatMap(former -> {
@@ -96,24 +96,24 @@ final class FailureChanges {
         return change.hasNewFault() || change.hasRecurred();
     }
 
-    private static FaultChange change(Condition now, String former) {
+    private static FaultChange change(AlertCondition now, String former) {
         return new FaultChange(FailureState.basis(former), FailureState.basis(now.state()));
     }
 
-    private Optional<Severity> otherSeverity(Condition now, String former) {
+    private Optional<Severity> otherSeverity(AlertCondition now, String former) {
         return Fingerprint.severity(FailureState.fingerprint(former))
                 .or(() -> notified(now, former).map(Finding::severity))
                 .filter(old -> old != now.severity().orElse(old));
     }
 
-    private Optional<Finding> notified(Condition now, String former) {
+    private Optional<Finding> notified(AlertCondition now, String former) {
         return Optional.ofNullable(earlier().get(now.check() + FailureState.fingerprint(former)));
     }
 
     /** A node that could not be read shows nothing about its faults. */
-    private Optional<Finding> lastSeen(Condition now) {
+    private Optional<Finding> lastSeen(AlertCondition now) {
         return runs().reversed().stream()
-                .flatMap(run -> Condition.findings(run, now.subject()))
+                .flatMap(run -> AlertCondition.findings(run, now.subject()))
                 .filter(finding -> finding.check().equals(now.check()) && finding.status() != Finding.Status.UNKNOWN)
                 .findFirst();
     }

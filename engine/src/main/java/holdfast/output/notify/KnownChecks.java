@@ -58,9 +58,9 @@ public final class KnownChecks {
     }
 
     /** A cluster's checks have been seen once any of its members has been read. */
-    private static List<String> nodes(Condition.Scope subject, Run run) {
+    private static List<String> nodes(AlertCondition.Scope subject, Run run) {
         return run.clusters().stream()
-                .filter(cluster -> Condition.subject(cluster, run).equals(subject))
+                .filter(cluster -> AlertCondition.subject(cluster, run).equals(subject))
                 .map(ClusterResult::members)
                 .findFirst()
                 .orElse(List.of(subject.name()));

@@ -180,8 +180,8 @@ public record Notice(
                         && event.isLike(worst)
                         && event.severity().equals(worst.severity())));
         List<String> names = same.getOrDefault(true, List.of()).stream()
-                .filter(event ->
-                        event.kind() != Condition.Kind.RUN_FAILED && event.kind() != Condition.Kind.MAINTENANCE)
+                .filter(event -> event.kind() != AlertCondition.Kind.RUN_FAILED
+                        && event.kind() != AlertCondition.Kind.MAINTENANCE)
                 .map(event -> Clean.line(event.subject().displayName(), 60))
                 .toList();
         Map<String, Integer> others = new LinkedHashMap<>();

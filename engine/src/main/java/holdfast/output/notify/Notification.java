@@ -46,7 +46,7 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
     public Map<String, String> withoutEvents(Map<String, String> before) {
         Map<String, String> kept = new LinkedHashMap<>(conditions);
         for (Event event : events) {
-            String former = event.kind() == Condition.Kind.WAIVED
+            String former = event.kind() == AlertCondition.Kind.WAIVED
                     ? before.getOrDefault(event.key(), "")
                     : before.get(event.key());
             if (former == null) {
@@ -97,8 +97,8 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
      */
     public record Event(
             Change change,
-            Condition.Kind kind,
-            Condition.Scope subject,
+            AlertCondition.Kind kind,
+            AlertCondition.Scope subject,
             String check,
             Optional<Severity> severity,
             Set<Topic> topics,
@@ -112,8 +112,8 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
 
         public Event(
                 Change change,
-                Condition.Kind kind,
-                Condition.Scope subject,
+                AlertCondition.Kind kind,
+                AlertCondition.Scope subject,
                 String check,
                 Optional<Severity> severity,
                 Set<Topic> topics,
@@ -123,8 +123,8 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
 
         public Event(
                 Change change,
-                Condition.Kind kind,
-                Condition.Scope subject,
+                AlertCondition.Kind kind,
+                AlertCondition.Scope subject,
                 String check,
                 Optional<Severity> severity,
                 Set<Topic> topics,
@@ -175,7 +175,7 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
 
         /** Returns the key of the event's condition. */
         String key() {
-            return new Condition.Key(kind, subject, check).text();
+            return new AlertCondition.Key(kind, subject, check).text();
         }
 
         /** Returns a short description of the event. */
@@ -237,19 +237,20 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
             Supplier<Optional<Run>> previous,
             Set<Topic> wanted) {
         FailureChanges failures = new FailureChanges(baseline, previous);
-        List<Condition> now = Condition.of(run);
+        List<AlertCondition> now = AlertCondition.of(run);
         boolean first = isFirst(notified);
         Map<String, String> before = new LinkedHashMap<>();
         if (first) {
-            baseline.ifPresent(former -> Condition.of(former).forEach(one -> before.put(one.key(), one.state())));
+            baseline.ifPresent(former -> AlertCondition.of(former).forEach(one -> before.put(one.key(), one.state())));
         }
         before.putAll(notified);
         boolean hasBaseline = !first || baseline.isPresent();
         List<Event> events = new ArrayList<>();
         Map<String, String> after = new LinkedHashMap<>();
-        for (Condition condition : now) {
+        for (AlertCondition condition : now) {
             after.put(condition.key(), condition.state());
-            String unwaived = new Condition.Key(Condition.Kind.FAILING, condition.subject(), condition.check()).text();
+            String unwaived =
+                    new AlertCondition.Key(AlertCondition.Kind.FAILING, condition.subject(), condition.check()).text();
             String received = before.getOrDefault(condition.key(), before.getOrDefault(unwaived, ""));
             int earlierEvents = events.size();
             event(condition, before, failures, hasBaseline)
@@ -264,7 +265,7 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
         RunCoverage known = RunCoverage.of(run, now);
         before.forEach((key, state) -> {
             if (!after.containsKey(key)) {
-                Optional<Condition.Key> missing = Condition.Key.of(key);
+                Optional<AlertCondition.Key> missing = AlertCondition.Key.of(key);
                 switch (missing.map(known::statusOf).orElse(ConditionStatus.NOT_KNOWN)) {
                     case ENDED -> missing.ifPresent(ended -> add(events, ended(ended, state, run), wanted));
                     case GONE -> {}
@@ -277,11 +278,12 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
     }
 
     private static Optional<Event> event(
-            Condition now, Map<String, String> before, FailureChanges failures, boolean hasBaseline) {
+            AlertCondition now, Map<String, String> before, FailureChanges failures, boolean hasBaseline) {
         String former = before.get(now.key());
-        if (now.kind() == Condition.Kind.WAIVED) {
+        if (now.kind() == AlertCondition.Kind.WAIVED) {
             // A newly waived failure is reported as such, and here only if it also has a further fault.
-            String unwaived = before.get(new Condition.Key(Condition.Kind.FAILING, now.subject(), now.check()).text());
+            String unwaived =
+                    before.get(new AlertCondition.Key(AlertCondition.Kind.FAILING, now.subject(), now.check()).text());
             return now.state().isEmpty()
                             || (unwaived != null
                                     && FailureState.basis(unwaived).subjects().isEmpty())
@@ -292,7 +294,7 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
         if (former == null) {
             return Optional.of(began(now, Change.BEGAN, hasBaseline, now.message(), Detail.NONE));
         }
-        if (now.kind() != Condition.Kind.FAILING) {
+        if (now.kind() != AlertCondition.Kind.FAILING) {
             return former.equals(now.state())
                     ? Optional.empty()
                     : Optional.of(began(now, Change.CHANGED, hasBaseline, now.message(), Detail.NONE));
@@ -310,12 +312,12 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
     }
 
     /** The check still fails, so the event is not {@link Change#ACCEPTED}. */
-    private static Optional<Event> partlyWaived(Condition now, String former, Run run) {
+    private static Optional<Event> partlyWaived(AlertCondition now, String former, Run run) {
         List<String> waived = FailureState.waivedOnlyIn(now.state(), former);
         if (waived.isEmpty()) {
             return Optional.empty();
         }
-        Basis basis = finding(new Condition.Key(now.kind(), now.subject(), now.check()), run)
+        Basis basis = finding(new AlertCondition.Key(now.kind(), now.subject(), now.check()), run)
                 .orElseThrow()
                 .basis();
         String message = "%s, %s; still failing: %s"
@@ -333,7 +335,7 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
 
     /** Determines the events to report when the run itself failed. */
     public static Notification ofFailure(String message, Map<String, String> notified, Set<Topic> wanted) {
-        Condition failure = Condition.failedRun(message);
+        AlertCondition failure = AlertCondition.failedRun(message);
         Map<String, String> after = new LinkedHashMap<>(notified);
         List<Event> events = new ArrayList<>();
         if (!failure.state().equals(after.put(failure.key(), failure.state()))) {
@@ -348,25 +350,25 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
     }
 
     private static boolean isOfRun(String key) {
-        return Condition.Key.of(key)
-                .filter(known -> known.kind() == Condition.Kind.RUN_FAILED)
+        return AlertCondition.Key.of(key)
+                .filter(known -> known.kind() == AlertCondition.Kind.RUN_FAILED)
                 .isPresent();
     }
 
     /** The subjects and checks for which a run has results. */
     private record RunCoverage(
-            Set<Condition.Scope> unreachable, Set<Condition.Scope> present, Set<String> unknown, Run run) {
+            Set<AlertCondition.Scope> unreachable, Set<AlertCondition.Scope> present, Set<String> unknown, Run run) {
 
-        static RunCoverage of(Run run, Collection<Condition> now) {
-            Set<Condition.Scope> unreachable = new HashSet<>();
-            Set<Condition.Scope> present = new HashSet<>();
+        static RunCoverage of(Run run, Collection<AlertCondition> now) {
+            Set<AlertCondition.Scope> unreachable = new HashSet<>();
+            Set<AlertCondition.Scope> present = new HashSet<>();
             Set<String> unknown = new HashSet<>();
             for (NodeResult node : run.nodes()) {
                 if (node.state() != NodeResult.State.OK) {
-                    unreachable.add(new Condition.Scope("node", node.name()));
+                    unreachable.add(new AlertCondition.Scope("node", node.name()));
                 }
             }
-            for (Condition condition : now) {
+            for (AlertCondition condition : now) {
                 switch (condition.kind()) {
                     case PRESENT -> present.add(condition.subject());
                     case UNTOLD -> unknown.add(condition.subject() + "\n" + condition.check());
@@ -377,7 +379,7 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
         }
 
         /** Determines the status of an earlier condition that is absent from this run. */
-        ConditionStatus statusOf(Condition.Key key) {
+        ConditionStatus statusOf(AlertCondition.Key key) {
             return switch (key.kind()) {
                 case FAILING, WAIVED, UNTOLD -> {
                     if (isGone(key.subject())) {
@@ -388,7 +390,7 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
                             && !unreachable.contains(key.subject())
                             && run.checks().contains(key.check())
                             && !unknown.contains(key.subject() + "\n" + key.check());
-                    if (evaluated && key.kind() == Condition.Kind.WAIVED) {
+                    if (evaluated && key.kind() == AlertCondition.Kind.WAIVED) {
                         yield finding(key, run).filter(Finding::undetermined).isPresent()
                                 ? ConditionStatus.NOT_KNOWN
                                 : ConditionStatus.GONE;
@@ -408,7 +410,7 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
          * While any node is unreachable, a missing cluster does not count as removed: it may have had no member to
          * report its name.
          */
-        private boolean isGone(Condition.Scope subject) {
+        private boolean isGone(AlertCondition.Scope subject) {
             return !present.contains(subject) && (!subject.scope().equals("cluster") || unreachable.isEmpty());
         }
     }
@@ -425,7 +427,8 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
         }
     }
 
-    private static Event began(Condition condition, Change change, boolean hasBaseline, String message, Detail detail) {
+    private static Event began(
+            AlertCondition condition, Change change, boolean hasBaseline, String message, Detail detail) {
         Set<Topic> topics = EnumSet.noneOf(Topic.class);
         switch (condition.kind()) {
             case FAILING, WAIVED -> {
@@ -455,7 +458,7 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
                 detail);
     }
 
-    private static Event ended(Condition.Key key, String former, Run run) {
+    private static Event ended(AlertCondition.Key key, String former, Run run) {
         Optional<String> accepted = accepted(key, run);
         Optional<Finding> finding = finding(key, run);
         String repaired = finding.filter(one -> one.status() == Finding.Status.WAIVED && !one.undetermined())
@@ -482,14 +485,14 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
                         : unchecked.isPresent() ? Detail.UNCHECKED : Detail.NONE);
     }
 
-    private static Optional<Finding> finding(Condition.Key key, Run run) {
-        return Condition.findings(run, key.subject())
+    private static Optional<Finding> finding(AlertCondition.Key key, Run run) {
+        return AlertCondition.findings(run, key.subject())
                 .filter(finding -> finding.check().equals(key.check()))
                 .findFirst();
     }
 
     /** Describes the waiver that covers a failure or renews an expired waiver; empty if the condition simply ended. */
-    private static Optional<String> accepted(Condition.Key key, Run run) {
+    private static Optional<String> accepted(AlertCondition.Key key, Run run) {
         return switch (key.kind()) {
             case FAILING, UNTOLD ->
                 finding(key, run)
@@ -501,7 +504,8 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
             case WAIVER_EXPIRED ->
                 run.waivers().stream()
                         .filter(review -> review.state() != WaiverReview.State.EXPIRED)
-                        .filter(review -> Condition.subject(review.waiver()).equals(key.subject()))
+                        .filter(review ->
+                                AlertCondition.subject(review.waiver()).equals(key.subject()))
                         .findFirst()
                         .map(review -> "by %s until %s"
                                 .formatted(

@@ -20,14 +20,14 @@ final class WaiverReminders {
 
     private WaiverReminders() {}
 
-    static List<Condition> of(Run run) {
-        List<Condition> reminders = new ArrayList<>();
+    static List<AlertCondition> of(Run run) {
+        List<AlertCondition> reminders = new ArrayList<>();
         for (WaiverReview review : run.waivers()) {
             Waiver waiver = review.waiver();
-            Condition.Scope subject = Condition.subject(waiver);
+            AlertCondition.Scope subject = AlertCondition.subject(waiver);
             if (review.state() == WaiverReview.State.USED && isPending(run, subject)) {
-                reminders.add(new Condition(
-                        Condition.Kind.WAIVER_EXPIRING,
+                reminders.add(new AlertCondition(
+                        AlertCondition.Kind.WAIVER_EXPIRING,
                         subject,
                         "",
                         Optional.empty(),
@@ -39,11 +39,11 @@ final class WaiverReminders {
     }
 
     /** Whether the last of the policy's waivers for this subject ends within a week. */
-    static boolean isPending(Run run, Condition.Scope subject) {
+    static boolean isPending(Run run, AlertCondition.Scope subject) {
         LocalDate today = LocalDate.ofInstant(run.startedAt(), ZoneOffset.UTC);
         return run.waivers().stream()
                 .map(WaiverReview::waiver)
-                .filter(waiver -> Condition.subject(waiver).equals(subject))
+                .filter(waiver -> AlertCondition.subject(waiver).equals(subject))
                 .map(Waiver::expires)
                 .max(Comparator.naturalOrder())
                 .filter(last -> !last.isBefore(today) && !last.isAfter(today.plusDays(DAYS_BEFORE)))
@@ -52,13 +52,13 @@ final class WaiverReminders {
 
     /** Returns the commands that renew the waivers of these events. */
     static List<String> renewals(List<Notification.Event> events, Run run) {
-        Set<Condition.Scope> expiring = events.stream()
-                .filter(event -> event.kind() == Condition.Kind.WAIVER_EXPIRING)
+        Set<AlertCondition.Scope> expiring = events.stream()
+                .filter(event -> event.kind() == AlertCondition.Kind.WAIVER_EXPIRING)
                 .map(Notification.Event::subject)
                 .collect(Collectors.toSet());
         return run.waivers().stream()
                 .map(WaiverReview::waiver)
-                .filter(waiver -> expiring.contains(Condition.subject(waiver)))
+                .filter(waiver -> expiring.contains(AlertCondition.subject(waiver)))
                 .map(waiver -> renewal(waiver, run))
                 .distinct()
                 .toList();

@@ -16,7 +16,7 @@ import holdfast.audit.result.WaiverReview;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
-import holdfast.inventory.discovery.Comparison;
+import holdfast.inventory.discovery.InventoryComparison;
 import holdfast.model.proxmox.NodeFacts;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -633,7 +633,7 @@ public final class HtmlReport {
         if (run.discovery().isEmpty()) {
             return;
         }
-        Comparison found = run.discovery().get();
+        InventoryComparison found = run.discovery().get();
         page.section("discovery", "Inventory and clusters");
         if (!found.differs() && found.unknown().isEmpty()) {
             page.raw("<p>")

@@ -3,7 +3,7 @@ package holdfast.output.report;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.Run;
 import holdfast.base.text.Clean;
-import holdfast.inventory.discovery.Comparison;
+import holdfast.inventory.discovery.InventoryComparison;
 import holdfast.model.policy.Waiver;
 import java.io.IOException;
 import java.io.Writer;
@@ -245,7 +245,7 @@ final class JunitReport {
     }
 
     /** A mismatch between the inventory and cluster membership fails the run, like a failed check. */
-    private static Suite inventory(Comparison found) {
+    private static Suite inventory(InventoryComparison found) {
         List<Case> cases = new ArrayList<>();
         found.missing()
                 .forEach(member -> cases.add(new Case(

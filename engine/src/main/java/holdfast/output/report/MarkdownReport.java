@@ -11,7 +11,7 @@ import holdfast.audit.result.Resolution;
 import holdfast.audit.result.Run;
 import holdfast.audit.result.WaiverReview;
 import holdfast.base.text.Plural;
-import holdfast.inventory.discovery.Comparison;
+import holdfast.inventory.discovery.InventoryComparison;
 import holdfast.model.policy.Waiver;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -176,7 +176,7 @@ final class MarkdownReport {
         section("Nodes that could not be checked", "", List.of("node", "phase", "message"), rows, MAX_LENGTH / 8);
     }
 
-    private void discovery(Comparison found) {
+    private void discovery(InventoryComparison found) {
         List<List<String>> rows = new ArrayList<>();
         found.missing()
                 .forEach(member -> rows.add(

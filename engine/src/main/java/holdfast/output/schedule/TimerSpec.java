@@ -1,6 +1,6 @@
 package holdfast.output.schedule;
 
-import holdfast.base.text.CalendarEvent;
+import holdfast.base.text.SystemdCalendar;
 import java.time.DayOfWeek;
 import java.time.format.TextStyle;
 import java.util.Locale;
@@ -43,7 +43,7 @@ public sealed interface TimerSpec {
     }
 
     /** Any other systemd calendar event, which crontab(5) cannot express. */
-    record Other(CalendarEvent event) implements TimerSpec {}
+    record Other(SystemdCalendar event) implements TimerSpec {}
 
     private static void within(String what, int value, int most) {
         if (value < 0 || value > most) {
@@ -78,7 +78,7 @@ public sealed interface TimerSpec {
         }
         Matcher time = Patterns.TIME.matcher(stripped);
         if (!time.matches()) {
-            return new Other(new CalendarEvent(stripped));
+            return new Other(new SystemdCalendar(stripped));
         }
         int hour = Integer.parseInt(time.group("hour"));
         int minute = Integer.parseInt(time.group("minute"));
@@ -106,15 +106,15 @@ public sealed interface TimerSpec {
     }
 
     /** Returns the systemd calendar event. */
-    default CalendarEvent event() {
+    default SystemdCalendar event() {
         return switch (this) {
-            case Hourly(int minute) -> new CalendarEvent("*-*-* *:%02d:00".formatted(minute));
-            case Daily(int hour, int minute) -> new CalendarEvent("*-*-* %02d:%02d:00".formatted(hour, minute));
+            case Hourly(int minute) -> new SystemdCalendar("*-*-* *:%02d:00".formatted(minute));
+            case Daily(int hour, int minute) -> new SystemdCalendar("*-*-* %02d:%02d:00".formatted(hour, minute));
             case Weekly(DayOfWeek day, int hour, int minute) ->
-                new CalendarEvent("%s *-*-* %02d:%02d:00"
+                new SystemdCalendar("%s *-*-* %02d:%02d:00"
                         .formatted(day.getDisplayName(TextStyle.SHORT, Locale.ENGLISH), hour, minute));
-            case Monthly(int hour, int minute) -> new CalendarEvent("*-*-01 %02d:%02d:00".formatted(hour, minute));
-            case Other(CalendarEvent event) -> event;
+            case Monthly(int hour, int minute) -> new SystemdCalendar("*-*-01 %02d:%02d:00".formatted(hour, minute));
+            case Other(SystemdCalendar event) -> event;
         };
     }
 

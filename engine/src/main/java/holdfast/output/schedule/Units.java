@@ -1,10 +1,10 @@
 package holdfast.output.schedule;
 
 import holdfast.base.template.Templates;
-import holdfast.base.text.CalendarEvent;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Printable;
 import holdfast.base.text.Shell;
+import holdfast.base.text.SystemdCalendar;
 import holdfast.base.text.UnitArgument;
 import holdfast.base.text.UserName;
 import java.nio.file.Path;
@@ -69,7 +69,7 @@ public final class Units {
             List<Word> writable) {}
 
     /** The model of the timer template. */
-    record Timer(Word name, CalendarEvent event, long delaySeconds) {}
+    record Timer(Word name, SystemdCalendar event, long delaySeconds) {}
 
     /** Returns the service unit with its digest, hardened as far as Java allows. */
     public String service(Schedule schedule) {

@@ -16,7 +16,7 @@ import java.util.function.Function;
  */
 final class Defaults {
 
-    static final Scope SUBJECT = new Scope("defaults", "", "");
+    static final StoredScope SUBJECT = new StoredScope("defaults", "", "");
 
     /** A smaller fleet gains too little. */
     private static final int MIN_NODES = 16;

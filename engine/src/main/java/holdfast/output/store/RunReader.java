@@ -87,9 +87,9 @@ final class RunReader implements AutoCloseable {
                 List<RosterEntry> some = rosterEntries.subList(from, Math.min(rosterEntries.size(), from + BATCH_SIZE));
                 fetch(database, some);
                 for (RosterEntry rosterEntry : some) {
-                    String subjectJson = text(held(rosterEntry, Scope.ITSELF));
+                    String subjectJson = text(held(rosterEntry, StoredScope.ITSELF));
                     List<Finding> findings = findings(rosterEntry, subjectJson);
-                    if (Scope.CLUSTER.equals(kinds.get(rosterEntry.subject))) {
+                    if (StoredScope.CLUSTER.equals(kinds.get(rosterEntry.subject))) {
                         clusters.add(JsonParts.cluster(subjectJson, findings));
                     } else {
                         nodes.add(JsonParts.node(subjectJson, rosterEntry.durationMillis, findings));
@@ -127,7 +127,7 @@ final class RunReader implements AutoCloseable {
     private List<Finding> findings(RosterEntry rosterEntry, String subjectJson)
             throws SQLException, StoreException, DataFormatException, JsonReader.InvalidReportException {
         List<Finding> findings = new ArrayList<>();
-        for (String item : Scope.items(JsonParts.checks(subjectJson))) {
+        for (String item : StoredScope.items(JsonParts.checks(subjectJson))) {
             SlotValue one = held(rosterEntry, item);
             Finding finding = one.patch == null ? unpatched.get(one.content) : null;
             if (finding == null) {

@@ -46,8 +46,8 @@ final class RunWriter implements AutoCloseable {
     private final String series;
     private final Patch patch = new Patch();
     private final ContentCache bodies;
-    private final Map<Scope, Integer> subjects = new HashMap<>();
-    /** The previous values, by subject and item. An item is a check id, or {@link Scope#ITSELF}. */
+    private final Map<StoredScope, Integer> subjects = new HashMap<>();
+    /** The previous values, by subject and item. An item is a check id, or {@link StoredScope#ITSELF}. */
     private final Map<Integer, Map<String, SlotValue>> held = new HashMap<>();
 
     /** The digests of the series' {@link Defaults} as of this run, by check. */
@@ -93,8 +93,8 @@ final class RunWriter implements AutoCloseable {
         MessageDigest contents = Digest.sha256();
         StringBuilder roster = new StringBuilder();
         long[] findings = {0};
-        List<Scope.SubjectResult> some = new ArrayList<>();
-        Scope.each(run, result -> {
+        List<StoredScope.SubjectResult> some = new ArrayList<>();
+        StoredScope.each(run, result -> {
             some.add(result);
             findings[0] += result.findings().size();
             if (some.size() == SUBJECTS) {
@@ -130,7 +130,7 @@ final class RunWriter implements AutoCloseable {
         flush(0);
     }
 
-    private void hold(List<Scope> some) throws SQLException, StoreException {
+    private void hold(List<StoredScope> some) throws SQLException, StoreException {
         held.clear();
         Sql.queryIn(
                 connection,
@@ -142,10 +142,10 @@ final class RunWriter implements AutoCloseable {
                                 new SlotValue(row.getInt(1), row.getInt(4), row.getBytes(5), row.getBytes(6))));
     }
 
-    private void write(List<Scope.SubjectResult> some, MessageDigest contents, StringBuilder roster)
+    private void write(List<StoredScope.SubjectResult> some, MessageDigest contents, StringBuilder roster)
             throws SQLException, StoreException {
-        hold(some.stream().map(Scope.SubjectResult::subject).toList());
-        for (Scope.SubjectResult result : some) {
+        hold(some.stream().map(StoredScope.SubjectResult::subject).toList());
+        for (StoredScope.SubjectResult result : some) {
             int subject = subject(result.subject());
             result.subject().feed(contents, result.durationMillis(), writeSubject(subject, result));
             roster.append(roster.isEmpty() ? "" : " ").append(subject);
@@ -166,10 +166,11 @@ final class RunWriter implements AutoCloseable {
                 connection,
                 "SELECT id, kind, name, identity FROM subject WHERE series = ?",
                 List.of(series),
-                row -> subjects.put(new Scope(row.getString(2), row.getString(3), row.getString(4)), row.getInt(1)));
+                row -> subjects.put(
+                        new StoredScope(row.getString(2), row.getString(3), row.getString(4)), row.getInt(1)));
     }
 
-    private int subject(Scope subject) throws SQLException {
+    private int subject(StoredScope subject) throws SQLException {
         Integer id = subjects.get(subject);
         if (id != null) {
             return id;
@@ -187,15 +188,15 @@ final class RunWriter implements AutoCloseable {
         return made;
     }
 
-    private Digest writeSubject(int subject, Scope.SubjectResult result) throws SQLException, StoreException {
+    private Digest writeSubject(int subject, StoredScope.SubjectResult result) throws SQLException, StoreException {
         byte[] text = result.subjectJson().getBytes(StandardCharsets.UTF_8);
         Digest subjectDigest = Digest.of(text);
         put(
                 subject,
-                Scope.ITSELF,
+                StoredScope.ITSELF,
                 subjectDigest,
                 () -> text,
-                () -> Scope.similarityKey(result.subject().kind(), ""));
+                () -> StoredScope.similarityKey(result.subject().kind(), ""));
         List<String> items = result.items();
         ByteBuffer all = subjectDigest.appendTo(ByteBuffer.allocate(Digest.BYTES * (1 + items.size())));
         Map<String, SlotValue> own = held.getOrDefault(subject, Map.of());
@@ -221,7 +222,7 @@ final class RunWriter implements AutoCloseable {
                 item,
                 digest(finding),
                 () -> text(finding),
-                () -> Scope.similarityKey(finding.check(), finding.fingerprint()));
+                () -> StoredScope.similarityKey(finding.check(), finding.fingerprint()));
     }
 
     private static byte[] text(Finding finding) {

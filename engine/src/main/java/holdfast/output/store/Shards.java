@@ -58,7 +58,8 @@ public final class Shards {
         if (before.isEmpty()) {
             KnownClusters known = transactions.reading(
                     "read",
-                    () -> new ClusterReader(connection).read(round.series().text()));
+                    () -> new KnownClustersReader(connection)
+                            .read(round.series().text()));
             byte[] assignment = assigner.apply(known).getBytes(StandardCharsets.UTF_8);
             before = transactions.writing("written", () -> {
                 List<byte[]> other = ShardParts.division(connection, round, now);

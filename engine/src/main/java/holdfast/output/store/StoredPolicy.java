@@ -17,7 +17,7 @@ import tools.jackson.databind.node.ObjectNode;
  */
 final class StoredPolicy {
 
-    static final Scope SUBJECT = new Scope("policy", "", "");
+    static final StoredScope SUBJECT = new StoredScope("policy", "", "");
     static final String ITEM = "policyText";
 
     private StoredPolicy() {}

@@ -71,7 +71,7 @@ final class Verifier implements AutoCloseable {
 
     /** The state of a node or cluster after the rows applied so far. */
     private static final class SubjectState {
-        private final Scope subject;
+        private final StoredScope subject;
         private final String series;
         /** The slots that have had a row so far. */
         private final Map<String, Slot> slots = new HashMap<>();
@@ -80,7 +80,7 @@ final class Verifier implements AutoCloseable {
         private @Nullable Digest resultDigest;
         private boolean stale = true;
 
-        SubjectState(Scope subject, String series) {
+        SubjectState(StoredScope subject, String series) {
             this.subject = subject;
             this.series = series;
         }
@@ -297,7 +297,8 @@ final class Verifier implements AutoCloseable {
                 row -> subjects.put(
                         row.getInt(1),
                         new SubjectState(
-                                new Scope(row.getString(3), row.getString(4), row.getString(5)), row.getString(2))));
+                                new StoredScope(row.getString(3), row.getString(4), row.getString(5)),
+                                row.getString(2))));
         Map<String, String> items = new HashMap<>();
         Sql.query(connection, "SELECT id, subject, item FROM slot", List.of(), row -> {
             SubjectState subject = subjects.get(row.getInt(2));
@@ -331,7 +332,7 @@ final class Verifier implements AutoCloseable {
         slot.subject.slots.put(slot.item, slot);
         slot.subject.stale = true;
         slot.digest = null;
-        boolean itself = slot.item.equals(Scope.ITSELF);
+        boolean itself = slot.item.equals(StoredScope.ITSELF);
         if (difference == null && !itself) {
             slot.digest = contents.get(content);
             return;
@@ -344,7 +345,7 @@ final class Verifier implements AutoCloseable {
             if (text != null) {
                 slot.digest = Digest.finished(sha, text);
                 if (itself) {
-                    slot.subject.items = Scope.items(text);
+                    slot.subject.items = StoredScope.items(text);
                 }
             }
         } catch (DataFormatException | JsonReader.InvalidReportException e) {
@@ -423,7 +424,7 @@ final class Verifier implements AutoCloseable {
         if (state.stale) {
             state.stale = false;
             state.resultDigest = null;
-            Slot itself = state.slots.get(Scope.ITSELF);
+            Slot itself = state.slots.get(StoredScope.ITSELF);
             if (itself == null || itself.digest == null) {
                 return null;
             }

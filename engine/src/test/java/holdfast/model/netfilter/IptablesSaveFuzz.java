@@ -27,8 +27,8 @@ public final class IptablesSaveFuzz {
     static void evaluate(Ruleset rules) {
         String node = rules.ipv6() ? "2001:db8::1" : "192.0.2.1";
         // Chain loops are slow, so limit the steps.
-        Reachability result =
-                Rulesets.evaluate(rules, new Connection(Cidr.address(node).orElseThrow(), 8006, "vmbr0"), 10_000);
+        Reachability result = Rulesets.evaluate(
+                rules, new ConnectionAttempt(Cidr.address(node).orElseThrow(), 8006, "vmbr0"), 10_000);
         require(result.in().and(result.uncertain()).isEmpty(), "no address is both allowed and unknown");
     }
 }

@@ -16,7 +16,7 @@ final class IptablesSaveTest {
     private static Reachability evaluate(String rules) {
         return Rulesets.evaluate(
                 IptablesSave.parse("*filter\n:INPUT DROP [0:0]\n" + rules, false, PacketKind.TCP, IpSets.NONE),
-                new Connection(Cidr.address("192.0.2.1").orElseThrow(), 22, "vmbr0"),
+                new ConnectionAttempt(Cidr.address("192.0.2.1").orElseThrow(), 22, "vmbr0"),
                 1000);
     }
 

@@ -69,7 +69,7 @@ final class KernelTest {
         List<Boolean> got = hosts.call(from, to, ports);
         for (int i = 0; i < CALLS; i++) {
             Reachability result = Rulesets.evaluate(
-                    rules, new Connection(InetAddress.getByName(to), ports.get(i), TwoHosts.INTERFACE), 100_000);
+                    rules, new ConnectionAttempt(InetAddress.getByName(to), ports.get(i), TwoHosts.INTERFACE), 100_000);
             InetAddress source = InetAddress.getByName(from.get(i));
             assertThat(result.uncertain().contains(source))
                     .as("all rules are recognized: %s", text)

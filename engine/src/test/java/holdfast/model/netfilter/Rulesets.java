@@ -9,7 +9,7 @@ final class Rulesets {
 
     private Rulesets() {}
 
-    static Reachability evaluate(Ruleset rules, Connection connection, int budget) {
+    static Reachability evaluate(Ruleset rules, ConnectionAttempt connection, int budget) {
         Interfaces interfaces = new Interfaces(
                 Map.of(connection.arrival(), List.of(connection.to())), Map.of(), Map.of(), List.of(), List.of());
         Endpoint socket = new Endpoint(connection.to(), connection.port());

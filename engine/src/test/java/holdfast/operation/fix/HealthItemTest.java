@@ -95,10 +95,10 @@ final class HealthItemTest {
     void missingResultCountsAsTimeout() {
         List<HealthItem> items = HealthItem.all("pve1", PEERS, "", false).subList(0, 4);
 
-        assertThat(Health.failures(items, "@result 0 0 \n@result 1 124 \n@result 2 255 Permission denied\n"))
+        assertThat(NodeHealth.failures(items, "@result 0 0 \n@result 1 124 \n@result 2 255 Permission denied\n"))
                 .containsExactly(
-                        new Health.Failure(items.get(1), true, "timed out"),
-                        new Health.Failure(items.get(2), false, "Permission denied"),
-                        new Health.Failure(items.get(3), true, "timed out"));
+                        new NodeHealth.Failure(items.get(1), true, "timed out"),
+                        new NodeHealth.Failure(items.get(2), false, "Permission denied"),
+                        new NodeHealth.Failure(items.get(3), true, "timed out"));
     }
 }

@@ -433,8 +433,8 @@ final class JournalDirectoryTest {
         assertThat(runs().all(broken::add))
                 .extracting(RecordedRun.Summary::id, RecordedRun.Summary::outcome)
                 .containsExactly(
-                        org.assertj.core.groups.Tuple.tuple("a", Outcome.DRY_RUN),
-                        org.assertj.core.groups.Tuple.tuple("b", Outcome.UNCHANGED));
+                        org.assertj.core.groups.Tuple.tuple("a", RunOutcome.DRY_RUN),
+                        org.assertj.core.groups.Tuple.tuple("b", RunOutcome.UNCHANGED));
         assertThat(broken)
                 .singleElement()
                 .satisfies(one -> assertThat(one.why()).contains("empty", "is missing"));
@@ -457,7 +457,8 @@ final class JournalDirectoryTest {
         "APPLIED, ROLLED_BACK, 130, ROLLED_BACK",
         "UNCONFIRMED, APPLIED, 130, UNCONFIRMED"
     })
-    void worstOutcomeWins(Entry.State one, Entry.State other, int exitCode, Outcome outcome) throws JournalException {
+    void worstOutcomeWins(Entry.State one, Entry.State other, int exitCode, RunOutcome outcome)
+            throws JournalException {
         RecordedRun run = recorded(
                 planned("pve1", "pve1"),
                 planned("pve2", "pve2"),
@@ -489,7 +490,7 @@ final class JournalDirectoryTest {
     @Test
     void runWithoutEndEntryIsInterrupted() throws JournalException {
         RecordedRun run = recorded(planned("pve1", "pve1"), finished("pve1", Entry.State.APPLIED));
-        assertThat(run.outcome()).isEqualTo(Outcome.INTERRUPTED);
+        assertThat(run.outcome()).isEqualTo(RunOutcome.INTERRUPTED);
         assertThat(run.canBeUndone()).isTrue();
     }
 
@@ -577,7 +578,7 @@ final class JournalDirectoryTest {
     void dryRunHasNothingToUndo() throws JournalException {
         write(runs(), "d", List.of(started("d", true), planned("pve1", "pve1"), new Entry.Ended(AT, 1)));
         RecordedRun run = runs().read("d");
-        assertThat(run.outcome()).isEqualTo(Outcome.DRY_RUN);
+        assertThat(run.outcome()).isEqualTo(RunOutcome.DRY_RUN);
         assertThat(run.canBeUndone()).isFalse();
         assertThat(run.failedNodes()).isEmpty();
     }

@@ -340,7 +340,7 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
             throw new NodeException(Phase.CONNECT, "%s is unreachable", name);
         }
         if (nodes.get(name).refusesLogin) {
-            throw ClusterReader.explained(name, new NodeException(Phase.AUTHENTICATE, "the key was refused"));
+            throw ClusterQueries.explained(name, new NodeException(Phase.AUTHENTICATE, "the key was refused"));
         }
         return nodes.get(name);
     }

@@ -152,7 +152,7 @@ final class FleetRecordTest {
                 after.nodes(),
                 List.of()));
         assertThat(episodes()).isEqualTo(expected);
-        assertThat(fleet.checks.get(CHECK).days(Result.FAILED)).isOne();
+        assertThat(fleet.checks.get(CHECK).days(AuditResult.FAILED)).isOne();
     }
 
     @Test
@@ -167,8 +167,8 @@ final class FleetRecordTest {
     void failureThatIsFixedOnTheSameDayStillMarksThatDay() {
         scan("F");
         scan("P");
-        assertThat(fleet.checks.get(CHECK).worst(0)).contains(Result.FAILED);
-        assertThat(fleet.checks.get(CHECK).days(Result.PASSED)).isZero();
+        assertThat(fleet.checks.get(CHECK).worst(0)).contains(AuditResult.FAILED);
+        assertThat(fleet.checks.get(CHECK).days(AuditResult.PASSED)).isZero();
     }
 
     @Test

@@ -175,8 +175,8 @@ class ChannelsTest {
         Notification notification = new Notification(
                 List.of(new Notification.Event(
                         Notification.Change.BEGAN,
-                        Condition.Kind.FAILING,
-                        new Condition.Scope("node", "pve1"),
+                        AlertCondition.Kind.FAILING,
+                        new AlertCondition.Scope("node", "pve1"),
                         "sshd.root-login",
                         Optional.of(Severity.CRITICAL),
                         EnumSet.of(Topic.DRIFT, Topic.CRITICAL),

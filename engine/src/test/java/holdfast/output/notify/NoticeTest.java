@@ -26,8 +26,8 @@ final class NoticeTest {
         List<Notification.Event> events = IntStream.range(0, 200)
                 .mapToObj(i -> new Notification.Event(
                         Notification.Change.BEGAN,
-                        Condition.Kind.FAILING,
-                        new Condition.Scope("node", "pve" + i / 100),
+                        AlertCondition.Kind.FAILING,
+                        new AlertCondition.Scope("node", "pve" + i / 100),
                         "cis.check-" + i % 100,
                         Optional.of(Severity.LOW),
                         Set.of(Topic.DRIFT),
@@ -54,8 +54,8 @@ final class NoticeTest {
         return IntStream.range(0, count)
                 .mapToObj(i -> new Notification.Event(
                         Notification.Change.CHANGED,
-                        Condition.Kind.FAILING,
-                        new Condition.Scope("node", "pve1"),
+                        AlertCondition.Kind.FAILING,
+                        new AlertCondition.Scope("node", "pve1"),
                         "site.check-" + i,
                         Optional.of(Severity.HIGH),
                         Set.of(Topic.DRIFT),

@@ -2,7 +2,7 @@ package holdfast.output.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.inventory.discovery.Comparison;
+import holdfast.inventory.discovery.InventoryComparison;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,7 +37,7 @@ final class ReportsPageTest {
     void everyMetricIsDocumentedAndRulesUseOnlyExistingOnes() throws IOException {
         ReportModel sample = ReportSamples.reported();
         ReportModel all = new ReportModel(
-                sample.run().withDiscovery(new Comparison(1, List.of(), List.of(), List.of())),
+                sample.run().withDiscovery(new InventoryComparison(1, List.of(), List.of(), List.of())),
                 sample.drift(),
                 sample.trend(),
                 sample.checks());

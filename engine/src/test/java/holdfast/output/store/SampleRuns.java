@@ -9,7 +9,7 @@ import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Run;
 import holdfast.audit.result.Series;
 import holdfast.audit.result.WaiverReview;
-import holdfast.inventory.discovery.Comparison;
+import holdfast.inventory.discovery.InventoryComparison;
 import holdfast.model.policy.Waiver;
 import holdfast.model.proxmox.NodeFacts;
 import holdfast.remote.node.Phase;
@@ -278,13 +278,13 @@ final class SampleRuns {
         }
         return random.nextInt(4) != 0
                 ? run
-                : run.withDiscovery(new Comparison(
+                : run.withDiscovery(new InventoryComparison(
                         1,
-                        List.of(new Comparison.NotInInventory(
+                        List.of(new InventoryComparison.NotInInventory(
                                 "lab", Optional.of("ab".repeat(32)), "pve9", List.of("10.0.0.9"), List.of("pve1"))),
-                        List.of(new Comparison.NotInCluster(
-                                "pve2", Comparison.Reason.REMOVED, "lab", "it was removed")),
-                        List.of(new Comparison.Unknown("pve3", "no answer"))));
+                        List.of(new InventoryComparison.NotInCluster(
+                                "pve2", InventoryComparison.Reason.REMOVED, "lab", "it was removed")),
+                        List.of(new InventoryComparison.Unknown("pve3", "no answer"))));
     }
 
     private static List<Finding> findings(RandomGenerator random) {

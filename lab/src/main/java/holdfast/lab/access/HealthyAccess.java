@@ -29,7 +29,7 @@ public final class HealthyAccess {
      * @param now the start time of the node
      */
     public static SortedMap<String, String> files(Instant now) {
-        AccessFiles files = new AccessFiles();
+        AccessFileBuilder files = new AccessFileBuilder();
         Instant second = Instant.ofEpochSecond(now.getEpochSecond());
         files.user("root@pam", true, 0, "", "", "root@example.invalid", "");
         files.user(ADMINISTRATOR, true, 0, "Anna", "Admin", "anna@example.invalid", "");
@@ -54,8 +54,8 @@ public final class HealthyAccess {
                     person,
                     "{\"totp\":[%s],\"recovery\":%s}"
                             .formatted(
-                                    AccessFiles.totp(person, enrolled, true),
-                                    AccessFiles.recovery(person, enrolled, 10)));
+                                    AccessFileBuilder.totp(person, enrolled, true),
+                                    AccessFileBuilder.recovery(person, enrolled, 10)));
         }
         int minutes = 600;
         for (String who : List.of(TOKEN, ADMINISTRATOR, "olga.operator@pve", "otto.operator@pve", TOKEN)) {

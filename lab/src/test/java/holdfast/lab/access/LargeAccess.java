@@ -32,7 +32,7 @@ public final class LargeAccess {
     public static final int TOKENS = 60;
 
     /** The marker in every planted secret, so that tests can search for leaks. */
-    public static final String SECRET = AccessFiles.SECRET;
+    public static final String SECRET = AccessFileBuilder.SECRET;
 
     /**
      * A tenant, which is restricted to its own pools and storages.
@@ -59,7 +59,7 @@ public final class LargeAccess {
 
     private static final String OFFICE = "198.51.100.";
 
-    private final AccessFiles files = new AccessFiles();
+    private final AccessFileBuilder files = new AccessFileBuilder();
     private final Map<AccessFault, TreeSet<String>> culprits = new EnumMap<>(AccessFault.class);
     private final Instant now;
     private final int release;
@@ -223,8 +223,8 @@ public final class LargeAccess {
                 id,
                 "{\"totp\":[%s],\"recovery\":%s}"
                         .formatted(
-                                AccessFiles.totp(id, in(-200), true),
-                                AccessFiles.recovery(id, in(-200), recoveryKeys)));
+                                AccessFileBuilder.totp(id, in(-200), true),
+                                AccessFileBuilder.recovery(id, in(-200), recoveryKeys)));
     }
 
     /** Logs a web interface request from a separate address, at a random time in the last six days. */
@@ -273,7 +273,7 @@ public final class LargeAccess {
         used("dora.disabled@ads");
         files.factors(
                 "dora.disabled@ads",
-                "{\"totp\":[%s]}".formatted(AccessFiles.totp("dora.disabled@ads", in(-300), false)));
+                "{\"totp\":[%s]}".formatted(AccessFileBuilder.totp("dora.disabled@ads", in(-300), false)));
         files.grant("/", "Administrator", "nina.nofactor@corp", "dora.disabled@ads");
         culprit(AccessFault.ADMINISTRATOR_ON_ROOT, "nina.nofactor@corp", "dora.disabled@ads");
         culprit(AccessFault.ADMINISTRATOR_WITHOUT_SECOND_FACTOR, "nina.nofactor@corp", "dora.disabled@ads");
@@ -305,22 +305,22 @@ public final class LargeAccess {
                 "larry.locked@pve",
                 "{\"totp\":[%s],\"recovery\":%s,\"totp-locked\":true}"
                         .formatted(
-                                AccessFiles.totp("larry.locked@pve", in(-90), true),
-                                AccessFiles.recovery("larry.locked@pve", in(-90), 7)));
+                                AccessFileBuilder.totp("larry.locked@pve", in(-90), true),
+                                AccessFileBuilder.recovery("larry.locked@pve", in(-90), 7)));
         person("lotte.locked@corp", Optional.of("operators"));
         files.factors(
                 "lotte.locked@corp",
                 "{\"totp\":[%s],\"recovery\":%s,\"tfa-locked-until\":%d}"
                         .formatted(
-                                AccessFiles.totp("lotte.locked@corp", in(-90), true),
-                                AccessFiles.recovery("lotte.locked@corp", in(-90), 9),
+                                AccessFileBuilder.totp("lotte.locked@corp", in(-90), true),
+                                AccessFileBuilder.recovery("lotte.locked@corp", in(-90), 9),
                                 in(1)));
         culprit(AccessFault.TFA_LOCKED, "larry.locked@pve", "lotte.locked@corp");
 
         person("rita.norecovery@pve", Optional.of("web"));
         files.factors(
                 "rita.norecovery@pve",
-                "{\"totp\":[%s]}".formatted(AccessFiles.totp("rita.norecovery@pve", in(-40), true)));
+                "{\"totp\":[%s]}".formatted(AccessFileBuilder.totp("rita.norecovery@pve", in(-40), true)));
         person("rolf.usedup@pve", Optional.of("web"));
         factors("rolf.usedup@pve", 0);
         culprit(AccessFault.NO_RECOVERY_KEYS, "rita.norecovery@pve", "rolf.usedup@pve");

@@ -100,7 +100,7 @@ public final class SettingFact implements Fact<Rows> {
                             SettingSource.names()));
         }
         SettingSource source = named.get();
-        Optional<SettingKey> key = SettingKey.of(source, query.subject());
+        Optional<KnownSetting> key = KnownSetting.of(source, query.subject());
         if (key.isEmpty()) {
             return Optional.of(
                     "'%s' is not a supported key of %s: check its spelling and case (keys that may contain a secret are not read)"
@@ -117,7 +117,7 @@ public final class SettingFact implements Fact<Rows> {
                         .formatted(query.subject(), source.name(), attribute));
     }
 
-    private static boolean applies(String attribute, Syntax syntax, SettingKey key) {
+    private static boolean applies(String attribute, Syntax syntax, KnownSetting key) {
         return switch (attribute) {
             case "mode" -> key.form() == SettingForm.MODE;
             case "type" -> syntax == Syntax.PAM || syntax == Syntax.SECTIONS;
@@ -201,7 +201,7 @@ public final class SettingFact implements Fact<Rows> {
         return query.option("in").flatMap(SettingSource::named).orElseThrow();
     }
 
-    private static SettingKey key(Query query) {
-        return SettingKey.of(source(query), query.subject()).orElseThrow();
+    private static KnownSetting key(Query query) {
+        return KnownSetting.of(source(query), query.subject()).orElseThrow();
     }
 }

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Resolves the rows of one key to its effective values. */
-record SettingValues(SettingSource source, String name, SettingKey key, List<SettingRow> rows) {
+record SettingValues(SettingSource source, String name, KnownSetting key, List<SettingRow> rows) {
 
     static final String GLOBAL = "global";
 

@@ -16,7 +16,7 @@ import holdfast.audit.result.Series;
 import holdfast.audit.result.Shard;
 import holdfast.audit.result.WaiverReview;
 import holdfast.base.text.Clean;
-import holdfast.inventory.discovery.Comparison;
+import holdfast.inventory.discovery.InventoryComparison;
 import holdfast.model.policy.PolicySummary;
 import holdfast.model.policy.Waiver;
 import holdfast.model.proxmox.NodeFacts;
@@ -392,12 +392,12 @@ public final class JsonReader {
                 review.text("message"));
     }
 
-    private static Comparison discovery(Value found) {
-        return new Comparison(
+    private static InventoryComparison discovery(Value found) {
+        return new InventoryComparison(
                 Math.toIntExact(found.number("clusters")),
                 found.list(
                         "notInInventory",
-                        member -> new Comparison.NotInInventory(
+                        member -> new InventoryComparison.NotInInventory(
                                 member.text("cluster"),
                                 member.optional("clusterId").map(Value::text),
                                 member.text("member"),
@@ -405,12 +405,16 @@ public final class JsonReader {
                                 member.texts("toldBy"))),
                 found.list(
                         "notInCluster",
-                        host -> new Comparison.NotInCluster(
+                        host -> new InventoryComparison.NotInCluster(
                                 host.text("node"),
-                                host.constant("reason", Comparison.Reason.values(), Comparison.Reason::label),
+                                host.constant(
+                                        "reason",
+                                        InventoryComparison.Reason.values(),
+                                        InventoryComparison.Reason::label),
                                 host.text("cluster"),
                                 host.text("message"))),
-                found.list("notTold", host -> new Comparison.Unknown(host.text("node"), host.text("message"))));
+                found.list(
+                        "notTold", host -> new InventoryComparison.Unknown(host.text("node"), host.text("message"))));
     }
 
     // ------------------------------------------------------------------ values

@@ -14,7 +14,7 @@ import holdfast.audit.result.PlanDocument;
 import holdfast.audit.result.Run;
 import holdfast.audit.result.WaiverReview;
 import holdfast.base.text.Clean;
-import holdfast.inventory.discovery.Comparison;
+import holdfast.inventory.discovery.InventoryComparison;
 import holdfast.model.policy.Waiver;
 import holdfast.model.proxmox.NodeFacts;
 import java.io.IOException;
@@ -102,7 +102,7 @@ public final class JsonReport {
     }
 
     /** Writes the discovery results. Names and addresses are untrusted node output. */
-    static void discovery(JsonObject json, Comparison found) {
+    static void discovery(JsonObject json, InventoryComparison found) {
         json.put("clusters", found.clusters());
         JsonArray missing = json.putArray("notInInventory");
         found.missing().forEach(member -> {

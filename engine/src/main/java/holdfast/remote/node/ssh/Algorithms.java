@@ -179,7 +179,7 @@ final class Algorithms {
         Set<T> named = new LinkedHashSet<>();
         for (String name : names) {
             List<T> matching = defaults.stream()
-                    .filter(item -> Patterns.isPattern(name) && Glob.matches(name, item.getName()))
+                    .filter(item -> SshPatterns.isPattern(name) && Glob.matches(name, item.getName()))
                     .toList();
             named.addAll(matching);
             T found = byName.apply(name);

@@ -31,7 +31,7 @@ final class CommandWire extends Wire {
             Executors.newSingleThreadExecutor(threads().factory());
     private volatile String errors = "";
 
-    CommandWire(Transport transport, ConnectionContext context, Process process) {
+    CommandWire(SshTransport transport, ConnectionContext context, Process process) {
         super(transport, context);
         this.context = context;
         this.process = process;

@@ -25,14 +25,14 @@ final class Dialer {
 
     private final Resolver resolver;
     private final Duration limit;
-    private final Supplier<Transport> transport;
+    private final Supplier<SshTransport> transport;
 
     /**
      * Creates a dialer.
      *
      * @param limit the timeout for one name lookup
      */
-    Dialer(Resolver resolver, Duration limit, Supplier<Transport> transport) {
+    Dialer(Resolver resolver, Duration limit, Supplier<SshTransport> transport) {
         this.resolver = resolver;
         this.limit = limit;
         this.transport = transport;
@@ -82,7 +82,7 @@ final class Dialer {
             PausableDeadline deadline)
             throws NodeException, InterruptedException {
         // Starting the client can take seconds on a busy machine, which must not count against the host.
-        Transport started = transport.get();
+        SshTransport started = transport.get();
         deadline.restart();
         List<String> tried = new ArrayList<>();
         Throwable last = null;
@@ -137,7 +137,7 @@ final class Dialer {
     ClientSession command(ConnectionContext context, ProxyProcesses processes, PausableDeadline deadline)
             throws NodeException {
         HostSettings.ProxyCommand command = context.host.proxyCommand().orElseThrow();
-        Transport started = transport.get();
+        SshTransport started = transport.get();
         deadline.restart();
         try {
             return new CommandWire(started, context, processes.start(command.text(context.host.port()))).startSession();

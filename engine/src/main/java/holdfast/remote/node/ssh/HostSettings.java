@@ -41,7 +41,7 @@ record HostSettings(
         List<Path> revokedHostKeys,
         Optional<String> hostKeyAlias,
         boolean hashKnownHosts,
-        List<Destination> jumps,
+        List<SshDestination> jumps,
         Optional<ProxyCommand> proxyCommand,
         Optional<HostKeys> hostKeys,
         Optional<Duration> connectTimeout,

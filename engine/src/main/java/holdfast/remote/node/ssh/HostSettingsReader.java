@@ -15,7 +15,7 @@ final class HostSettingsReader {
     private static final List<String> DEFAULT_KEYS =
             List.of("id_ed25519", "id_ecdsa", "id_rsa", "id_ed25519_sk", "id_ecdsa_sk");
 
-    private final Destination destination;
+    private final SshDestination destination;
     private final SshConfigValues values;
     private final SshConfigContext context;
     private final SshEnvironment environment;
@@ -27,7 +27,7 @@ final class HostSettingsReader {
      *
      * @param host the name or address to connect to
      */
-    HostSettingsReader(Destination destination, String host, SshConfigValues values, SshConfigContext context)
+    HostSettingsReader(SshDestination destination, String host, SshConfigValues values, SshConfigContext context)
             throws SshConfigException {
         this.destination = destination;
         this.host = host;
@@ -45,8 +45,8 @@ final class HostSettingsReader {
         String nearest = "";
         if (jump != null && !SshConfigValues.isNone(jump.rest())) {
             String last = jump.value().substring(jump.value().lastIndexOf(',') + 1);
-            nearest = Destination.parse(last.strip(), List.of())
-                    .map(Destination::host)
+            nearest = SshDestination.parse(last.strip(), List.of())
+                    .map(SshDestination::host)
                     .orElse("");
         }
         String user = values.text("user").orElse(environment.user());
@@ -74,7 +74,7 @@ final class HostSettingsReader {
         boolean configured = !values.identities().isEmpty();
         Optional<SshConfigLine> command =
                 Optional.ofNullable(values.line("proxycommand")).filter(line -> !SshConfigValues.isNone(line.rest()));
-        List<Destination> jumps = command.isPresent() ? commandJump(command.get()) : jumps();
+        List<SshDestination> jumps = command.isPresent() ? commandJump(command.get()) : jumps();
         if (command.isPresent() && jumps.isEmpty() && values.flag("proxyusefdpass", false)) {
             throw command.get()
                     .error(
@@ -184,21 +184,21 @@ final class HostSettingsReader {
                         .toList();
     }
 
-    private List<Destination> jumps() throws SshConfigException {
+    private List<SshDestination> jumps() throws SshConfigException {
         SshConfigLine line = values.line("proxyjump");
         if (line == null || SshConfigValues.isNone(line.rest())) {
             return List.of();
         }
-        List<Destination> jumps = new ArrayList<>();
+        List<SshDestination> jumps = new ArrayList<>();
         for (String text : tokens.proxy(line.value(), line).split(",", -1)) {
-            jumps.add(Destination.parse(text.strip(), destination.configFiles())
+            jumps.add(SshDestination.parse(text.strip(), destination.configFiles())
                     .orElseThrow(
                             () -> line.error("'%s' is not in the form [user@]host[:port]".formatted(text.strip()))));
         }
         return jumps;
     }
 
-    private List<Destination> commandJump(SshConfigLine line) throws SshConfigException {
+    private List<SshDestination> commandJump(SshConfigLine line) throws SshConfigException {
         // The nested ssh does not inherit our -F option.
         return ProxyCommands.jump(
                         tokens.proxy(line.rest(), line),

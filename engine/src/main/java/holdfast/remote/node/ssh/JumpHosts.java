@@ -119,14 +119,14 @@ final class JumpHosts {
     }
 
     private static void extend(
-            List<HostSettings> chain, HostSettings target, List<Destination> jumps, SshConfigs configs, int depth)
+            List<HostSettings> chain, HostSettings target, List<SshDestination> jumps, SshConfigs configs, int depth)
             throws SshConfigException, InterruptedException {
         if (depth > 8) {
             throw new SshConfigException(
                     "ProxyJump for %s contains a loop or more than 8 hops".formatted(target.alias()));
         }
         boolean nearest = true;
-        for (Destination hop : jumps) {
+        for (SshDestination hop : jumps) {
             HostSettings settings = configs.resolve(hop);
             if (settings.host().equalsIgnoreCase(target.host()) && settings.port() == target.port()) {
                 // A ProxyJump under "Host *" also matches the jump host itself.

@@ -108,7 +108,7 @@ final class KnownHosts {
         try {
             found.addAll(exact.getOrDefault(name.toLowerCase(Locale.ROOT), List.of()));
             for (Raw raw : patterns) {
-                if (Patterns.matchesHost(name, raw.hosts)) {
+                if (SshPatterns.matchesHost(name, raw.hosts)) {
                     found.add(raw);
                 }
             }
@@ -186,7 +186,7 @@ final class KnownHosts {
         }
         String[] names = hosts.split(",", -1);
         for (String name : names) {
-            if (Patterns.isPattern(name)) {
+            if (SshPatterns.isPattern(name)) {
                 patterns.add(raw);
                 return;
             }

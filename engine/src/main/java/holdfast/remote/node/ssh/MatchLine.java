@@ -83,8 +83,8 @@ final class MatchLine {
     private boolean meets(String criterion, String value, boolean negated, boolean result)
             throws SshConfigException, InterruptedException {
         boolean hit = switch (criterion) {
-            case "host" -> Patterns.matchesHost(state.host(), value);
-            case "originalhost" -> Patterns.matchesHost(state.original(), value);
+            case "host" -> SshPatterns.matchesHost(state.host(), value);
+            case "originalhost" -> SshPatterns.matchesHost(state.original(), value);
             case "user" -> isListed(state.user(), value);
             case "localuser" -> isListed(state.environment().user(), value);
             case "tagged" -> tag.isEmpty() ? value.isEmpty() : isListed(tag, value);
@@ -110,7 +110,7 @@ final class MatchLine {
     }
 
     private static boolean isListed(String text, String commaList) {
-        return Patterns.matchesList(text, List.of(commaList.split(",", -1)));
+        return SshPatterns.matchesList(text, List.of(commaList.split(",", -1)));
     }
 
     /** Whether this machine has an address in one of the networks. */

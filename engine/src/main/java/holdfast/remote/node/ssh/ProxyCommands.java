@@ -17,7 +17,7 @@ final class ProxyCommands {
      *
      * @param defaultFiles the files that ssh reads without {@code -F}
      */
-    static Optional<Destination> jump(
+    static Optional<SshDestination> jump(
             String command,
             String host,
             int port,
@@ -42,9 +42,9 @@ final class ProxyCommands {
                 || !(forward.equals(host + ":" + port) || forward.equals("[" + host + "]:" + port))) {
             return Optional.empty();
         }
-        return Destination.parse(
+        return SshDestination.parse(
                         arguments.operands().get(0), arguments.configFiles().orElse(defaultFiles))
-                .map(found -> new Destination(
+                .map(found -> new SshDestination(
                         found.host(),
                         // As with ssh, -l overrides USER@ and -p overrides a port in the address.
                         found.user().filter(user -> !arguments.has("user")),

@@ -214,7 +214,7 @@ record SshArguments(
         private boolean isIgnored(String keyword) throws SshConfigException {
             for (SshConfigLine line : settings) {
                 if (line.keyword().equals("ignoreunknown")) {
-                    return Patterns.matchesHost(keyword, line.value());
+                    return SshPatterns.matchesHost(keyword, line.value());
                 }
             }
             return false;

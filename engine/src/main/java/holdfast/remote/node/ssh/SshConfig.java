@@ -40,7 +40,7 @@ final class SshConfig {
      * Returns the settings for a host. The destination's port and user override its arguments, which override the
      * files.
      */
-    HostSettings resolve(Destination destination) throws SshConfigException, InterruptedException {
+    HostSettings resolve(SshDestination destination) throws SshConfigException, InterruptedException {
         if (!HOST.matcher(destination.host()).matches()) {
             throw new SshConfigException("'%s' is not a valid host name".formatted(Clean.line(destination.host(), 80)));
         }

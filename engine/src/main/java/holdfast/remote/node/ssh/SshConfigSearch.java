@@ -48,7 +48,7 @@ final class SshConfigSearch {
                         case "host" -> {
                             line.value();
                             String name = finalHost == null ? original : finalHost;
-                            active = Patterns.matchesList(name, line.words()) && reachable;
+                            active = SshPatterns.matchesList(name, line.words()) && reachable;
                         }
                         case "match" -> active = matches(line, reachable);
                         default -> {

@@ -74,7 +74,7 @@ final class SshConfigs {
         SshArguments given = target.secretArguments() && !read.notes().isEmpty()
                 ? read.withNotes(List.of(HIDDEN.formatted("some options are ignored")))
                 : read;
-        return resolve(new Destination(
+        return resolve(new SshDestination(
                 target.host(),
                 target.user(),
                 target.port(),
@@ -112,7 +112,7 @@ final class SshConfigs {
         return read;
     }
 
-    HostSettings resolve(Destination destination) throws SshConfigException, InterruptedException {
+    HostSettings resolve(SshDestination destination) throws SshConfigException, InterruptedException {
         destination.arguments().notes().forEach(context.notices());
         Optional<Path> missing = destination.arguments().configFiles().orElse(List.of()).stream()
                 .filter(Files::notExists)

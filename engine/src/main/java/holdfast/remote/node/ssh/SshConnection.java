@@ -45,9 +45,9 @@ final class SshConnection implements Connection {
     @Override
     public Execution execute(Command command) throws NodeException {
         CompletableFuture<String> cutOff = new CompletableFuture<>();
-        Collector out = new Collector(
+        StreamCapture out = new StreamCapture(
                 command.outputLimit(), command.marker(), command.onMarker(), () -> cutOff.complete("limit"));
-        Collector err = new Collector(ERROR_LIMIT, new byte[0], () -> {}, () -> {});
+        StreamCapture err = new StreamCapture(ERROR_LIMIT, new byte[0], () -> {}, () -> {});
         AtomicLong sentAt = new AtomicLong();
         long end = System.nanoTime() + command.deadline().toNanos();
         ChannelExec channel = open(command, out, err, end);

@@ -69,7 +69,7 @@ public final class SshConnector implements Connector, HostKeyScanner {
     /** The hosts that have blocked us, and the earliest time to retry each. */
     private final Map<String, Long> blocked = new ConcurrentHashMap<>();
 
-    private @Nullable Transport transport;
+    private @Nullable SshTransport transport;
 
     private SshConnector(SshOptions options, Resolver resolver, SshConfigs configs, Consumer<String> notices) {
         this.options = options;
@@ -544,7 +544,7 @@ public final class SshConnector implements Connector, HostKeyScanner {
                 .formatted(
                         host.host(),
                         host.port(),
-                        host.jumps().stream().map(Destination::text).toList());
+                        host.jumps().stream().map(SshDestination::text).toList());
     }
 
     /** Treated as an authentication failure, because retrying immediately extends the penalty. */
@@ -751,13 +751,13 @@ public final class SshConnector implements Connector, HostKeyScanner {
                 : String.format(Locale.ROOT, "%.1f s", duration.toMillis() / 1000.0);
     }
 
-    private synchronized Transport transport() {
+    private synchronized SshTransport transport() {
         if (closed.get()) {
             throw new IllegalStateException("closed");
         }
-        Transport running = transport;
+        SshTransport running = transport;
         if (running == null) {
-            running = Transport.start(trust, notices);
+            running = SshTransport.start(trust, notices);
             transport = running;
         }
         return running;

@@ -22,19 +22,19 @@ import org.jspecify.annotations.Nullable;
  */
 final class Tunnel extends ChannelDirectTcpip {
 
-    private final Transport transport;
+    private final SshTransport transport;
     private final ConnectionContext context;
     private final CompletableFuture<ClientSession> ready = new CompletableFuture<>();
     private @Nullable Wire wire;
 
-    private Tunnel(Transport transport, ConnectionContext context, String host, int port) {
+    private Tunnel(SshTransport transport, ConnectionContext context, String host, int port) {
         super(new SshdSocketAddress("127.0.0.1", 0), new SshdSocketAddress(host, port));
         this.transport = transport;
         this.context = context;
     }
 
     /** Requests a channel to the target from the jump host and starts a session over it. */
-    static CompletableFuture<ClientSession> dial(Transport transport, ClientSession jump, ConnectionContext context)
+    static CompletableFuture<ClientSession> dial(SshTransport transport, ClientSession jump, ConnectionContext context)
             throws IOException {
         Tunnel tunnel = new Tunnel(transport, context, context.host.host(), context.host.port());
         tunnel.setStreaming(ClientChannel.Streaming.Async);

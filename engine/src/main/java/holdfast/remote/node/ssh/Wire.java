@@ -26,10 +26,10 @@ abstract class Wire extends AbstractCloseable implements IoSession {
 
     private final long id = IDS.incrementAndGet();
     private final Map<Object, Object> attributes = new HashMap<>();
-    private final Transport transport;
+    private final SshTransport transport;
     private final ConnectionContext context;
 
-    Wire(Transport transport, ConnectionContext context) {
+    Wire(SshTransport transport, ConnectionContext context) {
         this.transport = transport;
         this.context = context;
         attributes.put(AttributeRepository.class, context.attributes());
@@ -43,7 +43,7 @@ abstract class Wire extends AbstractCloseable implements IoSession {
 
     ClientSession startSession() throws Exception {
         transport.handler().sessionCreated(this);
-        return Transport.adopt(getRemoteAddress(), context);
+        return SshTransport.adopt(getRemoteAddress(), context);
     }
 
     void receive(byte[] data) {

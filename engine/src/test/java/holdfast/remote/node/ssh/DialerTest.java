@@ -41,7 +41,8 @@ final class DialerTest {
 
     @Test
     void connectionThatEndsBeforeTheCallerResumesKeepsItsSession() throws Exception {
-        Transport transport = Transport.start(new HostKeyVerifier(HostKeys.STRICT, Optional.empty()), notice -> {});
+        SshTransport transport =
+                SshTransport.start(new HostKeyVerifier(HostKeys.STRICT, Optional.empty()), notice -> {});
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             SocketAddress address = server.getLocalSocketAddress();
             ConnectionContext context = new ConnectionContext(hostAt(server), new HostKeyScan("ssh-ed25519"));
@@ -52,7 +53,7 @@ final class DialerTest {
             connection.close(true).await();
 
             ClientSession session =
-                    Transport.sessionOf(connecting, address, context).get();
+                    SshTransport.sessionOf(connecting, address, context).get();
 
             assertThat(session.getIoSession()).isSameAs(connection);
             assertThat(session.getConnectAddress()).isEqualTo(address);
@@ -64,7 +65,7 @@ final class DialerTest {
     @Test
     @Tag("integration")
     void clientStartupDoesNotCountTowardTimeout() throws Exception {
-        Transport[] started = new Transport[1];
+        SshTransport[] started = new SshTransport[1];
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 Resolver resolver = new Resolver()) {
             HostSettings host = hostAt(server);
@@ -74,7 +75,7 @@ final class DialerTest {
                 while (deadline.left().isPositive()) {
                     LockSupport.parkNanos(deadline.left().toNanos());
                 }
-                started[0] = Transport.start(new HostKeyVerifier(HostKeys.STRICT, Optional.empty()), notice -> {});
+                started[0] = SshTransport.start(new HostKeyVerifier(HostKeys.STRICT, Optional.empty()), notice -> {});
                 return started[0];
             });
 

@@ -111,7 +111,8 @@ class SshAgreementTest {
                 "proxyjump",
                 host.jumps().isEmpty()
                         ? List.of()
-                        : List.of(host.jumps().stream().map(Destination::text).collect(Collectors.joining(","))));
+                        : List.of(
+                                host.jumps().stream().map(SshDestination::text).collect(Collectors.joining(","))));
         shown.put("hostkeyalias", host.hostKeyAlias().stream().toList());
         shown.put("hashknownhosts", List.of(host.hashKnownHosts() ? "yes" : "no"));
         shown.put("serveralivecountmax", List.of(Integer.toString(host.aliveCount())));

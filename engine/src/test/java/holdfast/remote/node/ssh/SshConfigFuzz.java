@@ -46,7 +46,7 @@ public final class SshConfigFuzz {
         for (String host : List.of("pve1", "192.0.2.1")) {
             try {
                 HostSettings settings = SshConfig.read(List.of(file), around)
-                        .resolve(new Destination(
+                        .resolve(new SshDestination(
                                 host, Optional.empty(), OptionalInt.empty(), SshArguments.NONE, List.of(file)));
                 require(settings.port() > 0 && settings.port() < 65_536, "the port is valid");
                 require(

@@ -131,7 +131,7 @@ class SshConfigTest {
                                 .formatted(
                                         Files.getAttribute(home, "unix:uid"), name.replaceFirst("\\..*", ""), name)));
         assertThat(pve1.jumps())
-                .extracting(Destination::text)
+                .extracting(SshDestination::text)
                 .containsExactly("ops@gate-pve1", "me@pve1.example.com-gate");
         assertThat(pve1.knownHostsName()).isEqualTo("other");
     }
@@ -184,7 +184,7 @@ class SshConfigTest {
                         settings.user(),
                         settings.hostKeyAlias().get()))
                 .containsExactly(3, "argument", "file");
-        assertThat(settings.jumps()).extracting(Destination::text).containsExactly("gate");
+        assertThat(settings.jumps()).extracting(SshDestination::text).containsExactly("gate");
         Target own = new Target(
                 "a",
                 "a",

@@ -1,0 +1,284 @@
+package holdfast.checks.certificate;
+
+import static holdfast.audit.check.Verdict.fail;
+import static holdfast.audit.check.Verdict.pass;
+import static holdfast.audit.check.Verdict.unknown;
+
+import holdfast.audit.check.Check;
+import holdfast.audit.check.CheckInfo;
+import holdfast.audit.check.FaultId;
+import holdfast.audit.check.Severity;
+import holdfast.audit.check.Verdict;
+import holdfast.base.text.Plural;
+import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyEntry;
+import holdfast.model.policy.PolicyKeys;
+import holdfast.model.proxmox.ApiEndpoint;
+import holdfast.model.proxmox.Certificates;
+import holdfast.model.proxmox.Certificates.Certificate;
+import holdfast.model.proxmox.NodeCertificates;
+import holdfast.model.proxmox.NodeNames;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.Reading;
+import holdfast.remote.remedy.Advice;
+import holdfast.remote.remedy.Remedy;
+import holdfast.remote.remedy.Service;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Checks that the certificate on port 8006 covers the node's names, and is served with the chain that a client needs to
+ * trust it.
+ */
+@CheckInfo(
+        id = "certificate.names",
+        title = "The API certificate covers the node's host names",
+        problem = "The API certificate has a host name mismatch or an incomplete chain",
+        severity = Severity.MEDIUM,
+        tags = {"tls", "api"},
+        references = {
+            "RFC 6125: names in certificates",
+            "RFC 8446 4.4.2: a server sends its certificate with the certificate chain",
+            "pve-cluster PVE/Cluster/Setup.pm: the names in a node's certificate"
+        })
+public final class CertificateNames implements Check.OfNode<CertificateNames.Facts> {
+
+    record Facts(NodeCertificates disk, ApiEndpoint endpoint) {
+
+        Certificates files() {
+            return disk.files();
+        }
+
+        Instant now() {
+            return disk.now();
+        }
+
+        Certificate served() {
+            return endpoint.chain().get(0);
+        }
+
+        /** Whether the cluster CA issued the served certificate. If so, its contents and how to renew it are known. */
+        boolean isIssuedByClusterCa() {
+            return files().authority().matches(authority -> authority.subject().equals(served().issuer()));
+        }
+    }
+
+    /** The maximum number of a certificate's names that a message lists. */
+    private static final int MAX_LISTED = 10;
+
+    static final Advice UPLOAD = Advice.onNode(
+                    "upload a certificate with its full chain",
+                    "pvenode cert set FULLCHAIN.pem KEY.pem --force 1 --restart 1")
+            .loading(Service.PVEPROXY.reload());
+
+    @Override
+    public Probe<Facts> probe(Policy policy) {
+        return Probe.both(NodeCertificates.PROBE, ApiEndpoint.probe(policy.get(PolicyKeys.PVEPROXY_PORT)), Facts::new);
+    }
+
+    @Override
+    public Verdict evaluate(Facts facts, Policy policy) {
+        int port = policy.get(PolicyKeys.PVEPROXY_PORT);
+        if (facts.endpoint().chain().isEmpty()) {
+            return unknown("port %d serves no certificate to the node itself: see pveproxy.listening", port);
+        }
+        Certificate served = facts.served();
+        List<String> wanted = policy.get(PolicyKeys.CERTIFICATES_NAMES);
+        List<String> missing = new ArrayList<>(
+                wanted.stream().filter(name -> !served.isFor(name)).toList());
+        if (facts.isIssuedByClusterCa() && facts.files().names() instanceof Reading.Known<NodeNames>(var names)) {
+            missingNodeNames(names, served)
+                    .filter(name -> !missing.contains(name))
+                    .forEach(missing::add);
+        }
+        boolean chainIncomplete = facts.endpoint().issuerMissing()
+                && !facts.isIssuedByClusterCa()
+                && !facts.endpoint()
+                        .sent()
+                        .leadsTo(one ->
+                                policy.get(PolicyKeys.CERTIFICATES_CA_FILE).trusts(one, facts.now()));
+        Verdict validity = validity(facts, port, served);
+        return !missing.isEmpty()
+                        || (chainIncomplete && facts.files().authority().isKnown())
+                ? FaultId.withFurther(failed(facts, port, missing, chainIncomplete), validity)
+                : validity;
+    }
+
+    private static Verdict validity(Facts facts, int port, Certificate served) {
+        if (!facts.endpoint().defects().isEmpty()) {
+            String defects = String.join("; ", facts.endpoint().defects());
+            return fail("OpenSSL rejects the certificate chain on port %d: %s", port, defects)
+                    .comparedOn("chain-invalid", port, served.fingerprint())
+                    .expected("a certificate chain that is valid for a TLS server")
+                    .actual(defects)
+                    .evidence(evidence(facts))
+                    .advice(invalidChainAdvice(facts));
+        }
+        if (facts.files().authority() instanceof Reading.Unknown<Certificate>(var why)) {
+            return unknown("cannot determine whether the cluster CA issued the certificate on port %d: %s", port, why);
+        }
+        return switch (facts.files().names()) {
+            case Reading.Unknown<NodeNames>(var why) -> unknown("the node's names could not be read: %s", why);
+            case Reading.Known<NodeNames>(var names)
+            when !facts.isIssuedByClusterCa() && served.names().isEmpty() ->
+                fail(
+                                "the certificate on port %d has no subject alternative names; the node's names are %s",
+                                port, nodeNames(names))
+                        .comparedOn("no-names", port)
+                        .comparedOn("certificate", served.fingerprint())
+                        .severity(Severity.LOW)
+                        .expected("a certificate for " + nodeNames(names))
+                        .actual(describe(served))
+                        .evidence(evidence(facts))
+                        .remedy(Remedy.refused(
+                                "holdfast cannot determine which host names clients use for this node",
+                                PolicyEntry.add(PolicyKeys.CERTIFICATES_NAMES, PolicyEntry.Placeholder.HOST)
+                                        .step("list the host names that clients use in the policy"),
+                                UPLOAD));
+            case Reading.Known<NodeNames>(var names) ->
+                pass("port %d serves a certificate for %s", port, list(served.names()))
+                        .evidence(
+                                "names",
+                                served.names(),
+                                "openssl s_client -connect %s:%d"
+                                        .formatted(facts.endpoint().host(), port));
+        };
+    }
+
+    private static CharSequence invalidChainAdvice(Facts facts) {
+        if (!facts.isIssuedByClusterCa()) {
+            return UPLOAD.prefixed("have the issuing CA correct the certificate or its chain, then ");
+        }
+        return facts.disk().renew(List.of("pve-ssl.pem")) instanceof Remedy.Steps steps
+                ? steps.advice().getLast().prefixed("check the node's clock, then: ")
+                : "the node certificate cannot be renewed yet: see certificate.expiry";
+    }
+
+    private static Verdict failed(Facts facts, int port, List<String> missing, boolean chainIncomplete) {
+        Certificate served = facts.served();
+        String names = "the certificate on port %d is not valid for %s".formatted(port, list(missing));
+        String chain =
+                "its issuer %s does not chain to a root CA that this node trusts, so an intermediate certificate may be missing"
+                        .formatted(served.issuer());
+        String because = !chainIncomplete
+                ? names
+                : missing.isEmpty()
+                        ? "the certificate on port %d cannot be verified: %s".formatted(port, chain)
+                        : names + "; " + chain;
+        Verdict.Fail fail = fail(
+                        "%s%s",
+                        because,
+                        facts.endpoint().defects().stream()
+                                .map("; OpenSSL reports: "::concat)
+                                .collect(Collectors.joining()))
+                .comparedOn("port", port)
+                .comparedOn("missing-name", missing)
+                .comparedOn("issuer-missing", chainIncomplete)
+                .comparedOn("certificate", served.fingerprint())
+                .expected(
+                        missing.isEmpty()
+                                ? "a certificate chain up to a CA that clients trust"
+                                : "a certificate for " + list(missing))
+                .actual(missing.isEmpty() ? facts.endpoint().chain().size() + " in the served chain" : describe(served))
+                .evidence(evidence(facts))
+                .remedy(remedy(facts, port, missing, chainIncomplete));
+        // Clients may trust a root CA that the node does not.
+        return missing.isEmpty() ? fail.severity(Severity.LOW) : fail;
+    }
+
+    /** Returns the missing names among those that Proxmox VE reliably writes into the node certificate. */
+    private static Stream<String> missingNodeNames(NodeNames names, Certificate served) {
+        boolean reached = names.addresses().stream().anyMatch(served::isFor);
+        return Stream.of(
+                        Stream.of(names.name()),
+                        names.settled().stream(),
+                        reached
+                                ? Stream.<String>empty()
+                                : names.addresses().stream().limit(1))
+                .flatMap(all -> all)
+                .filter(name -> !served.isFor(name));
+    }
+
+    private static Remedy remedy(Facts facts, int port, List<String> missing, boolean chainIncomplete) {
+        Optional<String> otherProgram = facts.endpoint().foreign();
+        if (otherProgram.isPresent()) {
+            return Remedy.refused(
+                    "port %d is in use by %s, which has its own certificate".formatted(port, otherProgram.get()),
+                    "see pveproxy.listening");
+        }
+        if (!facts.files()
+                .served()
+                .matches(disk -> disk.fingerprint().equals(facts.served().fingerprint()))) {
+            return Remedy.refused(
+                    "the served certificate differs from %s, which must be fixed first"
+                            .formatted(facts.files().servedFile()),
+                    "see certificate.served");
+        }
+        if (chainIncomplete && facts.files().servedFile().equals("pve-ssl.pem")) {
+            return facts.disk().renew(List.of("pve-ssl.pem"));
+        }
+        if (chainIncomplete) {
+            return Remedy.refused(
+                    "only the issuing CA can provide the missing intermediate certificate",
+                    UPLOAD,
+                    PolicyEntry.set(PolicyKeys.CERTIFICATES_CA_FILE, PolicyEntry.Placeholder.FILE)
+                            .step("if your clients trust its root CA, add that CA to the policy"));
+        }
+        if (facts.isIssuedByClusterCa() && facts.files().servedFile().equals("pve-ssl.pem")) {
+            if (facts.files()
+                    .names()
+                    .matches(names -> missing.stream().allMatch(name -> isIncludedByProxmox(names, name)))) {
+                return facts.disk().renew(List.of("pve-ssl.pem"));
+            }
+            return Remedy.refused(
+                    "the certificate that Proxmox VE generates can contain only the node's name, domain and address",
+                    Advice.onNode(
+                                    "order a certificate through ACME",
+                                    "pvenode config set --acme domains=NAME && pvenode acme cert order")
+                            .loading(Service.PVEPROXY.reload()),
+                    Advice.or(UPLOAD));
+        }
+        return facts.files().acme()
+                ? Remedy.refused(
+                        "the certificate covers the node's ACME domains, and holdfast cannot determine which other names the CA can validate",
+                        "add the missing names to the node's ACME domains in the web interface, under System > Certificates",
+                        Advice.onNode("then order a new certificate", "pvenode acme cert order --force 1")
+                                .loading(Service.PVEPROXY.reload()))
+                : Remedy.refused("a certificate from an external CA must be ordered manually", UPLOAD);
+    }
+
+    private static boolean isIncludedByProxmox(NodeNames names, String name) {
+        return Stream.concat(
+                        Stream.of(names.name(), "localhost", "127.0.0.1", "::1"),
+                        Stream.concat(names.searched().stream(), names.addresses().stream()))
+                .anyMatch(name::equalsIgnoreCase);
+    }
+
+    private static List<String> evidence(Facts facts) {
+        List<String> lines = new ArrayList<>();
+        for (Certificate certificate : facts.endpoint().chain()) {
+            lines.add("served: %s, issued by %s".formatted(certificate.subject(), certificate.issuer()));
+        }
+        lines.add("certificate names: " + list(facts.served().names()));
+        facts.files().names().ifKnown(names -> lines.add("node names: " + nodeNames(names)));
+        return lines;
+    }
+
+    private static String nodeNames(NodeNames names) {
+        return list(Stream.concat(
+                        Stream.concat(Stream.of(names.name()), names.qualified().stream()), names.addresses().stream())
+                .toList());
+    }
+
+    private static String describe(Certificate served) {
+        return "a certificate for " + list(served.names());
+    }
+
+    private static String list(List<String> names) {
+        return names.isEmpty() ? "no name" : Plural.list(names, MAX_LISTED);
+    }
+}

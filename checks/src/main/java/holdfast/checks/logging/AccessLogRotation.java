@@ -1,0 +1,114 @@
+package holdfast.checks.logging;
+
+import holdfast.audit.check.FaultId;
+import holdfast.audit.check.FaultMessage;
+import holdfast.base.text.Plural;
+import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Edit;
+import holdfast.remote.remedy.EditException;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * What logrotate does with the API access log.
+ *
+ * @param count the number of old files that are kept; negative for all
+ * @param every the days between rotations; 0 if that is less than a day or depends only on the size
+ * @param maxAge the days after which old files are deleted; 0 for never
+ * @param bySize whether the size can cause a rotation
+ */
+record AccessLogRotation(int count, int every, int maxAge, boolean bySize) {
+
+    static final String FILE = "/etc/logrotate.d/pve";
+
+    /** Returns empty if the log is never rotated. */
+    static Optional<AccessLogRotation> of(KeywordRows rows) {
+        if (rows.has("never")) {
+            return Optional.empty();
+        }
+        List<String> row = rows.all("rotate").getFirst();
+        return Optional.of(new AccessLogRotation(
+                Integer.parseInt(row.get(0)),
+                Integer.parseInt(row.get(1)),
+                Integer.parseInt(row.get(2)),
+                row.get(3).equals("size")));
+    }
+
+    /** The rule, for the evidence of a pass. */
+    String observed() {
+        return "access log: rotate %d, %s"
+                .formatted(count, every > 0 ? "every " + Plural.count(every, "day") : "by size or hourly");
+    }
+
+    boolean keepsTooFew(int days) {
+        return count == 0 || (count > 0 && every > 0 && (long) count * every < days);
+    }
+
+    /**
+     * Returns the fault, if any.
+     *
+     * @param logs has the number of old files, and the time of the oldest
+     */
+    Optional<FaultMessage> fault(KeywordRows logs, long now, int days) {
+        if (keepsTooFew(days) || (maxAge > 0 && maxAge < days)) {
+            long kept = keepsTooFew(days) ? (long) count * every : maxAge;
+            return Optional.of(new FaultMessage(
+                    FaultId.of("access-log-days", kept),
+                    "logrotate keeps the API access log for " + Plural.count(kept, "day")));
+        }
+        return logs.all("rotated").stream()
+                .filter(row -> (bySize || every == 0) && count > 0 && Long.parseLong(row.get(0)) >= count)
+                .map(row -> now - Long.parseLong(row.get(1)))
+                // The oldest file also has the entries from before its rotation.
+                .filter(seconds -> seconds < (days - 1L) * 86_400)
+                .map(seconds -> new FaultMessage(
+                        FaultId.of("access-log-size"),
+                        "the oldest file of the API access log was rotated only %s ago"
+                                .formatted(JournaldLimits.span(seconds))))
+                .findFirst();
+    }
+
+    /** Empty if more rotations do not help. */
+    List<Change> changes(int days) {
+        return keepsTooFew(days) && every > 0 && (maxAge == 0 || maxAge >= days) ? keeping(days) : List.of();
+    }
+
+    /** A new node keeps the log for a week, whatever the policy requires. */
+    static int atLeastDefault(int days) {
+        return Math.max(days, 7);
+    }
+
+    boolean keepsTooMany(int days) {
+        return every > 0 && !bySize && count > Math.ceilDiv(atLeastDefault(days), every);
+    }
+
+    List<Change> keeping(int days) {
+        return List.of(
+                new Change.EditFile(FILE, new SetCount(Math.ceilDiv(days, every)), false),
+                new Change.Validate("logrotate -d " + FILE, "logrotate's configuration"));
+    }
+
+    /** Edits Proxmox VE's own stanza, because logrotate rejects a second one for the same log. */
+    record SetCount(int count) implements Edit {
+
+        private static final Pattern LINE = Pattern.compile(
+                "(?m)^[^#\\n]*/var/log/pveproxy/access\\.log[^{]*\\{[^}]*?^[ \\t]*rotate[ \\t=]+(\\d+)");
+
+        @Override
+        public String apply(Optional<String> current) throws EditException {
+            String text = current.orElse("");
+            Matcher line = LINE.matcher(text);
+            if (!line.find()) {
+                throw new EditException("it has no rotate line for the access log; set rotate %d manually", count);
+            }
+            return text.substring(0, line.start(1)) + count + text.substring(line.end(1));
+        }
+
+        @Override
+        public String purpose() {
+            return "set rotate %d for the access log".formatted(count);
+        }
+    }
+}

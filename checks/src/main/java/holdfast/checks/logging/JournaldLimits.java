@@ -1,0 +1,225 @@
+package holdfast.checks.logging;
+
+import holdfast.audit.check.FaultId;
+import holdfast.audit.check.FaultMessage;
+import holdfast.base.text.Plural;
+import holdfast.model.access.LogPath;
+import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.SourceReader;
+import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.ServiceLoads;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** How long journald keeps its entries (journald.conf(5)). */
+public final class JournaldLimits {
+
+    public static final String DROP_IN = "/etc/systemd/journald.conf.d/zz-holdfast-retention.conf";
+
+    /** Prints the MaxRetentionSec that journald would have without the drop-in. */
+    static final String OTHER_AGE_LIMIT = Perl.command(SourceReader.code(SourceReader.SYSTEMD_SETTINGS) + """
+            my @limits = grep { ($_->[0] // "") eq "MaxRetentionSec" && $_->[2] !~ /zz-holdfast-retention/ }
+                systemd_settings("/etc/systemd/journald.conf", "Journal");
+            print @limits ? $limits[-1][5] : "";
+            """);
+
+    private static final long DAY = 86_400;
+    private static final long MEGABYTE = 1 << 20;
+    private static final long MAX_FIXED_SIZE = 32 * 1024 * MEGABYTE;
+    private static final long DEFAULT_CAP = 4096 * MEGABYTE;
+
+    private static final Pattern PART = Pattern.compile("(\\d{1,15}(?:\\.\\d+)?)([A-Za-z]*)");
+    private static final Map<String, Double> SECONDS = Map.of(
+            "|s|sec|seconds?", 1.0,
+            "m|min|minutes?", 60.0,
+            "h|hr|hours?", 3600.0,
+            "d|days?", 86_400.0,
+            "w|weeks?", 604_800.0,
+            "M|months?", 2_629_800.0,
+            "y|years?", 31_557_600.0);
+    private static final Map<String, Double> BYTES =
+            Map.of("B?", 1.0, "K", 0x1p10, "M", 0x1p20, "G", 0x1p30, "T", 0x1p40, "P", 0x1p50);
+
+    /**
+     * The model of the drop-in. It repeats the node's own limits where they suffice.
+     *
+     * @param limitsAge whether entries are deleted after {@code days}
+     * @param limitsSize whether {@code megabytes} replaces journald's default size limit
+     * @param files the maximum number of journal files
+     */
+    public record DropIn(boolean limitsAge, int days, boolean limitsSize, int megabytes, int files) {}
+
+    /** A journal whose first entries were deleted, and that reaches back less far than required. */
+    private record Usage(long seconds, long used, long files, long size, long available) {}
+
+    private final int days;
+    private final boolean onDisk;
+    private final long maxAge;
+    private final Optional<Long> maxUse;
+    private final Optional<Long> keepFree;
+    private final long maxFiles;
+    private final Optional<Usage> usage;
+
+    /**
+     * Reads the probe's rows.
+     *
+     * @param now the node's time, in seconds
+     * @throws IllegalArgumentException if a limit cannot be parsed
+     */
+    JournaldLimits(LogPath path, KeywordRows rows, long now, int days) {
+        this.days = days;
+        onDisk = rows.value("stored").orElseThrow().equals("disk")
+                && !path.setting("Storage").orElse("auto").matches("volatile|none");
+        maxAge = path.setting("MaxRetentionSec")
+                .filter(text -> !text.equals("infinity"))
+                .map(text -> quantity(text, SECONDS))
+                .orElse(0L);
+        maxUse = path.setting("SystemMaxUse").map(text -> quantity(text, BYTES)).filter(bytes -> bytes > 0);
+        keepFree = path.setting("SystemKeepFree").map(text -> quantity(text, BYTES));
+        maxFiles = path.setting("SystemMaxFiles").map(Long::valueOf).orElse(100L);
+        usage = rows.all("short").stream().findFirst().map(row -> {
+            long[] n = row.stream().mapToLong(Long::parseLong).toArray();
+            return new Usage(Math.max(1, now - n[0]), n[1], n[2], n[3] * n[4], n[3] * n[5]);
+        });
+    }
+
+    private static long quantity(String text, Map<String, Double> units) {
+        double sum = 0;
+        Matcher part = PART.matcher(text);
+        for (int at = 0; at < text.length(); at = part.end()) {
+            String unit = part.region(at, text.length()).lookingAt() ? part.group(2) : "?";
+            double factor = units.entrySet().stream()
+                    .filter(entry -> unit.matches(entry.getKey()))
+                    .findFirst()
+                    .orElseThrow(() -> new IllegalArgumentException("journald has the unrecognized limit " + text))
+                    .getValue();
+            sum += Double.parseDouble(part.group(1)) * factor;
+        }
+        return (long) sum;
+    }
+
+    private long sizeLimit(Usage now) {
+        return maxUse.orElse(Math.min(now.size() / 10, DEFAULT_CAP));
+    }
+
+    /** The size that the journal can reach on its file system. */
+    private long room(Usage now) {
+        return now.used() + now.available() - keepFree.orElse(Math.min(now.size() / 20, DEFAULT_CAP));
+    }
+
+    /** journald deletes entire files, of an eighth of the limit and often at least 8 MB, so a full journal is smaller. */
+    private boolean isFull(Usage now) {
+        long limit = Math.min(sizeLimit(now), room(now));
+        return now.used() >= limit - Math.max(limit / 4, 16 * MEGABYTE);
+    }
+
+    private boolean hasTooManyFiles(Usage now) {
+        return maxFiles > 0 && now.files() >= maxFiles;
+    }
+
+    /** The size for the required days at the present rate, with a margin, in steps of 256 MB. */
+    private long needed(Usage now) {
+        double bytes = Math.max(1.5 * now.used() * days * DAY / now.seconds(), 2.0 * now.used());
+        return (long) (Math.ceil(bytes / (256 * MEGABYTE)) * 256 * MEGABYTE);
+    }
+
+    List<FaultMessage> faults() {
+        List<FaultMessage> faults = new ArrayList<>();
+        if (!onDisk) {
+            faults.add(new FaultMessage(FaultId.of("journal-volatile"), "the journal is not stored on disk"));
+        }
+        if (maxAge > 0 && maxAge < days * DAY) {
+            faults.add(new FaultMessage(
+                    FaultId.of("journal-age", maxAge),
+                    "MaxRetentionSec deletes journal entries after " + span(maxAge)));
+        }
+        usage.filter(now -> onDisk && (isFull(now) || hasTooManyFiles(now)))
+                .ifPresent(now -> faults.add(new FaultMessage(
+                        FaultId.of("journal-size"),
+                        "the journal has reached its size limit (%d MB in %s) and covers only %s"
+                                .formatted(
+                                        now.used() / MEGABYTE,
+                                        Plural.count(now.files(), "file"),
+                                        span(now.seconds())))));
+        return faults;
+    }
+
+    /** The limit by age, for the evidence of a pass. */
+    String ageLimit() {
+        return maxAge > 0 ? "MaxRetentionSec " + span(maxAge) : "no MaxRetentionSec";
+    }
+
+    static String span(long seconds) {
+        if (seconds < 3600) {
+            return "less than an hour";
+        }
+        return seconds < DAY ? Plural.count(seconds / 3600, "hour") : Plural.count(seconds / DAY, "day");
+    }
+
+    /**
+     * Returns why a higher limit is unsafe. The journal must not take more than half of the free space. That space may be
+     * shared with guests, as on ZFS, so there is also a fixed limit.
+     */
+    Optional<String> obstacle() {
+        return usage.filter(now -> isFull(now)
+                        && needed(now)
+                                > Math.min(MAX_FIXED_SIZE, Math.min(room(now), now.used() + now.available() / 2)))
+                .map(now -> "at its present rate the journal needs %d MB for %s, and %s"
+                        .formatted(
+                                needed(now) / MEGABYTE,
+                                Plural.count(days, "day"),
+                                needed(now) > MAX_FIXED_SIZE
+                                        ? "a fix allows at most %d MB".formatted(MAX_FIXED_SIZE / MEGABYTE)
+                                        : "only %d MB are free".formatted(now.available() / MEGABYTE)));
+    }
+
+    List<Change> changes() {
+        long bytes =
+                usage.filter(this::isFull).map(this::needed).or(() -> maxUse).orElse(0L);
+        long files = usage.filter(now -> isFull(now) || hasTooManyFiles(now))
+                .map(now -> Math.max(Math.max(maxFiles, 1000), Math.max(2 * now.files(), bytes / (32 * MEGABYTE))))
+                .orElse(maxFiles);
+        DropIn model = new DropIn(
+                maxAge > 0,
+                Math.clamp(Math.ceilDiv(maxAge, DAY), days, Integer.MAX_VALUE),
+                bytes > 0,
+                Math.clamp(Math.ceilDiv(bytes, MEGABYTE), 0, Integer.MAX_VALUE),
+                Math.clamp(files, 0, Integer.MAX_VALUE));
+        return changes(model);
+    }
+
+    /**
+     * Returns the present drop-in with the age limit that a new node would get.
+     *
+     * @param otherLimit the output of {@link #OTHER_AGE_LIMIT}
+     */
+    DropIn reconciled(String text, String otherLimit) {
+        String other = otherLimit.replaceAll("\\s", "");
+        long otherAge = other.matches("|infinity") ? 0 : quantity(other, SECONDS);
+        long wanted = Math.max(days * DAY, otherAge);
+        return new DropIn(
+                otherAge > 0 && maxAge > 0 && text.contains("MaxRetentionSec="),
+                Math.clamp(Math.ceilDiv(Math.min(maxAge, wanted), DAY), days, Integer.MAX_VALUE),
+                maxUse.isPresent() && text.contains("SystemMaxUse="),
+                Math.clamp(Math.ceilDiv(maxUse.orElse(0L), MEGABYTE), 0, Integer.MAX_VALUE),
+                Math.clamp(maxFiles, 0, Integer.MAX_VALUE));
+    }
+
+    boolean isShortenedBy(DropIn model) {
+        return model.limitsAge() && model.days() * DAY < maxAge;
+    }
+
+    static List<Change> changes(DropIn model) {
+        return List.of(
+                new Change.WriteFile(DROP_IN, "logging/journald.conf", model),
+                new Change.Reload(
+                                "systemctl restart systemd-journald.service && journalctl --flush",
+                                "restart journald",
+                                ServiceLoads.NONE)
+                        .keepingVote());
+    }
+}

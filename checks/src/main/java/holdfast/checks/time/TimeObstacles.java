@@ -1,0 +1,135 @@
+package holdfast.checks.time;
+
+import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
+import holdfast.base.text.Shell;
+import holdfast.checks.time.TimeState.ConfiguredSource;
+import holdfast.checks.time.TimeState.PolledSource;
+import holdfast.model.policy.PolicyEntry;
+import holdfast.model.policy.PolicyKeys;
+import holdfast.remote.remedy.Advice;
+import holdfast.remote.remedy.Remedy;
+import holdfast.remote.remedy.Service;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Refuses the time fix with advice for the cause that was found.
+ *
+ * @param fix the result if there is no obstacle
+ * @param isRunning whether chrony is running
+ * @param ignoresServers whether chrony's configuration keeps it from reading the policy's servers
+ * @param slewManually the steps for an offset that is too large for the fix
+ */
+record TimeObstacles(Remedy.Steps fix, boolean isRunning, boolean ignoresServers, List<CharSequence> slewManually)
+        implements Function<List<String>, Remedy> {
+
+    private static final PolicyEntry SERVER = PolicyEntry.add(PolicyKeys.TIME_SERVERS, PolicyEntry.Placeholder.SERVER);
+    private static final PolicyEntry ADDRESS =
+            PolicyEntry.add(PolicyKeys.TIME_SERVERS, PolicyEntry.Placeholder.ADDRESS);
+
+    static final Advice LIST_SERVERS = SERVER.step("list NTP servers in the policy");
+
+    static final String WITHOUT_STEP = " && chronyc makestep 1 0";
+
+    /** After a failed lookup or key exchange, chrony waits ever longer, and "chronyc refresh" does not end that. */
+    static final Advice RESTART = Advice.onNode(
+                    "restart chrony without stepping the clock", "systemctl restart chrony" + WITHOUT_STEP)
+            .loading(Service.CHRONY.restart());
+
+    static final String INCLUDE_SOURCES =
+            "add the line 'sourcedir %s' to /etc/chrony/chrony.conf".formatted(TimeState.SOURCES);
+
+    /** Gives each obstacle that {@code clock.sh} has printed its own advice. */
+    @Override
+    public Remedy apply(List<String> obstacles) {
+        if (obstacles.isEmpty()) {
+            return fix;
+        }
+        List<String> reasons = new ArrayList<>();
+        List<CharSequence> advice = new ArrayList<>();
+        for (String line : obstacles) {
+            String keyword = line.split(" ", 2)[0];
+            List<CharSequence> repair = repair(keyword);
+            // A line without a keyword is the error of a program.
+            reasons.add(Clean.line(
+                    repair.isEmpty() ? line : line.substring(keyword.length()).strip(), 300));
+            advice.addAll(repair);
+        }
+        if (advice.isEmpty()) {
+            advice.add("resolve the error, and try again");
+        } else if (ignoresServers) {
+            advice.add("chrony ignores time.servers until you " + INCLUDE_SOURCES);
+        }
+        return new Remedy.Refused(String.join("; ", reasons), advice, Optional.empty());
+    }
+
+    private List<CharSequence> repair(String obstacle) {
+        return switch (obstacle) {
+            case "unconfigured" -> List.of(LIST_SERVERS);
+            case "no-response" ->
+                List.of(SERVER.step(
+                        "allow UDP port 123 from the node to a working server, and list that in the policy"));
+            case "unresolved" ->
+                List.of(ADDRESS.step(
+                        "correct the names or the node's DNS servers, or list IP addresses in the policy"));
+            case "authenticated" -> afterEdit("repair that source, or remove it from its file in /etc/chrony");
+            case "condition" ->
+                afterEdit("provide the sources that this setting needs, or remove it from its file in /etc/chrony");
+            case "rejected" ->
+                List.of(
+                        "use only servers that agree on the time, with a root distance below chrony's maxdistance (3 s by default)");
+            case "disagreement" ->
+                List.of("find out which servers are wrong, and list only correct ones in time.servers");
+            case "offset" -> slewManually;
+            default -> List.of();
+        };
+    }
+
+    private List<CharSequence> afterEdit(String edit) {
+        return isRunning ? List.of(edit, RESTART) : List.of(edit);
+    }
+
+    /** For a running chrony without a source, if the policy lists none either. Names the cause that the scan shows. */
+    static Remedy withoutServers(TimeState.Chrony chrony) {
+        List<ConfiguredSource> configured = chrony.configured();
+        List<PolledSource> polled = chrony.polled();
+        List<String> nts = configured.stream()
+                .filter(ConfiguredSource::usesNts)
+                .map(ConfiguredSource::name)
+                .toList();
+        if (polled.isEmpty() && configured.isEmpty()) {
+            return Remedy.refused(
+                    "chrony has no time source that resolves, and the policy lists no others", LIST_SERVERS);
+        }
+        if (polled.isEmpty()) {
+            List<String> names = configured.stream().map(ConfiguredSource::name).toList();
+            return Remedy.refused(
+                    "chrony has not resolved %s, and the policy lists no other time source"
+                            .formatted(Clean.line(Plural.list(names, 4), 300)),
+                    "correct the names or the node's DNS servers, until this prints an address: getent hosts "
+                            + Shell.quote(Clean.line(names.getFirst(), 253)),
+                    RESTART,
+                    ADDRESS.alternative("list IP addresses in the policy"));
+        }
+        if (!nts.isEmpty()) {
+            return Remedy.refused(
+                    "chrony has not selected the NTS source %s, which blocks all plain sources while it fails"
+                            .formatted(Clean.line(Plural.list(nts, 4), 300)),
+                    "make sure that it is reachable on TCP port 4460 and UDP port 123: chronyc -N authdata",
+                    RESTART);
+        }
+        if (polled.stream().anyMatch(PolledSource::responds)) {
+            return Remedy.refused(
+                    "a time source responds, but chrony does not use it, and the policy lists no others",
+                    "show the reason: chronyc -n selectdata -a -v",
+                    Advice.or(LIST_SERVERS));
+        }
+        return Remedy.refused(
+                "none of chrony's time sources responds, and the policy lists no others",
+                LIST_SERVERS,
+                Advice.or("allow UDP port 123 to the current sources: chronyc -n sources"));
+    }
+}

@@ -1,0 +1,110 @@
+package holdfast.cli.init;
+
+import holdfast.base.text.Clean;
+import holdfast.base.text.Shell;
+import holdfast.cli.arguments.Arguments;
+import holdfast.cli.console.ProgramName;
+import holdfast.cli.options.Credentials;
+import holdfast.cli.options.SshOptionGroup;
+import holdfast.cli.options.StoreOptions;
+import holdfast.cli.settings.Trust;
+import holdfast.inventory.HostConnection;
+import holdfast.remote.node.Target;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The commands that follow {@code init}, with the options that the settings do not supply. */
+record CommandsAfterInit(SshOptionGroup ssh, StoreOptions store, InventorySourceOptions inventory, PrintStream out) {
+
+    private static final String SUDO_CREDENTIAL = "/etc/holdfast-sudo.cred";
+
+    /** On a node, no fix installs holdfast's own key, because the administrator account gets only the operator's. */
+    void print(Project project, Fleet fleet, Survey survey, boolean runsOnNode) {
+        List<String> fix = new ArrayList<>(List.of("fix"));
+        boolean trusted = Trust.covers(project.settings());
+        if (!trusted && !fleet.isAdopted()) {
+            ssh.configuration().ifPresent(file -> fix.addAll(List.of("-F", ProjectWriter.absolute(file))));
+            fix.addAll(Arguments.of(store).words());
+        }
+        if (ssh.askBecomePassword) {
+            fix.add("-K");
+        }
+        List<Survey.Node> lackingKey = runsOnNode ? survey.withPasswordLogin() : survey.lackingOwnKey();
+        int passwordLogins = survey.withPasswordLogin().size();
+        if (ssh.askPassword && (survey.isEmpty() || passwordLogins > lackingKey.size())) {
+            fix.add("-k");
+        }
+        // The settings have no place for these.
+        List<String> unstored = new ArrayList<>(inventory.ansible.given().words());
+        if (fleet.isAdopted() && ssh.become && !ssh.askBecomePassword && survey.isEmpty()) {
+            unstored.add("-b");
+        }
+        fix.addAll(unstored);
+        inventory.extraVars.stream()
+                .filter(value -> value.startsWith("@"))
+                .forEach(file -> fix.addAll(List.of("-e", "@" + project.relative(Path.of(file.substring(1))))));
+        if (!inventory.extraVars.isEmpty()) {
+            out.println(
+                    "The values of -e are not stored. Before you schedule the nightly scan, set them in host_vars or group_vars, and encrypt any password with ansible-vault.");
+        }
+        if (ssh.askBecomePassword) {
+            out.println(
+                    "A timer cannot type the sudo password. Store it as shown below, or as ansible_become_password in Ansible Vault.");
+        }
+        out.println("next: review and apply the fixes, then schedule a nightly scan:");
+        if (!ProjectWriter.isSame(project.directory(), Path.of(""))) {
+            out.println("  cd " + Shell.word(project.directory().toString()));
+        }
+        if (lackingKey.stream().anyMatch(node -> node.ownKeys().isEmpty())) {
+            out.println("  ssh-keygen -t ed25519 -N '' -f ~/.ssh/id_ed25519");
+        }
+        lackingKey.forEach(node -> out.println("  " + copyKey(node)));
+        if (!trusted && fleet.isAdopted()) {
+            out.println("  %s config --trust    # until then, ansible.cfg and the vault are ignored"
+                    .formatted(ProgramName.asTyped()));
+        }
+        out.println("  %s %s%s"
+                .formatted(
+                        ProgramName.asTyped(),
+                        fix.stream().map(Shell::word).collect(Collectors.joining(" ")),
+                        inventory.extraVars.stream().allMatch(value -> value.startsWith("@"))
+                                ? ""
+                                : "    # add your -e options, until the inventory has their values"));
+        if (ssh.askBecomePassword) {
+            out.println("  sudo sh -c "
+                    + Shell.quote(
+                            "systemd-ask-password -n \"sudo password on the nodes:\" | systemd-creds encrypt --with-key=host --name=%s - %s"
+                                    .formatted(Credentials.SUDO_PASSWORD, SUDO_CREDENTIAL)));
+        }
+        out.println("  %s schedule install%s%s"
+                .formatted(
+                        ProgramName.asTyped(),
+                        ssh.askBecomePassword
+                                ? " --encrypted-credential %s=%s".formatted(Credentials.SUDO_PASSWORD, SUDO_CREDENTIAL)
+                                : "",
+                        unstored.isEmpty()
+                                ? ""
+                                : unstored.stream().map(Shell::word).collect(Collectors.joining(" ", " -- ", ""))));
+    }
+
+    /** Returns the command that lets the operator log in with a key, which a fix of sshd requires. */
+    private String copyKey(Survey.Node node) {
+        Target target = node.place().host().target(ssh.login());
+        List<String> words = new ArrayList<>(List.of("ssh-copy-id"));
+        target.privateKey().ifPresent(key -> words.addAll(List.of("-i", key.toString())));
+        target.port().ifPresent(port -> words.addAll(List.of("-p", Integer.toString(port))));
+        ssh.configuration().ifPresent(file -> words.addAll(List.of("-F", ProjectWriter.absolute(file))));
+        HostConnection access = node.place().host().access();
+        boolean isSecret = Stream.of("ansible_host", "ansible_user", "ansible_port", "ansible_ssh_private_key_file")
+                .anyMatch(access::isSecret);
+        if (isSecret) {
+            return "ssh-copy-id USER@HOST    # for " + Clean.line(target.name(), 100);
+        }
+        words.add(node.login().user() + "@" + target.host());
+        return words.stream().map(Shell::word).collect(Collectors.joining(" "));
+    }
+}

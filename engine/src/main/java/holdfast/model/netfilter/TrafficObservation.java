@@ -1,0 +1,126 @@
+package holdfast.model.netfilter;
+
+import holdfast.base.text.Cidr;
+import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.probe.Sections;
+import java.net.InetAddress;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The incoming traffic that one run of {@code firewall observe} counted on a node.
+ *
+ * @param last the time of the counts
+ * @param end the planned end
+ * @param running whether it still counts
+ * @param missed the packets that arrived faster than they could be counted
+ * @param full what reached its limit: a service such as {@code tcp 22}, {@code udp}, {@code closed} or {@code all}
+ */
+public record TrafficObservation(
+        Instant start, Instant last, Instant end, boolean running, long missed, List<String> full, List<Flow> flows) {
+
+    /** The start of the names of a run's service and directories. */
+    public static final String PREFIX = "holdfast-observe-";
+
+    public static final int ENTRIES = 10_000;
+    public static final int ENTRIES_PER_PORT = 1000;
+
+    /** The read-only shell command whose output {@link #byRun} takes. */
+    public static final String QUERY =
+            Perl.command(ScriptFile.beside(TrafficObservation.class, "observations.pl"), PREFIX);
+
+    private static final Pattern SECTION = Pattern.compile("(counting|counted) ([\\w-]{1,64})");
+    private static final Pattern PERIOD =
+            Pattern.compile("period (\\d{1,11}) (\\d{1,11}) (\\d{1,11}) missed (\\d{1,15})");
+    private static final Pattern FULL = Pattern.compile("full ((?:tcp|udp|ping) \\d{1,5}|udp|closed|all)");
+    private static final Pattern FLOW = Pattern.compile(
+            "(tcp|udp|ping) (\\d{1,5}) (\\S{1,15}) (\\S+) (\\S+) (unicast|broadcast|multicast) (\\d{1,14})");
+
+    /**
+     * The packets of one source.
+     *
+     * @param protocol {@code tcp}, {@code udp} or {@code ping}
+     */
+    public record Flow(
+            String protocol, PacketKind kind, ConnectionAttempt connection, InetAddress source, long packets) {}
+
+    /** Returns the observations in the output of {@link #QUERY}, by run. */
+    public static SortedMap<String, Reading<TrafficObservation>> byRun(Sections sections) {
+        SortedMap<String, Reading<TrafficObservation>> found = new TreeMap<>();
+        for (Map.Entry<String, Sections.Section> section : sections.all().entrySet()) {
+            Matcher name = SECTION.matcher(section.getKey());
+            if (name.matches()) {
+                found.put(
+                        name.group(2),
+                        sections.text(section.getKey())
+                                .then(text -> parse(text, name.group(1).equals("counting"))));
+            }
+        }
+        return found;
+    }
+
+    static Reading<TrafficObservation> parse(String text, boolean running) {
+        Matcher period = PERIOD.matcher(text.lines().findFirst().orElse(""));
+        if (!period.matches() || text.lines().count() > 2 * ENTRIES) {
+            return Reading.unknown("the counts are not recognized");
+        }
+        List<String> full = new ArrayList<>();
+        List<Flow> flows = new ArrayList<>();
+        for (String line : text.lines().skip(1).toList()) {
+            Matcher limit = FULL.matcher(line);
+            if (limit.matches()) {
+                full.add(limit.group(1));
+            } else if (!flow(line).map(flows::add).orElse(false)) {
+                return Reading.unknown("a line of the counts is not recognized");
+            }
+        }
+        return Reading.known(new TrafficObservation(
+                time(period.group(1)),
+                time(period.group(2)),
+                time(period.group(3)),
+                running,
+                Long.parseLong(period.group(4)),
+                full,
+                flows));
+    }
+
+    private static Optional<Flow> flow(String line) {
+        Matcher row = FLOW.matcher(line);
+        if (!row.matches() || Integer.parseInt(row.group(2)) > 65_535) {
+            return Optional.empty();
+        }
+        boolean ipv6 = row.group(4).contains(":");
+        PacketKind kind = switch (row.group(1)) {
+            case "tcp" -> PacketKind.TCP;
+            case "udp" ->
+                PacketKind.UDP.to(PacketKind.Delivery.valueOf(row.group(6).toUpperCase(Locale.ROOT)));
+            default -> PacketKind.ping(ipv6);
+        };
+        return address(row.group(4), ipv6)
+                .flatMap(source -> address(row.group(5), ipv6)
+                        .map(to -> new Flow(
+                                row.group(1),
+                                kind,
+                                new ConnectionAttempt(to, Integer.parseInt(row.group(2)), row.group(3)),
+                                source,
+                                Long.parseLong(row.group(7)))));
+    }
+
+    private static Optional<InetAddress> address(String text, boolean ipv6) {
+        return Cidr.address(text).filter(address -> Cidr.of(address).isIpv6() == ipv6);
+    }
+
+    private static Instant time(String seconds) {
+        return Instant.ofEpochSecond(Long.parseLong(seconds));
+    }
+}
