@@ -32,7 +32,6 @@ public class EmbeddedCluster<N extends EmbeddedNode> implements AutoCloseable {
     private final Path directory;
     private final List<N> nodes = new ArrayList<>();
     final Map<String, CertificateAuthority> authorities = new HashMap<>();
-    final List<Corosync> corosync = new ArrayList<>();
 
     /** Creates a node, which the cluster then starts. */
     interface NodeFactory<N> {
@@ -84,9 +83,7 @@ public class EmbeddedCluster<N extends EmbeddedNode> implements AutoCloseable {
             }
             nodes.addAll(members);
             if (group.size() > 1) {
-                members.forEach(node -> node.file("/state/corosync", "active\n"));
-                corosync.add(new Corosync(group.cluster(), members));
-                corosync.getLast().publish();
+                new HealthyCorosync(group.cluster(), members).publish();
             }
         }
         writeClientFiles(login);

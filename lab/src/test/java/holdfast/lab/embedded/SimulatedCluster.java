@@ -9,8 +9,17 @@ import java.util.Optional;
 
 /** Embedded nodes that act as a healthy cluster until a test stages faults. */
 public final class SimulatedCluster extends EmbeddedCluster<SimulatedNode> {
+    private final List<Corosync> corosync = new ArrayList<>();
+
     private SimulatedCluster(List<HealthyNode.Group> groups) throws IOException {
         super(groups, SimulatedNode::new);
+        int first = 0;
+        for (HealthyNode.Group group : groups) {
+            if (group.size() > 1) {
+                corosync.add(new Corosync(group.cluster(), nodes().subList(first, first + group.size())));
+            }
+            first += group.size();
+        }
     }
 
     /** Starts 1 to 32 healthy nodes, named {@code pve1}, {@code pve2} and so on. A single node is standalone. */
@@ -56,12 +65,8 @@ public final class SimulatedCluster extends EmbeddedCluster<SimulatedNode> {
         return this;
     }
 
-    private List<CorosyncFaults> faults() {
-        return corosync.stream().map(CorosyncFaults::new).toList();
-    }
-
-    private CorosyncFaults of(SimulatedNode node) {
-        return faults().stream()
+    private Corosync of(SimulatedNode node) {
+        return corosync.stream()
                 .filter(cluster -> cluster.has(node))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException(node.name() + " is not a cluster member"));
@@ -69,13 +74,13 @@ public final class SimulatedCluster extends EmbeddedCluster<SimulatedNode> {
 
     /** Sets the number of links per member, 1 or 2. The second link uses 198.51.100.0/24. */
     public SimulatedCluster links(int count) {
-        faults().forEach(cluster -> cluster.links(count));
+        corosync.forEach(cluster -> cluster.links(count));
         return this;
     }
 
     /** Applies lines to the quorum section of corosync.conf, such as {@code wait_for_all: 1}. */
     public SimulatedCluster quorum(String... lines) {
-        faults().forEach(cluster -> cluster.options(List.of(lines)));
+        corosync.forEach(cluster -> cluster.options(List.of(lines)));
         return this;
     }
 
@@ -91,13 +96,13 @@ public final class SimulatedCluster extends EmbeddedCluster<SimulatedNode> {
      * @param algorithm {@code ffsplit} for one vote, {@code lms} for N-1 votes
      */
     public SimulatedCluster device(String algorithm) {
-        faults().forEach(cluster -> cluster.device(algorithm));
+        corosync.forEach(cluster -> cluster.device(algorithm));
         return this;
     }
 
     /** Disables corosync encryption: {@code secauth: off}. */
     public SimulatedCluster secauthOff() {
-        faults().forEach(cluster -> cluster.secauth(false));
+        corosync.forEach(cluster -> cluster.secauth(false));
         return this;
     }
 
@@ -109,7 +114,7 @@ public final class SimulatedCluster extends EmbeddedCluster<SimulatedNode> {
 
     /** Clears all corosync, link and QDevice faults. */
     public SimulatedCluster heal() {
-        faults().forEach(CorosyncFaults::heal);
+        corosync.forEach(Corosync::heal);
         return this;
     }
 
@@ -161,7 +166,7 @@ public final class SimulatedCluster extends EmbeddedCluster<SimulatedNode> {
 
     /** Makes the QDevice host unreachable from all members. */
     public SimulatedCluster stopDeviceHost() {
-        faults().forEach(CorosyncFaults::cutDeviceFromAll);
+        corosync.forEach(Corosync::cutDeviceFromAll);
         return this;
     }
 

@@ -203,4 +203,12 @@ final class SimulatedQuorumTest {
         assertThat(cluster.node(2).read("/etc/pve/local/lrm_status")).contains("\"state\":\"wait_for_agent_lock\"");
         assertThat(cluster.node(1).read("/etc/pve/nodes/pve3/ssh_known_hosts")).startsWith("pve3 ssh-ed25519 AAAA");
     }
+
+    @Test
+    void modelStartsWithTheOutputOfTheShippedHealthyCluster() throws IOException {
+        cluster = SimulatedCluster.start(4);
+        var shipped = cluster.node(2).snapshot();
+
+        assertThat(cluster.heal().node(2).snapshot()).isEqualTo(shipped);
+    }
 }

@@ -22,14 +22,14 @@ final class Corosync {
     private static final String DEVICE_HOST = "192.0.2.20";
 
     /** The state of a member's connection to the QDevice. */
-    enum Device {
+    private enum Device {
         CONNECTED,
         CUT_OFF,
         STOPPED
     }
 
     /** A link that is down between a member and one or all of its peers. */
-    record Cut(int link, int member, Optional<Integer> other) {
+    private record Cut(int link, int member, Optional<Integer> other) {
         boolean affects(int candidate, int from, int to) {
             return candidate == link && (affects(from, to) || affects(to, from));
         }
@@ -39,37 +39,147 @@ final class Corosync {
         }
     }
 
-    // The fields are the state, which a test can change before it calls publish().
-    final String cluster;
-    final List<EmbeddedNode> nodes;
-    final Map<Integer, Integer> votes = new HashMap<>();
-    final Map<Integer, Integer> expected = new HashMap<>();
-    final Map<Integer, Device> device = new HashMap<>();
-    final Set<Integer> stopped = new HashSet<>();
-    final Set<Integer> cutOffMembers = new HashSet<>();
-    final Set<Cut> cuts = new HashSet<>();
-    final Set<Integer> oldConfiguration = new HashSet<>();
-    final Set<Integer> oldFile = new HashSet<>();
+    private final String cluster;
+    private final List<SimulatedNode> nodes;
+    private final Map<Integer, Integer> votes = new HashMap<>();
+    private final Map<Integer, Integer> expected = new HashMap<>();
+    private final Map<Integer, Device> device = new HashMap<>();
+    private final Set<Integer> stopped = new HashSet<>();
+    private final Set<Integer> cutOffMembers = new HashSet<>();
+    private final Set<Cut> cuts = new HashSet<>();
+    private final Set<Integer> oldConfiguration = new HashSet<>();
+    private final Set<Integer> oldFile = new HashSet<>();
 
     /** Removed members that are still running, with the last configuration version that lists them. */
-    final Map<Integer, Integer> removed = new HashMap<>();
+    private final Map<Integer, Integer> removed = new HashMap<>();
 
-    List<String> options = List.of();
-    Optional<String> algorithm = Optional.empty();
-    boolean secauth = true;
-    int links = 1;
-    int version;
+    private List<String> options = List.of();
+    private Optional<String> algorithm = Optional.empty();
+    private boolean secauth = true;
+    private int links = 1;
+    private int version;
     private int sequence = 0xd;
     private List<NavigableSet<Integer>> before = List.of();
 
-    Corosync(String cluster, List<? extends EmbeddedNode> nodes) {
+    Corosync(String cluster, List<SimulatedNode> nodes) {
         this.cluster = cluster;
         this.nodes = List.copyOf(nodes);
         version = nodes.size();
         before = ids().stream().map(this::partitionOf).toList();
     }
 
-    private EmbeddedNode node(int id) {
+    boolean has(SimulatedNode node) {
+        return nodes.contains(node);
+    }
+
+    void links(int count) {
+        links = count;
+        publish();
+    }
+
+    void options(List<String> lines) {
+        options = List.copyOf(lines);
+        publish();
+    }
+
+    void votes(SimulatedNode node, int count) {
+        votes.put(id(node), count);
+        publish();
+    }
+
+    void device(String chosen) {
+        algorithm = Optional.of(chosen);
+        publish();
+    }
+
+    void secauth(boolean on) {
+        secauth = on;
+        publish();
+    }
+
+    void partition(List<SimulatedNode> island) {
+        Set<Integer> inside = island.stream().map(this::id).collect(Collectors.toSet());
+        cutOffMembers.clear();
+        cutOffMembers.addAll(inside);
+        publish();
+    }
+
+    void heal() {
+        cutOffMembers.clear();
+        cuts.clear();
+        stopped.clear();
+        expected.clear();
+        device.clear();
+        oldConfiguration.clear();
+        oldFile.clear();
+        removed.clear();
+        nodes.forEach(node -> node.file("/state/corosync", "active\n"));
+        publish();
+    }
+
+    void stop(SimulatedNode node) {
+        stopped.add(id(node));
+        node.file("/state/corosync", "inactive\n");
+        publish();
+    }
+
+    void start(SimulatedNode node) {
+        stopped.remove(id(node));
+        node.file("/state/corosync", "active\n");
+        publish();
+    }
+
+    void cutLink(int link, SimulatedNode node, Optional<SimulatedNode> other) {
+        cuts.add(new Cut(link, id(node), other.map(this::id)));
+        publish();
+    }
+
+    void lowerExpected(SimulatedNode node, int count) {
+        // Corosync propagates the value to all members of the partition.
+        partitionOf(id(node)).forEach(member -> expected.put(member, count));
+        publish();
+    }
+
+    void cutDevice(List<SimulatedNode> from) {
+        from.forEach(node -> device.put(id(node), Device.CUT_OFF));
+        publish();
+    }
+
+    void cutDeviceFromAll() {
+        cutDevice(nodes);
+    }
+
+    void stopDevice(SimulatedNode node) {
+        device.put(id(node), Device.STOPPED);
+        publish();
+    }
+
+    void keepOldConfiguration(SimulatedNode node) {
+        oldFile.add(id(node));
+        runOldConfiguration(node);
+    }
+
+    void runOldConfiguration(SimulatedNode node) {
+        version++;
+        oldConfiguration.add(id(node));
+        publish();
+    }
+
+    void remove(SimulatedNode node) {
+        removed.put(id(node), version);
+        version++;
+        publish();
+    }
+
+    private int id(SimulatedNode node) {
+        int index = nodes.indexOf(node);
+        if (index < 0) {
+            throw new IllegalArgumentException(node.name() + " is not a member of " + cluster);
+        }
+        return index + 1;
+    }
+
+    private SimulatedNode node(int id) {
         return nodes.get(id - 1);
     }
 
@@ -120,7 +230,7 @@ final class Corosync {
         return false;
     }
 
-    NavigableSet<Integer> partitionOf(int id) {
+    private NavigableSet<Integer> partitionOf(int id) {
         NavigableSet<Integer> found = new TreeSet<>(Set.of(id));
         List<Integer> waiting = new ArrayList<>(found);
         while (!waiting.isEmpty()) {
@@ -165,7 +275,7 @@ final class Corosync {
             before = now;
         }
         for (int id : ids()) {
-            EmbeddedNode node = node(id);
+            SimulatedNode node = node(id);
             String shared = configuration(id, removed.getOrDefault(id, version));
             node.file("/etc/pve/corosync.conf", shared);
             node.file("/etc/corosync/corosync.conf", oldFile.contains(id) ? configuration(id, version - 1) : shared);
