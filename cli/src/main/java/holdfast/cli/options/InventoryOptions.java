@@ -73,15 +73,6 @@ public final class InventoryOptions implements SettingsAware {
     @Repeated(timer = true, hint = Hint.TARGET)
     boolean strict;
 
-    /** Used in recorded options: an inventory that a run did not trust is not trusted by its undo either. */
-    @Option(names = "--untrusted-inventory", hidden = true, description = "Do not let the inventory run programs")
-    @Repeated(journal = Journal.UNDO, timer = true, hint = Hint.FIX_AFTER_SCAN, unless = "--inventory")
-    private boolean untrusted;
-
-    @Option(names = "--untrusted-policy", hidden = true, description = "Do not let the policy run programs")
-    @Repeated(journal = Journal.UNDO, timer = true, hint = Hint.FIX_AFTER_SCAN, unless = "--policy")
-    private boolean untrustedPolicy;
-
     /** Carries the {@code limit} setting into a timer and into recorded options, which do not read the settings. */
     @Option(
             names = "--project-limit",
@@ -90,6 +81,15 @@ public final class InventoryOptions implements SettingsAware {
             description = "Treat these hosts as the entire fleet")
     @Repeated(journal = Journal.UNDO, timer = true, hint = Hint.FIX_AFTER_SCAN, unless = "--inventory")
     private @Nullable String projectLimit;
+
+    /** Used in recorded options: an inventory that a run did not trust is not trusted by its undo either. */
+    @Option(names = "--untrusted-inventory", hidden = true, description = "Do not let the inventory run programs")
+    @Repeated(journal = Journal.UNDO, timer = true, hint = Hint.FIX_AFTER_SCAN, unless = "--inventory")
+    private boolean untrusted;
+
+    @Option(names = "--untrusted-policy", hidden = true, description = "Do not let the policy run programs")
+    @Repeated(journal = Journal.UNDO, timer = true, hint = Hint.FIX_AFTER_SCAN, unless = "--policy")
+    private boolean untrustedPolicy;
 
     /** Whether the inventory is that of a recorded run, whose limit applies even if it had none. */
     private boolean hasRecordedLimit;

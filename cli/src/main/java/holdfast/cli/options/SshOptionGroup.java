@@ -64,6 +64,14 @@ public final class SshOptionGroup implements SettingsAware {
     @Repeated(journal = Journal.UNDO, timer = true, hint = Hint.TARGET)
     public @Nullable String user;
 
+    /** Passes the setting on to a timer and to an undo. */
+    @Option(
+            names = "--project-known-hosts",
+            hidden = true,
+            description = "Host keys for hosts that you have no key for")
+    @Repeated(value = ValueKind.FILE, journal = Journal.UNDO, timer = true, hint = Hint.FIX_AFTER_SCAN)
+    private @Nullable Path projectKnownHosts;
+
     @Option(
             names = {"-p", "--port"},
             paramLabel = "PORT",
@@ -102,14 +110,6 @@ public final class SshOptionGroup implements SettingsAware {
             description = "SSH configuration file to use instead of ~/.ssh/config")
     @Repeated(value = ValueKind.FILE, journal = Journal.UNDO, timer = true, hint = Hint.TARGET)
     private @Nullable Path sshConfig;
-
-    /** Passes the setting on to a timer and to an undo. */
-    @Option(
-            names = "--project-known-hosts",
-            hidden = true,
-            description = "Host keys for hosts that you have no key for")
-    @Repeated(value = ValueKind.FILE, journal = Journal.UNDO, timer = true, hint = Hint.FIX_AFTER_SCAN)
-    private @Nullable Path projectKnownHosts;
 
     /** The user setting of the project that the inventory belongs to, once the hosts are known. */
     private Optional<String> inventoryUser = Optional.empty();
