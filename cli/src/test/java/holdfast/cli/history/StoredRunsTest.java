@@ -21,6 +21,7 @@ import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -54,7 +55,8 @@ final class StoredRunsTest {
         "0.1.1449, 4",
         "0.1.1586, 2",
         "0.1.1762, 2",
-        "0.1.1877, 3"
+        "0.1.1877, 3",
+        "0.1.1952, 6"
     })
     void everyRunIsIntactAndCanBeShown(String release, int journals) throws IOException {
         StoredState.unpack(release + ".zip", directory);
@@ -90,7 +92,8 @@ final class StoredRunsTest {
         "0.1.1449, 20270101T000741Z-8911c1",
         "0.1.1586, 20270101T201710Z-23c1bb",
         "0.1.1762, 20270102T121915Z-6e954b",
-        "0.1.1877, 20270103T134931Z-f9c4a2"
+        "0.1.1877, 20270103T134931Z-f9c4a2",
+        "0.1.1952, 20270104T124156Z-4c85e8"
     })
     void undoOrRedoCanBePlanned(String release, String fix) throws IOException, JournalException {
         StoredState.unpack(release + ".zip", directory);
@@ -255,6 +258,43 @@ final class StoredRunsTest {
             // The saved plan has more checks, so the comparison names them and changes nothing.
             assertThat(fix.code()).as(fix.out() + fix.err()).isEqualTo(1);
             assertThat(fix.out()).contains("0.1.1877", "host.brute-force", "firewall.enabled");
+        }
+    }
+
+    @Test
+    @Tag("integration")
+    void seriesApprovalSavedPlanAndPausedMaintenanceContinue() throws IOException, InterruptedException {
+        Path project = directory.resolve("state");
+        StoredState.unpack("0.1.1952.zip", project);
+        String maintenance = "20270104T124453Z-3516a3";
+        Launched status = Launched.in(directory, "cd state; ", "status", "--format", "json");
+        assertThat(status.output()).contains("holdfast-compat-445c727e", "20270104T124313Z-3eed6d", maintenance);
+
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
+            Path inventory = project.resolve("fleet.yml");
+            Files.writeString(
+                    inventory, Files.readString(inventory).replace("ansible_host: 10.99.1.1", "ansible_host: pve"));
+            Function<String, Invocation> run = line -> Program.in(project)
+                    .run("%s -i %s --policy %s -F %s"
+                            .formatted(line, inventory, project.resolve("policy.yml"), cluster.sshConfig())
+                            .split(" "));
+
+            Invocation scan =
+                    run.apply("scan --series holdfast-compat-445c727e -t sshd --since approved --format json");
+            assertThat(scan.out())
+                    .as(scan.err())
+                    .contains("20270104T124306Z-06fb90")
+                    // The same policy has the digest that the release has stored for it.
+                    .contains("3c45067ea21f541bc6989cbb25541dcffffb3d408a18e18c774fc943a0acf781");
+
+            // The plan was saved for other machines, so the comparison names them and changes nothing.
+            Invocation fix = run.apply("fix -t sshd --yes --plan " + project.resolve("plan.json"));
+            assertThat(fix.code()).as(fix.out() + fix.err()).isEqualTo(1);
+            assertThat(fix.out()).contains("0.1.1952", "sshd.root-login");
+
+            Invocation resume = run.apply("maintain --check --resume " + maintenance);
+            assertThat(resume.code()).as(resume.out() + resume.err()).isZero();
+            assertThat(resume.out()).contains("ceo2", "noout");
         }
     }
 }
