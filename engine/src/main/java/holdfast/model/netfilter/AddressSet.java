@@ -312,11 +312,6 @@ public final class AddressSet {
         }
     }
 
-    /** Returns the number of contiguous ranges. */
-    public int parts() {
-        return (high.length + 1) / 2;
-    }
-
     @Override
     public boolean equals(Object other) {
         return other instanceof AddressSet set
