@@ -97,7 +97,7 @@ record Gate(Operations operations, MaintenanceRequest request) {
         remarks.put(Remark.KEPT_BACK, simulation.keptBack());
         List<String> warnings = new ArrayList<>();
         remarks.put(Remark.WARNINGS, warnings);
-        if (findings.stream().anyMatch(finding -> finding.faults().contains("no-proxmox-repository="))) {
+        if (lacksProxmoxRepository(findings)) {
             warnings.add("no Proxmox VE repository is enabled, so Proxmox VE gets no updates; see the check "
                     + REPOSITORIES);
         }
@@ -235,6 +235,12 @@ record Gate(Operations operations, MaintenanceRequest request) {
                 .filter(finding -> finding.faults().isEmpty()
                         || finding.faults().stream().anyMatch(fault -> OpenFinding.preventsRejoin(fault, node.name())))
                 .toList();
+    }
+
+    static boolean lacksProxmoxRepository(List<OpenFinding> findings) {
+        return findings.stream()
+                .flatMap(finding -> finding.faults().stream())
+                .anyMatch(fault -> fault.key().equals("no-proxmox-repository"));
     }
 
     static List<String> bootWarnings(List<OpenFinding> findings) {
