@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -448,9 +449,7 @@ final class HeadroomTest {
                         "the other members lack the device usb0",
                         "vm:5",
                         "the other members lack the active storage off"));
-        assertThat(without("vm:3", "scsi0: local-lvm:vm-3-disk-0\n")
-                        .stranded()
-                        .get("vm:3")
+        assertThat(obstacle(without("vm:3", "scsi0: local-lvm:vm-3-disk-0\n"), "vm:3")
                         .lacks(GuestNeed.Kind.DISKS))
                 .isTrue();
     }
@@ -470,8 +469,8 @@ final class HeadroomTest {
         Headroom copied =
                 without("vm:1", local, "vm:2", local, "vm:3", NFS, "vm:4", local, "ct:5", "rootfs: local-lvm:a\n");
         assertThat(copied.targets()).isEqualTo(Map.of("vm:1", "pve1", "vm:2", "pve3"));
-        assertThat(copied.stranded().get("vm:3").text()).endsWith("space in local-lvm, of which 20 % must stay free");
-        assertThat(copied.stranded().get("vm:4").text()).contains("has a snapshot");
+        assertThat(obstacle(copied, "vm:3").text()).endsWith("space in local-lvm, of which 20 % must stay free");
+        assertThat(obstacle(copied, "vm:4").text()).contains("has a snapshot");
     }
 
     @Test
@@ -502,6 +501,10 @@ final class HeadroomTest {
                 .contains("pve3: timed out");
 
         starts.put("pve3", lacksHookscript);
-        assertThat(without("vm:101", NFS).stranded().get("vm:101").text()).contains("local:snippets/hook.sh");
+        assertThat(obstacle(without("vm:101", NFS), "vm:101").text()).contains("local:snippets/hook.sh");
+    }
+
+    private static MoveObstacle obstacle(Headroom headroom, String guest) {
+        return Objects.requireNonNull(headroom.stranded().get(guest), guest);
     }
 }

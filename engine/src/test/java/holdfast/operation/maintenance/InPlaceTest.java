@@ -207,6 +207,15 @@ class InPlaceTest extends SimulatedRuns {
     }
 
     @Test
+    void planWarnsIfNoProxmoxRepositoryIsEnabled() throws InterruptedException {
+        first.findings.add(
+                SimulatedFleet.finding("updates.possible", true, false, "none", List.of("no-proxmox-repository=")));
+
+        assertThat(plan(IN_PLACE).getFirst().remarks().get(Remark.WARNINGS))
+                .anyMatch(warning -> warning.contains("gets no updates"));
+    }
+
+    @Test
     void upgradeIsRefusedIfRestartingSshdWouldEndTheLogin() throws InterruptedException {
         first.findings.add(
                 SimulatedFleet.finding("host.boots", true, true, "Port 2244", List.of("sshd-refuses-login")));
