@@ -85,10 +85,12 @@ public final class CertificateAuthority {
     }
 
     private String sign(X500Name subject, KeyPair subjectKey, Instant end, GeneralName... names) {
+        // A node's certificate is valid for two years. The CA's is valid for longer, and must already have started.
+        Instant start = subject.equals(name) ? Instant.now() : end.minus(Duration.ofDays(730));
         X509v3CertificateBuilder builder = new X509v3CertificateBuilder(
                 name,
                 new BigInteger(100, new SecureRandom()),
-                Date.from(end.minus(Duration.ofDays(730)).minus(BACKDATED)),
+                Date.from(start.minus(BACKDATED)),
                 Date.from(end),
                 subject,
                 SubjectPublicKeyInfo.getInstance(subjectKey.getPublic().getEncoded()));

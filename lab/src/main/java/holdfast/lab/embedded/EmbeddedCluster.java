@@ -67,7 +67,7 @@ public class EmbeddedCluster<N extends EmbeddedNode> implements AutoCloseable {
                 node.file(
                         "/state/peers",
                         members.stream()
-                                .filter(other -> other != node)
+                                .filter(other -> !other.name().equals(node.name()))
                                 .map(other -> other.root() + "\n")
                                 .collect(Collectors.joining()));
                 // Pinned host keys. Proxmox VE pins RSA keys, which are too slow to generate for a fleet.
