@@ -16,8 +16,8 @@ import java.util.Optional;
  *
  * <ol>
  *   <li>Survey: find the hosts, and read what is on them.
- *   <li>Decide what the policy leaves open, by option or by prompt.
- *   <li>Write the policy, and then the settings.
+ *   <li>Decide who keeps access and where backups go, from the options or by prompting.
+ *   <li>Write the policy, and then the settings, which say how holdfast connects and where it sends mail.
  *   <li>Scan the fleet, and approve that run as its baseline.
  * </ol>
  *
@@ -39,8 +39,8 @@ record InitWorkflow(InitContext init) {
         Decided decided =
                 decide(surveyed, Duration.between(started, init.environment().now()));
 
-        // 3. Write. The questions about mail and trust follow the policy, so that an interruption there loses no
-        // answer.
+        // 3. Write. SettingsWriter has questions of its own, such as the mail server. They are asked after the policy
+        // has been saved, so that an interruption there does not lose the earlier answers.
         boolean isWritten = new PolicyWriter(init, surveyed).write(decided);
         new SettingsWriter(init, surveyed, decided).write();
 
@@ -50,7 +50,8 @@ record InitWorkflow(InitContext init) {
         return scanned == ExitCode.OK && !isComplete ? ExitCode.INCOMPLETE : scanned;
     }
 
-    /** Chooses which questions this run asks. {@code elapsed} is the time that the survey took. */
+    /** Chooses which questions this run asks. {@code elapsed} is the time that the survey took; logins in that
+     * time are holdfast's own, and are not proposed for the policy. */
     private Decided decide(Surveyed surveyed, Duration elapsed) {
         return switch (surveyed.task()) {
             case Surveyed.AddClusters added -> ask(surveyed, /* isNew= */ true, init.prompts(), elapsed);
@@ -68,7 +69,7 @@ record InitWorkflow(InitContext init) {
                         new Prompts(init.environment().terminal(), /* enabled= */ false),
                         elapsed);
             case Surveyed.SetUp resumed -> {
-                init.writer().kept(init.project().policy());
+                init.writer().reportUnchanged(init.project().policy());
                 yield Decided.NOTHING;
             }
         };
@@ -79,7 +80,8 @@ record InitWorkflow(InitContext init) {
         Survey nodes = surveyed.nodes();
         Optional<EditedFile> file =
                 surveyed.files().policies().stream().findFirst().map(EditedFile::read);
-        // A first policy is written without the nodes that could not be read, because the first scan reports those.
+        // An unreadable node leaves the revision of an existing policy incomplete. A first policy is complete without
+        // it, because the first scan reports that node.
         boolean missesNodes = file.isPresent() && !nodes.errors().isEmpty();
         if (file.isPresent() && nodes.isEmpty()) {
             nodes.errors().forEach(error -> init.println(Clean.line(error, 1000)));
@@ -95,6 +97,7 @@ record InitWorkflow(InitContext init) {
         PolicyDecisions decisions = new PolicyQuestions(
                         init.options().policy, surveyed.fleet(), file.map(EditedFile::text), dialog)
                 .decide(nodes, isNew);
-        return new Decided(file, Optional.of(decisions), !missesNodes && (isNew || decisions.isRecorded()));
+        boolean policyHasEveryAnswer = isNew || decisions.isRecorded();
+        return new Decided(file, Optional.of(decisions), /* isComplete= */ !missesNodes && policyHasEveryAnswer);
     }
 }

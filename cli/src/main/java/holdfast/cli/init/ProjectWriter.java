@@ -59,11 +59,11 @@ record ProjectWriter(boolean force, SshOptionGroup ssh, PrintStream out) {
         if (force || !Files.exists(file)) {
             return true;
         }
-        kept(file);
+        reportUnchanged(file);
         return false;
     }
 
-    void kept(Path file) {
+    void reportUnchanged(Path file) {
         out.println("left %s unchanged".formatted(file));
     }
 

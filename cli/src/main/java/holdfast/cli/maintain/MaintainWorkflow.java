@@ -21,17 +21,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The stages of {@code holdfast maintain}, in their order. Only the third changes a node.
+ * The stages of {@code holdfast maintain}, in their order. Nothing changes on a node before the prompt.
  *
  * <ol>
  *   <li>Show what is to be done: a new plan, the rest of an earlier run, or the locks of another machine's run.
  *   <li>Prompt.
- *   <li>Work on the nodes. {@link Maintenance} takes the members of each cluster one at a time.
+ *   <li>Work on the nodes. {@link Maintenance} takes the members of each cluster one at a time. It moves a
+ *       member's guests away, upgrades and reboots it, and moves them back.
  *   <li>Store the run, and print its outcome with the commands that can follow.
  * </ol>
  *
  * @param guard keeps another process on this machine from working on the same run
- * @param settings names the run whose locks and jobs are on the nodes: this one, or the one that it continues
+ * @param settings has the id under which locks and jobs are stored on the nodes. A resumed run keeps its first id
  * @param targetOptions the options with which a new run reaches the same inventory, for a hint
  */
 record MaintainWorkflow(
@@ -48,7 +49,7 @@ record MaintainWorkflow(
      * The result of the first stage.
      *
      * @param plans empty unless the run is new
-     * @param exitCode that of a run in which nothing else goes wrong: 1 if something was refused
+     * @param exitCode 1 if something was refused, and otherwise 0. A later failure can raise it
      */
     private record Proposal(
             MaintenanceState state, List<NodePlan> plans, int exitCode, Optional<ForeignAbort> takeover) {}
@@ -101,8 +102,8 @@ record MaintainWorkflow(
         }
         plans.addAll(selection.refused());
         if (confirmation.isGiven()) {
-            // Some actions need an operator who has read the plan.
-            plans.replaceAll(NodePlan::unconfirmed);
+            // With --yes, nobody reads the plan, so an upgrade that would remove packages is refused.
+            plans.replaceAll(NodePlan::unattended);
         }
         view.plan(plans);
         boolean hasRefusal = plans.stream().anyMatch(plan -> !plan.refusals().isEmpty());

@@ -67,7 +67,7 @@ public record NodePlan(
     }
 
     /** Returns the plan for a run without a prompt, which removes only the packages that an option names. */
-    public NodePlan unconfirmed() {
+    public NodePlan unattended() {
         return refusing(Simulation.refusal(removals, "--yes does not confirm that"));
     }
 

@@ -80,13 +80,13 @@ class UpgraderTest extends SimulatedRuns {
     @Test
     void removalNeedsPromptOrOption() throws InterruptedException {
         fleet.updates = REMOVAL;
-        assertThat(plan(plain()).getFirst().unconfirmed().refusals())
+        assertThat(plan(plain()).getFirst().unattended().refusals())
                 .singleElement()
                 .asString()
                 .endsWith("--allow-removal chrony");
         assertThat(plan(with(plain(), Checkpoint.Key.ALLOWED_REMOVALS, "chrony"))
                         .getFirst()
-                        .unconfirmed()
+                        .unattended()
                         .refusals())
                 .isEmpty();
         assertThat(statuses(start(plain()))).containsOnly("DONE");
