@@ -70,8 +70,8 @@ public final class SecondFactor implements AccessCheck {
         };
     }
 
-    /** How a user stands to the policy's rule. */
-    private enum Standing {
+    /** A user's two-factor status under the policy. */
+    private enum TfaStatus {
         /** The rule does not apply, or the user cannot log in. */
         NOT_CONCERNED,
         /** The policy exempts the user, who has no second factor. */
@@ -92,35 +92,35 @@ public final class SecondFactor implements AccessCheck {
     private static Verdict evaluate(Access access, Policy policy, SecondFactors factors) {
         SecondFactorRule rule = policy.get(PolicyKeys.ACCESS_SECOND_FACTOR);
         PrivilegeEscalation elevation = new PrivilegeEscalation(access);
-        Map<Standing, List<String>> users = new EnumMap<>(Standing.class);
+        Map<TfaStatus, List<String>> users = new EnumMap<>(TfaStatus.class);
         List<Violation> violations = new ArrayList<>();
         for (User user : access.config().users().values()) {
             boolean isAdministrator = elevation.isAdministrator(Principal.user(user.id()));
             if (user.isActive(access.now()) && (isAdministrator || rule == SecondFactorRule.EVERYBODY)) {
-                Standing standing = standingOf(access, policy, factors, user);
-                users.computeIfAbsent(standing, first -> new ArrayList<>()).add(user.id());
-                if (standing == Standing.UNPROTECTED) {
+                TfaStatus status = standingOf(access, policy, factors, user);
+                users.computeIfAbsent(status, first -> new ArrayList<>()).add(user.id());
+                if (status == TfaStatus.UNPROTECTED) {
                     violations.add(violationOf(access, user, isAdministrator, factors));
                 }
             }
         }
-        Function<Standing, List<String>> with = standing -> users.getOrDefault(standing, List.of());
-        List<String> remarks =
-                remarks(with.apply(Standing.LOCKED_OUT), with.apply(Standing.EXHAUSTED), with.apply(Standing.OPENID));
+        Function<TfaStatus, List<String>> with = status -> users.getOrDefault(status, List.of());
+        List<String> remarks = remarks(
+                with.apply(TfaStatus.LOCKED_OUT), with.apply(TfaStatus.EXHAUSTED), with.apply(TfaStatus.OPENID));
         if (!violations.isEmpty()) {
             Verdict.Fail fail = failFor("users without two-factor authentication", violations)
                     .expected("two-factor authentication for every "
                             + (rule == SecondFactorRule.EVERYBODY ? "user who can log in" : "administrator"))
                     .comparedOn("required-for", rule.name())
-                    .comparedOn("locked-out", with.apply(Standing.LOCKED_OUT))
-                    .comparedOn("openid", with.apply(Standing.OPENID));
+                    .comparedOn("locked-out", with.apply(TfaStatus.LOCKED_OUT))
+                    .comparedOn("openid", with.apply(TfaStatus.OPENID));
             return remarks.isEmpty() ? fail : fail.alsoEvidence(List.of(String.join("; ", remarks)));
         }
-        if (users.containsKey(Standing.UNSURE)) {
+        if (users.containsKey(TfaStatus.UNSURE)) {
             return unknown(
-                    "cannot determine whether %s can log in with a password", names(with.apply(Standing.UNSURE)));
+                    "cannot determine whether %s can log in with a password", names(with.apply(TfaStatus.UNSURE)));
         }
-        int secured = with.apply(Standing.SECURED).size();
+        int secured = with.apply(TfaStatus.SECURED).size();
         List<String> sentences = new ArrayList<>(remarks);
         sentences.addFirst(
                 secured == 0
@@ -130,34 +130,34 @@ public final class SecondFactor implements AccessCheck {
                                 "user requires TFA and has it set up",
                                 "users require TFA and have it set up"));
         return pass("%s", String.join("; ", sentences))
-                .exempting(PolicyKeys.ACCESS_WITHOUT_SECOND_FACTOR, with.apply(Standing.EXEMPTED));
+                .exempting(PolicyKeys.ACCESS_WITHOUT_SECOND_FACTOR, with.apply(TfaStatus.EXEMPTED));
     }
 
-    private static Standing standingOf(Access access, Policy policy, SecondFactors factors, User user) {
+    private static TfaStatus standingOf(Access access, Policy policy, SecondFactors factors, User user) {
         boolean hasFactor = factors.of(user.id()).active(access.hasWebauthn());
         if (policy.get(PolicyKeys.ACCESS_WITHOUT_SECOND_FACTOR).contains(user.id())) {
-            return hasFactor ? Standing.NOT_CONCERNED : Standing.EXEMPTED;
+            return hasFactor ? TfaStatus.NOT_CONCERNED : TfaStatus.EXEMPTED;
         }
         Optional<Realm> realm = access.files().realm(user.realm());
         if (realm.isPresent() && realm.get().type().equals("openid")) {
-            return Standing.OPENID;
+            return TfaStatus.OPENID;
         }
         if (!access.canLogIn(user)) {
-            return Standing.NOT_CONCERNED;
+            return TfaStatus.NOT_CONCERNED;
         }
         boolean isEnforced = realm.flatMap(Realm::requiredFactor).isPresent();
         // Keys in the user's own record apply only in a realm that enforces TFA (pve-access-control,
         // AccessControl.pm, add_old_keys_to_realm_tfa).
         if (hasFactor || (user.legacyKeys() && isEnforced)) {
-            return Standing.SECURED;
+            return TfaStatus.SECURED;
         }
         if (factors.of(user.id()).isExhausted(access.hasWebauthn())) {
-            return Standing.EXHAUSTED;
+            return TfaStatus.EXHAUSTED;
         }
         if (isEnforced) {
-            return Standing.LOCKED_OUT;
+            return TfaStatus.LOCKED_OUT;
         }
-        return isLoginKnown(access, user) ? Standing.UNPROTECTED : Standing.UNSURE;
+        return isLoginKnown(access, user) ? TfaStatus.UNPROTECTED : TfaStatus.UNSURE;
     }
 
     /** Describes the users who are no violation, although they have no usable second factor. */

@@ -12,7 +12,7 @@ import picocli.CommandLine.Model.OptionSpec;
 /** The names of an option, with its {@link Repeated} declaration. */
 public record DeclaredOption(
         List<String> names, ValueKind kind, Journal journal, boolean isInTimer, Hint hint, List<String> unless) {
-    /** Stands for a word that is no option, such as a command or a host. */
+    /** Stands for a word that is not an option, such as a command or a host. */
     static final DeclaredOption NONE =
             new DeclaredOption(List.of(), ValueKind.TEXT, Journal.NO, false, Hint.FIX_AFTER_SCAN, List.of());
 
@@ -39,7 +39,7 @@ public record DeclaredOption(
         return names.stream()
                 .filter(name -> !name.startsWith("--"))
                 .findFirst()
-                .orElseGet(() -> Collections.max(names, Comparator.comparing(String::length)));
+                .orElseGet(() -> Collections.max(names, Comparator.comparingInt(String::length)));
     }
 
     public boolean isNamed(String name) {
