@@ -12,6 +12,7 @@ import java.lang.reflect.AnnotatedElement;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -29,7 +30,7 @@ final class OptionDeclarationsTest {
     }
 
     private static CommandSpec command(String name) {
-        return ROOT.getSubcommands().get(name).getCommandSpec();
+        return Objects.requireNonNull(ROOT.getSubcommands().get(name)).getCommandSpec();
     }
 
     private static List<OptionSpec> repeated() {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import holdfast.cli.token.TokenNodes;
 import holdfast.lab.access.LargeAccess;
 import holdfast.lab.embedded.CertificateAuthority;
+import holdfast.lab.embedded.EmbeddedNode;
 import holdfast.lab.embedded.EmbeddedNode.Exchange;
 import holdfast.lab.embedded.SimulatedCluster;
 import holdfast.lab.embedded.SimulatedNode;
@@ -158,9 +159,7 @@ final class SecretsStayTest {
 
         run("scan", "-l", node.name(), "--checks", "sshd.*,pveproxy.*");
 
-        assertThat(node.exchanges().stream()
-                        .map(SimulatedNode.Exchange::printed)
-                        .collect(Collectors.joining()))
+        assertThat(node.exchanges().stream().map(EmbeddedNode.Exchange::printed).collect(Collectors.joining()))
                 .contains("/usr/bin/ask-ldap", "TLS session ticket:")
                 .doesNotContain(LargeAccess.SECRET);
     }

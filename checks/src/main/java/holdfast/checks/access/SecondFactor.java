@@ -97,7 +97,7 @@ public final class SecondFactor implements AccessCheck {
         for (User user : access.config().users().values()) {
             boolean isAdministrator = elevation.isAdministrator(Principal.user(user.id()));
             if (user.isActive(access.now()) && (isAdministrator || rule == SecondFactorRule.EVERYBODY)) {
-                TfaStatus status = standingOf(access, policy, factors, user);
+                TfaStatus status = statusOf(access, policy, factors, user);
                 users.computeIfAbsent(status, first -> new ArrayList<>()).add(user.id());
                 if (status == TfaStatus.UNPROTECTED) {
                     violations.add(violationOf(access, user, isAdministrator, factors));
@@ -133,7 +133,7 @@ public final class SecondFactor implements AccessCheck {
                 .exempting(PolicyKeys.ACCESS_WITHOUT_SECOND_FACTOR, with.apply(TfaStatus.EXEMPTED));
     }
 
-    private static TfaStatus standingOf(Access access, Policy policy, SecondFactors factors, User user) {
+    private static TfaStatus statusOf(Access access, Policy policy, SecondFactors factors, User user) {
         boolean hasFactor = factors.of(user.id()).active(access.hasWebauthn());
         if (policy.get(PolicyKeys.ACCESS_WITHOUT_SECOND_FACTOR).contains(user.id())) {
             return hasFactor ? TfaStatus.NOT_CONCERNED : TfaStatus.EXEMPTED;

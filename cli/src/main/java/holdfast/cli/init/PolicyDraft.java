@@ -94,7 +94,7 @@ final class PolicyDraft {
         add(part, key, value, /* isCommon= */ false);
     }
 
-    /** Like {@link #add(Survey, String, Object)}. A common value also applies to the clusters that were not read. */
+    /** Like {@link #add(Survey, PolicyKey, Object)}. A common value also applies to the clusters that were not read. */
     void add(Survey part, PolicyKey<?> key, Object value, boolean isCommon) {
         if (isCommon || isFleet(part)) {
             edit(part, /* isCommon= */ true, key, value, Map.of());

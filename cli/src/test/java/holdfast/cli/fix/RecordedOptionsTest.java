@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,10 +45,13 @@ final class RecordedOptionsTest {
     /** Returns the options of an undo with this command line. */
     private static List<String> undo(String options, Entry.Started run) {
         CommandSpec command = CommandLines.parsed("fix " + options);
-        InventoryOptions inventory =
-                (InventoryOptions) command.mixins().get("inventory").userObject();
+        InventoryOptions inventory = (InventoryOptions)
+                Objects.requireNonNull(command.mixins().get("inventory")).userObject();
         RecordedOptions.restore(run, Repeated.Journal.UNDO, command.userObject(), inventory);
-        return JournalOptions.record(false, command.mixins().get("ssh").userObject(), inventory)
+        return JournalOptions.record(
+                        false,
+                        Objects.requireNonNull(command.mixins().get("ssh")).userObject(),
+                        inventory)
                 .words();
     }
 

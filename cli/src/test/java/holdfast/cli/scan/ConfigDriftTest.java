@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import holdfast.cli.Invocation;
 import holdfast.cli.Program;
 import holdfast.cli.token.TokenNodes;
+import holdfast.lab.embedded.EmbeddedNode;
 import holdfast.lab.embedded.SimulatedCluster;
 import holdfast.lab.embedded.SimulatedNode;
 import java.io.IOException;
@@ -247,9 +248,7 @@ final class ConfigDriftTest {
                         "share: password changed",
                         "old@pve: second-factor keys changed",
                         "nightly: script changed");
-        assertThat(node.exchanges().stream()
-                        .map(SimulatedNode.Exchange::printed)
-                        .collect(Collectors.joining()))
+        assertThat(node.exchanges().stream().map(EmbeddedNode.Exchange::printed).collect(Collectors.joining()))
                 .contains("wpa-psk (hidden")
                 .doesNotContain(SECRET);
     }
@@ -428,7 +427,7 @@ final class ConfigDriftTest {
 
         assertThat(drift().get("message").asString())
                 .contains("sshd setting 'PermitTunnel yes' added to pve1:/etc/ssh/site/more", "'SetEnv ...'");
-        assertThat(node.exchanges().stream().map(SimulatedNode.Exchange::printed))
+        assertThat(node.exchanges().stream().map(EmbeddedNode.Exchange::printed))
                 .noneMatch(text -> text.contains(SECRET));
     }
 

@@ -2,6 +2,7 @@ package holdfast.cli.scan;
 
 import holdfast.cli.Invocation;
 import holdfast.lab.embedded.CommandInput;
+import holdfast.lab.embedded.EmbeddedNode;
 import holdfast.lab.embedded.SimulatedCluster;
 import holdfast.lab.embedded.SimulatedNode;
 import java.io.IOException;
@@ -115,7 +116,7 @@ final class RecordedNodes implements AutoCloseable {
                     "--quiet");
             Files.copy(cluster.directory().resolve("id_ed25519"), directory.resolve("id_ed25519"));
             for (SimulatedNode node : cluster.nodes()) {
-                SimulatedNode.Exchange exchange = node.exchanges().stream()
+                EmbeddedNode.Exchange exchange = node.exchanges().stream()
                         .max(Comparator.comparingInt(one -> one.printed().length()))
                         .orElseThrow();
                 responses.add(exchange.printed()

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.cli.Invocation;
 import holdfast.cli.OwnState;
+import holdfast.lab.embedded.EmbeddedNode;
 import holdfast.lab.embedded.SimulatedCluster;
 import holdfast.lab.embedded.SimulatedNode;
 import java.io.IOException;
@@ -28,7 +29,7 @@ final class ScanAgainTest extends OwnState {
                 .get(0);
     }
 
-    private static SimulatedNode.Exchange last(SimulatedNode node) {
+    private static EmbeddedNode.Exchange last(SimulatedNode node) {
         return node.exchanges().stream()
                 .filter(one -> one.printed().contains(" index\n"))
                 .toList()
