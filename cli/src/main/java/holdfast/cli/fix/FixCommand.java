@@ -148,22 +148,19 @@ public final class FixCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
+        // Validate the options.
         Terminal screen = options.screen.on(terminal);
         options.validate();
         fixing.validate(terminal);
-        for (String key : restoredKeys) {
-            if (!key.matches("SHA256:[A-Za-z0-9+/]{43}")) {
-                throw new UsageError(
-                        "--restore-key: '%s' is not a key's fingerprint; copy the SHA256:... value from the refusal"
-                                .formatted(Clean.line(key, 80)));
-            }
-        }
+        validateRestoredKeys();
         List<ReportFile> files = options.files();
         if (resume != null && !named.words().isEmpty()) {
             throw new UsageError("--resume uses the hosts of its run; omit HOST, or select some of them with -l");
         }
         recorded = resume == null ? RecordedOptions.NONE : resume(resume);
         ssh.validate();
+
+        // Read the files that they name.
         Notices notices = new Notices(environment, options.screen.quiet);
         CheckRegistry available = sources.load();
         Inventory loaded = named.load(inventory, available);
@@ -179,16 +176,18 @@ public final class FixCommand implements Callable<Integer> {
         List<Check<?>> checks = sources.select(selection, registry, inventory.sources, notices);
         List<String> quorumOverrides = fixing.overrides(screen);
         Templates templates = customTemplates.load();
-        Consumer<String> facts = notices.once(options.verbose());
+        Consumer<String> notes = notices.once(options.verbose());
         // Always show which inventory and policy a changing command uses.
         inventory.chosen().forEach(notices);
-        loaded.notices(hosts).forEach(facts);
-        sources.ignored(inventory.sources).forEach(facts);
+        loaded.notices(hosts).forEach(notes);
+        sources.ignored(inventory.sources).forEach(notes);
         sources.validate(hosts, notices);
+
+        // Run the workflow.
         try (Sessions sessions = ssh.sessions(notices);
                 JournaledRun run = new JournaledRun(
                         new FleetContext(spec, screen, notices, inventory, ssh, store, hosts, sessions), "fix")) {
-            List<Assignment> nodes = recorded.resolveKeys(ssh.assignments(hosts, notices, facts)).stream()
+            List<Assignment> nodes = recorded.resolveKeys(ssh.assignments(hosts, notices, notes)).stream()
                     .map(node ->
                             revoke ? new Assignment(node.target(), node.policy().revokingInUse()) : node)
                     .toList();
@@ -209,6 +208,16 @@ public final class FixCommand implements Callable<Integer> {
                     Operator.machine());
             try (Archive archive = run.fleet().openArchive()) {
                 return fix(run, archive, request, registry, saved, files);
+            }
+        }
+    }
+
+    private void validateRestoredKeys() {
+        for (String key : restoredKeys) {
+            if (!key.matches("SHA256:[A-Za-z0-9+/]{43}")) {
+                throw new UsageError(
+                        "--restore-key: '%s' is not a key's fingerprint; copy the SHA256:... value from the refusal"
+                                .formatted(Clean.line(key, 80)));
             }
         }
     }

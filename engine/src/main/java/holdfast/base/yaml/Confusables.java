@@ -11,17 +11,23 @@ import java.util.regex.Pattern;
  */
 public final class Confusables {
 
+    /** A character that looks like a space or like nothing, other than the ordinary space. */
     private static final String BLANK = "[\\p{Zs}\\u200b\\u2060\\ufeff&&[^ ]]";
+
     private static final String QUOTES = "\\u2018-\\u201f\\u00ab\\u00bb";
     private static final String QUOTE = "[" + QUOTES + "]";
 
+    /** Such a character in the indentation, after the colon of a key, or before that colon. */
     private static final Pattern IN_YAML =
             Pattern.compile("^[ \\t-]*(?<start>" + BLANK + ")|(?:^[ \\t-]*|[{,]\\s*)[^\\s:#{\\[,]+:(?<colon>" + BLANK
                     + ")|^[^\\s#:]+(?<name>" + BLANK + ")\\s*:(?:\\s|$)");
+    /** Such a character in the indentation, in a name, on either side of an equals sign, or between two variables. */
     private static final Pattern IN_INI = Pattern.compile("^\\s*(?<start>" + BLANK + ")|^\\s*[^\\s=#]*?(?<name>" + BLANK
             + ")|(?<equals>" + BLANK + ")\\s*=|=\\s*(?<value>" + BLANK + ")|(?<word>" + BLANK + ")\\s*[\\w.-]+=");
+    /** A value that starts with a typographic quotation mark. */
     private static final Pattern OPENED = Pattern.compile("[=:]\\s*(" + QUOTE + ")");
 
+    /** Such a value without a closing mark. */
     private static final Pattern LEFT_OPEN = Pattern.compile("=(" + QUOTE + ")[^" + QUOTES + "]*+$");
 
     private Confusables() {}

@@ -14,7 +14,8 @@ import java.util.stream.Stream;
 /** The effects of a step in a journal. Each is a list: its kind, after a minus sign if it is reversed, and its values. */
 final class StoredEffects {
 
-    /** How the versions that declared no effects spelled them. Their scripts never change. The group is the name. */
+    /** Early journals have only a step's script, and no effects. These patterns find the effects in those scripts, which
+     * never change. The first group is the name of the package, file, unit or account. */
     private static final Map<Kind, String> OLD_SCRIPTS = new TreeMap<>(Map.of(
             Kind.PACKAGE,
                     "(?:\\b(?:install_package|undo_remove) '|\\G' '| -y (?:--\\S+ )*install )([a-z0-9][a-z0-9.+-]+)",
@@ -59,7 +60,7 @@ final class StoredEffects {
                 .orElseGet(Kind.UNKNOWN::of);
     }
 
-    /** What only the undo does is what the command reverts. */
+    /** An effect that only the undo script has is reversed by the command: if the undo installs a package, the command removes it. */
     private static List<Effect> ofOldJournal(String command, String undo) {
         List<Effect> effects = new ArrayList<>(spelledIn(command));
         effects.addAll(Effect.reversed(spelledIn(undo).stream()

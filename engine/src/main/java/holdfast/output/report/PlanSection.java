@@ -3,6 +3,7 @@ package holdfast.output.report;
 import holdfast.audit.result.PlanDocument;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -13,7 +14,7 @@ import java.util.stream.Stream;
 /** The plan of a dry run in the Markdown and HTML reports. Each line appears once, with all targets that have it. */
 final class PlanSection {
 
-    /** Who loses and gains access comes first, so that a limit on the length cuts it last. */
+    /** The labels of the rows that are shown. Changes of access come first, because a long plan is cut at its end. */
     private static final List<String> ORDER = List.of(
             "not read",
             "ends",
@@ -34,7 +35,9 @@ final class PlanSection {
 
     private final Map<Row, Set<String>> rows = new LinkedHashMap<>();
     private final Map<String, Set<String>> diffs = new LinkedHashMap<>();
+    /** Remarks of several lines, which do not fit into a table. */
     private final Map<Row, Set<String>> blocks = new LinkedHashMap<>();
+
     private final boolean isEmpty;
 
     PlanSection(PlanDocument plan) {
@@ -71,28 +74,20 @@ final class PlanSection {
     /** Returns the section, and says so if it does not fit into this many characters. */
     String markdown(int maxLength) {
         StringBuilder body = new StringBuilder(rows.isEmpty() ? "" : "| | what | where |\n| --- | --- | --- |\n");
-        List<String> parts = Stream.of(
-                        sorted().map(row -> "| %s | %s | %s |\n"
-                                .formatted(
-                                        row.getKey().label(),
-                                        MarkdownText.inline(row.getKey().text(), MAX_TEXT),
-                                        names(row.getValue()))),
-                        // Unlike a fence, an indented block cannot be closed by its content.
-                        blocks.entrySet().stream()
-                                .map(block -> "\nOn %s, %s:\n\n%s"
-                                        .formatted(
-                                                names(block.getValue()),
-                                                MarkdownText.inline(
-                                                        block.getKey().label(), 200),
-                                                Clean.block(block.getKey().text())
-                                                        .indent(4))),
-                        diffs.entrySet().stream()
-                                .map(diff -> "\nOn %s:\n\n%s"
-                                        .formatted(
-                                                names(diff.getValue()),
-                                                Clean.block(diff.getKey()).indent(4))))
-                .flatMap(part -> part)
-                .toList();
+        List<String> parts = new ArrayList<>();
+        for (Map.Entry<Row, Set<String>> entry : sorted().toList()) {
+            Row row = entry.getKey();
+            parts.add("| %s | %s | %s |\n"
+                    .formatted(row.label(), MarkdownText.inline(row.text(), MAX_TEXT), names(entry.getValue())));
+        }
+        // Unlike a fence, an indented block cannot be closed by its content.
+        blocks.forEach((block, targets) -> parts.add("\nOn %s, %s:\n\n%s"
+                .formatted(
+                        names(targets),
+                        MarkdownText.inline(block.label(), 200),
+                        Clean.block(block.text()).indent(4))));
+        diffs.forEach((diff, targets) -> parts.add(
+                "\nOn %s:\n\n%s".formatted(names(targets), Clean.block(diff).indent(4))));
         int shown = 0;
         while (shown < parts.size() && body.length() + parts.get(shown).length() <= maxLength) {
             body.append(parts.get(shown++));

@@ -29,7 +29,8 @@ public final class Shards {
     }
 
     /**
-     * Returns the previous round if it was never completed. Only the first shard of a round gets a result.
+     * Returns the previous round if it was never completed. It is returned only to the shard that starts the new
+     * round, so that it is reported once.
      *
      * @throws StoreException if the database cannot be read
      */
@@ -51,17 +52,18 @@ public final class Shards {
     public String begin(ShardRound round, int shard, Instant now, Function<KnownClusters, String> assigner)
             throws StoreException {
         if (round.name().isEmpty()) {
-            // Results from an earlier round must not be mistaken for this round's.
+            // Rounds without a name cannot be distinguished, so remove the result that this shard left in an earlier
+            // one.
             transactions.writing("written", () -> ShardParts.remove(connection, round, shard));
         }
-        List<byte[]> before = transactions.reading("read", () -> ShardParts.division(connection, round, now));
-        if (before.isEmpty()) {
+        List<byte[]> stored = transactions.reading("read", () -> ShardParts.division(connection, round, now));
+        if (stored.isEmpty()) {
             KnownClusters known = transactions.reading(
                     "read",
                     () -> new KnownClustersReader(connection)
                             .read(round.series().text()));
             byte[] assignment = assigner.apply(known).getBytes(StandardCharsets.UTF_8);
-            before = transactions.writing("written", () -> {
+            stored = transactions.writing("written", () -> {
                 List<byte[]> other = ShardParts.division(connection, round, now);
                 if (!other.isEmpty()) {
                     return other;
@@ -70,7 +72,7 @@ public final class Shards {
                 return List.of(assignment);
             });
         }
-        return new String(before.getFirst(), StandardCharsets.UTF_8);
+        return new String(stored.getFirst(), StandardCharsets.UTF_8);
     }
 
     /**
@@ -122,7 +124,8 @@ public final class Shards {
             }
             mergedRun[0] = merged.apply(parts);
             ShardParts.remove(connection, round);
-            // A shard knows the policy of all hosts. It is the run's only if the shards agree on it.
+            // Each shard has read the policy of all hosts. It is stored with the run only if they all read the same
+            // one.
             boolean agree = parts.stream()
                             .map(part -> part.context().policyDigest())
                             .distinct()

@@ -5,13 +5,14 @@ import java.util.Optional;
 /** The parsed key of an item of a {@link ConfigSnapshot}. The history stores the keys, so their format is permanent. */
 public sealed interface ConfigItem {
 
-    /** The groups in which releases have added items. An approved run has a group completely or not at all. */
+    /** Each group was added by another release. A run that was approved before a group existed has none of its items, so
+     * they must not be reported as new. */
     enum Group {
         /** Firewall, users, storage, network, sudo and cron. */
         BASIC,
         /** Logins, and what runs as root. */
         SYSTEM,
-        /** The configuration of sshd, and the {@link Context} items of the same release. */
+        /** The configuration of sshd, and the {@link Context} items that were added with it. */
         SSHD
     }
 

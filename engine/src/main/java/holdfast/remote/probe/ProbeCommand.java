@@ -16,7 +16,8 @@ import java.util.TreeSet;
  * @param command POSIX shell text, with every external value quoted by {@code Shell.quote}
  * @param limit its timeout on the node
  * @param recall how its previous output can be reused
- * @param before the value of the variable {@code before}; may be empty
+ * @param before a summary of the previous output, which the command receives in the shell variable {@code before}, so
+ *     that it can print only what is new; may be empty
  * @param subjects arguments that {@link #merge} appends to the command
  */
 public record ProbeCommand(
@@ -43,7 +44,7 @@ public record ProbeCommand(
         this(name, command, limit, CacheMode.NOTHING, "");
     }
 
-    /** Returns the command to send, with a value for {@code before}. */
+    /** Returns the command to send, with a value for {@code before}. Its output depends on that value, so it is not cached. */
     public ProbeCommand given(String words) {
         return new ProbeCommand(name, command, limit, CacheMode.NOTHING, words);
     }
@@ -61,7 +62,7 @@ public record ProbeCommand(
     }
 
     /**
-     * Returns one command for each name, with the subjects of all its namesakes as arguments.
+     * Returns one command for each name, whose arguments are the subjects of all commands with that name.
      *
      * @throws IllegalStateException if different commands have the same name
      */
