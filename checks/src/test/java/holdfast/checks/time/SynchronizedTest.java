@@ -646,12 +646,15 @@ final class SynchronizedTest {
     @Test
     void fixIsRefusedIfNoSourceResponds(@TempDir Path root) {
         measuring(root, "Timeout reached");
-        assertThat(planned(root))
-                .isEqualTo(
-                        Remedy.refused(
-                                "these time sources do not respond, or are not synchronized themselves: 192.0.2.7; these time sources do not resolve: ntp1.example.org",
-                                "allow UDP port 123 from the node to a working server, and list that in the policy:\nholdfast policy add time.servers SERVER",
-                                "correct the names or the node's DNS servers, or list IP addresses in the policy:\nholdfast policy add time.servers ADDRESS"));
+        Remedy.Refused refused = (Remedy.Refused) planned(root);
+        assertThat(refused.reasons())
+                .containsExactly(
+                        "these time sources do not respond, or are not synchronized themselves: 192.0.2.7; these time sources do not resolve: ntp1.example.org");
+        assertThat(refused.instead())
+                .map(Object::toString)
+                .containsExactly(
+                        "allow UDP port 123 from the node to a working server, and list that in the policy:\nholdfast policy add time.servers SERVER",
+                        "correct the names or the node's DNS servers, or list IP addresses in the policy:\nholdfast policy add time.servers ADDRESS");
     }
 
     @Test
