@@ -94,7 +94,8 @@ public final class CleanUp {
     public void removeAdministrator(List<Node> nodes) {
         for (Node node : nodes) {
             if (!node.hasProgram("sudo")) {
-                run(node, "SUDO_FORCE_REMOVE=yes dpkg --purge sudo");
+                // Unlike dpkg, apt-get can wait for the lock, which the daily apt timer may hold.
+                run(node, "SUDO_FORCE_REMOVE=yes apt-get -y -o DPkg::Lock::Timeout=60 purge sudo");
             }
         }
         restore(nodes, "", "/etc/sudoers.d/holdfast-" + ADMINISTRATOR);
