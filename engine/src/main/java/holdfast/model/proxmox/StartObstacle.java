@@ -24,7 +24,9 @@ public record StartObstacle(
         CERTAIN,
         /** The subject is missing, but the guest's hookscript runs first and may supply it. */
         HOOKSCRIPT,
-        DOUBTFUL
+        DOUBTFUL,
+        /** The subject's storage is not active or could not be read, and the error says which. A start may activate it. */
+        INACTIVE_STORAGE
     }
 
     /** What the guest needs. */
@@ -52,6 +54,11 @@ public record StartObstacle(
 
     public boolean isCertain() {
         return certainty == Certainty.CERTAIN;
+    }
+
+    /** Whether {@link InactiveStorages} reports this, together with the other volumes of its storage. */
+    public boolean lacksStorage() {
+        return certainty == Certainty.INACTIVE_STORAGE;
     }
 
     /** Names what is missing, as the object of "needs" or "lacks". */

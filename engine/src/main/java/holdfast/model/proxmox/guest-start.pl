@@ -3,12 +3,13 @@
 #
 # The functions that are called here only read. These activate a storage or a volume, and must not be used: "qm showcmd",
 # and storage_info, vdisk_list, volume_list and abs_filesystem_path of PVE::Storage.
-my ($storages, %is_active, %listed, %machine_types, @obstacles, %paths, @machines);
+my ($storages, %inactive, %image_error, $has_environment, %listed, %machine_types, @obstacles, %paths, @machines);
 
 # Runs one test, which dies if the requirement is not met. The test can return a reason for doubt instead.
 sub need {
     my ($start, $kind, $key, $subject, $test) = @_;
     my $doubt;
+    local $start->{lacks_storage};
     my $is_met = eval { $doubt = $test->(); 1 };
     return if $is_met && !$doubt;
     my ($error) = ($doubt || $@) =~ /(.*)/;
@@ -17,6 +18,7 @@ sub need {
     # Snippets are read, and a container's volumes are activated, before the hookscript runs.
     my $precedes_hookscript = $kind =~ /^(?:hookscript|snippet|machine|cpu)$/ || !$start->{is_vm} && $kind =~ /^(?:volume|storage)$/;
     my $certainty = $doubt || $kind eq "unread" ? "doubtful" : $start->{has_hookscript} && !$precedes_hookscript ? "hookscript" : "certain";
+    $certainty = "inactive-storage" if $start->{lacks_storage} && $kind ne "unread";
     push @obstacles, join "\t", map { tr/\t\n/  /r } @$start{qw(guest mode)}, $certainty, $kind, $key, $subject, $error;
     return 1;
 }
@@ -38,9 +40,35 @@ sub test_listed {
     $listed{$storage} //= eval { +{ map { $_->{volid} =~ s{.*[:/]}{}r => 1 } @{ $plugin->list_images($storage, $options, undef, undef, {}) } } };
     return "the storage $storage cannot be listed: $@" if !$listed{$storage};
     return if $listed{$storage}{ $volume =~ s{.*[:/]}{}r };
-    my $is_list_complete = $options->{type} =~ /^(?:lvm|lvmthin|zfspool|rbd)$/ && !$options->{tagged_only};
+    my $is_list_complete = $options->{type} =~ /^(?:lvm|lvmthin|zfspool)$/ && !$options->{tagged_only};
     die "the storage $storage does not have it\n" if $is_list_complete;
     return "the storage $storage does not list it";
+}
+
+# Proxmox VE lists a pool by opening each of its images, which takes minutes in a large one.
+sub test_rbd_image {
+    my ($plugin, $storage, $volume) = @_;
+    my $name = $volume =~ s/^[^:]*://r;
+    my $error = $image_error{$volume} //= eval { scalar $plugin->volume_size_info($storages->{ids}{$storage}, $storage, $name); "" } // $@;
+    # 2 is ENOENT.
+    die "the storage $storage does not have it\n" if $error =~ /error opening image \S+ \(2\)/;
+    return $error;
+}
+
+# Returns why a storage cannot be used now, or an empty string.
+sub why_inactive {
+    my ($plugin, $storage) = @_;
+    my $options = $storages->{ids}{$storage};
+    # Proxmox VE 9 would create this file for an external Ceph cluster, as pvestatd does for every active storage.
+    my $would_write = $options->{type} eq "rbd" && $options->{monhost} && defined &PVE::CephConfig::ceph_create_configuration;
+    return "it is not active" if $would_write && !-e "/etc/pve/priv/ceph/$storage.conf";
+    my $is_active = eval {
+        # PVE::RADOS needs the environment of an API call. Its handler for worker processes is not needed here.
+        local $SIG{CHLD} = "DEFAULT";
+        $has_environment //= do { require PVE::RPCEnvironment; PVE::RPCEnvironment->init("cli") };
+        ($plugin->status($storage, $options, {}))[3];
+    };
+    return $is_active ? "" : $@ =~ s/ at \S+ line \d+.*//sr || "it is not active";
 }
 
 sub test_volume {
@@ -48,11 +76,10 @@ sub test_volume {
     my ($storage) = PVE::Storage::parse_volume_id($volume);
     my $options = $storages->{ids}{$storage};
     my $plugin = PVE::Storage::Plugin->lookup($options->{type});
-    # Proxmox VE 9 would create this file for an external Ceph cluster, as pvestatd does for every active storage.
-    my $would_write = $options->{type} eq "rbd" && $options->{monhost} && defined &PVE::CephConfig::ceph_create_configuration;
-    $is_active{$storage} = 0 if $would_write && !-e "/etc/pve/priv/ceph/$storage.conf";
-    $is_active{$storage} //= eval { ($plugin->status($storage, $options, {}))[3] } || 0;
-    return "the storage $storage is not active" if !$is_active{$storage};
+    $inactive{$storage} //= why_inactive($plugin, $storage);
+    $start->{lacks_storage} = 1 if $inactive{$storage};
+    return $inactive{$storage} if $inactive{$storage};
+    return test_rbd_image($plugin, $storage, $volume) if $options->{type} eq "rbd";
     my $path = $options->{path} ? PVE::Storage::path($storages, $volume) : "";
     return test_listed($plugin, $storage, $volume) if $path !~ m{^/};
     # A linked clone also needs the disk of its template.

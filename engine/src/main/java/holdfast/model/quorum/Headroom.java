@@ -4,6 +4,7 @@ import holdfast.base.text.Plural;
 import holdfast.model.proxmox.GuestConfig;
 import holdfast.model.proxmox.GuestPlacement;
 import holdfast.model.proxmox.GuestStarts;
+import holdfast.model.proxmox.InactiveStorages;
 import holdfast.model.proxmox.MemberLoad;
 import holdfast.model.proxmox.MigrationFacts;
 import holdfast.model.proxmox.StartObstacle;
@@ -60,12 +61,18 @@ public record Headroom(
     /** Describes what may keep a guest from starting on the member on which it was placed. */
     public List<String> doubts(Map<String, GuestStarts> starts) {
         List<String> doubts = new ArrayList<>();
+        InactiveStorages inactive = new InactiveStorages();
         new TreeMap<>(targets).forEach((guest, member) -> {
             for (StartObstacle obstacle :
                     starts.getOrDefault(member, GuestStarts.NONE).of(guest, StartObstacle.Mode.MIGRATION)) {
-                doubts.add(obstacle.describe("start on " + member));
+                if (obstacle.lacksStorage()) {
+                    inactive.add(member, obstacle);
+                } else {
+                    doubts.add(obstacle.describe("start on " + member));
+                }
             }
         });
+        doubts.addAll(inactive.warnings());
         return doubts;
     }
 

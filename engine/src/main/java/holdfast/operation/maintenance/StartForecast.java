@@ -2,6 +2,7 @@ package holdfast.operation.maintenance;
 
 import holdfast.base.text.Plural;
 import holdfast.model.proxmox.GuestStarts;
+import holdfast.model.proxmox.InactiveStorages;
 import holdfast.model.proxmox.StartObstacle;
 import holdfast.model.quorum.GuestNeed;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import java.util.Optional;
 final class StartForecast {
     final List<String> refusals = new ArrayList<>();
     final List<String> warnings = new ArrayList<>();
+    private final InactiveStorages inactive = new InactiveStorages();
     private final MaintainedNode node;
     private final MaintenanceRequest request;
 
@@ -43,6 +45,7 @@ final class StartForecast {
                 warnOfTargets(move, elsewhere);
             }
         }
+        warnings.addAll(inactive.warnings());
     }
 
     private void add(GuestMove move, List<StartObstacle> obstacles, String start) {
@@ -51,6 +54,8 @@ final class StartForecast {
             if (obstacle.isCertain() && !request.assumesStart(move.guest())) {
                 lines.add(obstacle.describe(start));
                 lines.add("on %s, %s".formatted(node.name(), obstacle.repair()));
+            } else if (obstacle.lacksStorage()) {
+                inactive.add(node.name(), obstacle);
             } else if (obstacle.certainty() == StartObstacle.Certainty.DOUBTFUL) {
                 warnings.add(obstacle.describe(start));
             } else {
@@ -67,7 +72,9 @@ final class StartForecast {
         elsewhere.forEach((member, starts) -> {
             boolean mayBeTarget = move.managed() || move.target().equals(Optional.of(member));
             for (StartObstacle obstacle : starts.of(move.guest(), StartObstacle.Mode.MIGRATION)) {
-                if (mayBeTarget && !obstacle.isCertain()) {
+                if (mayBeTarget && obstacle.lacksStorage()) {
+                    inactive.add(member, obstacle);
+                } else if (mayBeTarget && !obstacle.isCertain()) {
                     warnings.add(obstacle.describe("start on " + member));
                 }
             }

@@ -31,13 +31,14 @@ final class GuestStartTest extends SimulatedRuns {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        own     | vm:105 | local:iso/install.iso | qm set 105 --ide2 none,media=cdrom
-        pending | vm:107 | local:snippets/u.yaml | qm set 107 --delete cicustom
-        pending | vm:108 | pc-i440fx-11.0        | Hardware > Machine
-        pending | vm:108 | content-type 'images' | Datacenter > Storage
-        pve8    | ct:200 | /dev/dri/card1        | pct set 200 --delete dev0
-        pve8    | ct:200 | /mnt/media            | correct mp0
-        pve8    | ct:200 | vm-200-disk-0.raw     | keep the guest running
+        own         | vm:105 | local:iso/install.iso | qm set 105 --ide2 none,media=cdrom
+        pending     | vm:107 | local:snippets/u.yaml | qm set 107 --delete cicustom
+        pending     | vm:108 | pc-i440fx-11.0        | Hardware > Machine
+        pending     | vm:108 | content-type 'images' | Datacenter > Storage
+        pve8        | ct:200 | /dev/dri/card1        | pct set 200 --delete dev0
+        rbd-missing | vm:100 | ceph:vm-100-disk-1    | keep the guest running
+        pve8        | ct:200 | /mnt/media            | correct mp0
+        pve8        | ct:200 | vm-200-disk-0.raw     | keep the guest running
         """)
     void shutdownIsRefusedWithRepairUnlessOperatorOverridesIt(String state, String guest, String missing, String repair)
             throws InterruptedException {
@@ -66,6 +67,37 @@ final class GuestStartTest extends SimulatedRuns {
         assertThat(plan.remarks().get(Remark.WARNINGS))
                 .asString()
                 .contains("unless its hookscript supplies", "could not determine whether vm:301", "vm-107-cloudinit");
+    }
+
+    @Test
+    void unreadableStorageIsOneWarningWithItsErrorAndRepair() throws InterruptedException {
+        stage("vm:100", recorded("rbd-down"));
+
+        NodePlan plan = plan(EVERYTHING).getFirst();
+
+        assertThat(plan.refusals()).isEmpty();
+        assertThat(plan.remarks().get(Remark.WARNINGS))
+                .singleElement()
+                .asString()
+                .contains("vm:100", "got timeout", "pvesm status --storage ceph");
+    }
+
+    @Test
+    void unreadableStorageOfOneImageSuggestsEjectingIt() throws InterruptedException {
+        StartObstacle image = new StartObstacle(
+                "vm:100",
+                StartObstacle.Mode.START,
+                StartObstacle.Certainty.INACTIVE_STORAGE,
+                StartObstacle.Kind.IMAGE,
+                "ide2",
+                "nas:iso/tools.iso",
+                "it is not active");
+        stage("vm:100", new GuestStarts(List.of(image), Map.of(), Map.of()));
+
+        assertThat(plan(EVERYTHING).getFirst().remarks().get(Remark.WARNINGS))
+                .singleElement()
+                .asString()
+                .contains("storage nas", "qm set 100 --ide2 none,media=cdrom");
     }
 
     @Test
