@@ -62,7 +62,8 @@ public final class SshOperations implements Operations {
     /** Consoles stay open for days, and hold no work. */
     private static final Pattern CONSOLE = Pattern.compile("(?:vnc|spice|term)(?:proxy|shell)");
 
-    private static final Pattern CLUSTER_TASK = Pattern.compile("vzdump|.*migrate.*");
+    /** A rolling restart of Ceph is a {@code srvrestart} task, and Ceph is clean between its steps (pve-manager, Ceph.pm). */
+    private static final Pattern CLUSTER_TASK = Pattern.compile("vzdump|.*migrate.*|srvrestart");
 
     private final Sessions sessions;
     private final ClusterQueries clusters;

@@ -192,6 +192,8 @@ class NodeOutputTest {
                 .hasSize(1);
         assertThat(SshOperations.tasks("pve3", false, TASKS.replace("qmigrate", "qmclone")))
                 .isEmpty();
+        assertThat(SshOperations.tasks("pve3", false, TASKS.replace("qmigrate", "srvrestart")))
+                .hasSize(1);
         assertThat(SshOperations.tasks("pve3", true, TASKS.replace("qmigrate", "vncproxy")))
                 .isEmpty();
         assertThat(SshOperations.tasks("pve3", false, "fix run-1\n[]"))
