@@ -93,7 +93,11 @@ public record MigrationPrecondition(Optional<String> obstacle, Map<String, Strin
         List<Disk> sized = new ArrayList<>();
         for (Disk disk : disks) {
             JsonNode listed = volumes.get(disk.volume());
-            long bytes = listed == null ? 0 : listed.path("size").asLong(0);
+            // An inactive qcow2 volume on LVM has only an approximate size (pve-storage, LVMPlugin.pm).
+            long bytes = listed == null
+                    ? 0
+                    : listed.path(listed.has("size") ? "size" : "approximate-size")
+                            .asLong(0);
             if (listed == null || bytes <= 0) {
                 return failed("no size for " + disk.volume());
             }

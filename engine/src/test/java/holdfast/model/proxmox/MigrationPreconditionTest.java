@@ -70,4 +70,15 @@ class MigrationPreconditionTest {
                 .singleElement()
                 .matches(disk -> !disk.copyable());
     }
+
+    @Test
+    void inactiveVolumeOnLvmHasOnlyAnApproximateSize() {
+        JsonNode volume = JsonMapper.shared().readTree("{\"approximate-size\": 4096}");
+
+        assertThat(of("unused")
+                        .sized(Map.of("local:133/vm-133-disk-5.raw", volume))
+                        .disks())
+                .extracting(Disk::bytes)
+                .containsExactly(4096L);
+    }
 }
