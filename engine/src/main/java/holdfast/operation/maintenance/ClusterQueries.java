@@ -33,6 +33,9 @@ public final class ClusterQueries {
 
     private static final HighAvailability NO_HA =
             new HighAvailability(Optional.empty(), Map.of(), List.of(), Map.of(), false, 0);
+    static final String REFUSES_LOGIN =
+            "responds, but refuses the login, as is normal during a shutdown or boot; if that lasts, check pve-cluster, which root's keys need";
+
     private static final int FORKS = 100;
 
     private final Sessions sessions;
@@ -156,8 +159,7 @@ public final class ClusterQueries {
     static NodeException explained(String node, NodeException e) {
         String summary = switch (e.phase()) {
             case WAIT, RESOLVE, CONNECT -> "does not respond";
-            case AUTHENTICATE ->
-                "responds, but refuses the login, as is normal during a shutdown or boot; if that lasts, check pve-cluster, which root's keys need";
+            case AUTHENTICATE -> REFUSES_LOGIN;
             case HOST_KEY, BECOME, PROBE, DONE -> "responds, but the login fails";
         };
         return new NodeException(e, e.phase(), "%s %s\n%s", node, summary, e.why());

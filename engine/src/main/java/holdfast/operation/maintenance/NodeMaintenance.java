@@ -3,6 +3,7 @@ package holdfast.operation.maintenance;
 import holdfast.base.text.Shell;
 import holdfast.model.quorum.GuestNeed;
 import holdfast.remote.node.NodeException;
+import holdfast.remote.node.Phase;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -312,12 +313,30 @@ final class NodeMaintenance {
         awaitSafe();
         tracker.announce("reboot" + reason.map(" (%s)"::formatted).orElse(""));
         operations.reboot(node.name(), status.bootId());
+        awaitNewBoot(status.bootId(), kernels);
+    }
+
+    /** A node refuses logins while it shuts down or boots. The advice for a refused login applies only if that lasts. */
+    private void awaitNewBoot(String oldBootId, Kernels kernels) throws StopException, InterruptedException {
+        List<String> loginAdvice = new ArrayList<>();
         try {
-            tracker.await(() -> operations.status(node.name()).bootId().equals(status.bootId())
-                    ? List.of("the node is shutting down")
-                    : List.of());
+            tracker.await(() -> {
+                loginAdvice.clear();
+                try {
+                    boolean isOldBoot = operations.status(node.name()).bootId().equals(oldBootId);
+                    return isOldBoot ? List.of("the node is shutting down") : List.of();
+                } catch (NodeException e) {
+                    if (e.phase() != Phase.AUTHENTICATE || !(e.getCause() instanceof NodeException login)) {
+                        throw e;
+                    }
+                    loginAdvice.add("\n" + login.why());
+                    throw new NodeException(e, e.phase(), "%s %s", node.name(), ClusterQueries.REFUSES_LOGIN);
+                }
+            });
         } catch (StopException e) {
-            throw new StopException("the node did not return from its reboot: " + e.getMessage(), kernels.bootAdvice());
+            throw new StopException(
+                    "the node did not return from its reboot: " + e.getMessage() + String.join("", loginAdvice),
+                    kernels.bootAdvice());
         }
     }
 

@@ -270,9 +270,16 @@ class WayOutTest extends SimulatedRuns {
         };
 
         assertThat(start(EVERYTHING).getFirst().reasons())
-                .hasSize(2)
-                .first()
+                .singleElement()
                 .asString()
                 .startsWith("interrupted while waiting: a1 responds, but refuses the login");
+    }
+
+    @Test
+    void adviceForRefusedLoginAppearsOnlyIfTheRebootDoesNotEnd() throws InterruptedException {
+        first.afterBoot = () -> first.refusesLogin = true;
+
+        assertThat(reasons(start(EVERYTHING))).contains("the key was refused");
+        assertThat(waits.toString()).contains("refuses the login").doesNotContain("the key was refused");
     }
 }
