@@ -41,6 +41,9 @@ public record GuestConfig(
     private static final Pattern DISK = Pattern.compile("(ide|sata|scsi|virtio|efidisk|tpmstate|mp)\\d+|rootfs");
     private static final Pattern DEVICE = Pattern.compile("(hostpci|usb|serial|parallel|virtiofs|dev)\\d+");
 
+    /** Devices that the kernel provides without hardware. {@link GuestStarts} tests that a member has them. */
+    private static final Set<String> GENERIC_DEVICES = Set.of("/dev/net/tun", "/dev/fuse");
+
     public GuestConfig {
         storages = Set.copyOf(storages);
         unreplicated = Set.copyOf(unreplicated);
@@ -90,7 +93,7 @@ public record GuestConfig(
                         .or(() -> first(value).filter(name -> key.startsWith("virtiofs")));
                 if (mapping.isPresent()) {
                     mappings.add(mapping.get());
-                } else if (!value.startsWith("spice") && !value.startsWith("socket") && !value.equals("host=spice")) {
+                } else if (isTiedToNode(key, value)) {
                     devices.add(key);
                 }
             }
@@ -106,6 +109,17 @@ public record GuestConfig(
                 bridges,
                 devices,
                 mappings);
+    }
+
+    /** Whether a device is hardware of the guest's node, and not something that every member can provide. */
+    private static boolean isTiedToNode(String key, String value) {
+        if (key.startsWith("dev")) {
+            return option(value, "path")
+                    .or(() -> first(value))
+                    .filter(GENERIC_DEVICES::contains)
+                    .isEmpty();
+        }
+        return !value.startsWith("spice") && !value.startsWith("socket") && !value.equals("host=spice");
     }
 
     /** The command that ejects the ISO image from one of its drives. */

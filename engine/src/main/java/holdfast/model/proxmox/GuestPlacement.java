@@ -18,6 +18,7 @@ import java.util.stream.Stream;
  *
  * @param storages by name
  * @param replicas the targets of a guest's enabled replication jobs, by the guest's number
+ * @param jobTargets the same, including the disabled jobs
  * @param mappings the members that have a mapped device or directory, by its name
  * @param managed the guests that HA recovers, such as {@code vm:100}; not ignored or disabled ones
  * @param nodeAffinities HA's rules that a resource must or should run on some members
@@ -26,6 +27,7 @@ import java.util.stream.Stream;
 public record GuestPlacement(
         Map<String, Storage> storages,
         Map<String, Set<String>> replicas,
+        Map<String, Set<String>> jobTargets,
         Map<String, Set<String>> mappings,
         Set<String> managed,
         List<NodeAffinity> nodeAffinities,
@@ -69,7 +71,8 @@ public record GuestPlacement(
      * @param except whether it applies to all members except these
      * @param strict whether it forbids the other members; otherwise they have the lowest priority
      */
-    public record NodeAffinity(Set<String> resources, Map<String, Integer> nodes, boolean except, boolean strict) {
+    public record NodeAffinity(
+            String name, Set<String> resources, Map<String, Integer> nodes, boolean except, boolean strict) {
         public NodeAffinity {
             resources = Set.copyOf(resources);
             nodes = Map.copyOf(nodes);
@@ -85,7 +88,7 @@ public record GuestPlacement(
      *
      * @param together whether the resources must run on the same member or on different ones
      */
-    public record ResourceAffinity(Set<String> resources, boolean together) {
+    public record ResourceAffinity(String name, Set<String> resources, boolean together) {
         public ResourceAffinity {
             resources = Set.copyOf(resources);
         }
@@ -94,6 +97,7 @@ public record GuestPlacement(
     public GuestPlacement {
         storages = Map.copyOf(storages);
         replicas = Map.copyOf(replicas);
+        jobTargets = Map.copyOf(jobTargets);
         mappings = Map.copyOf(mappings);
         managed = Set.copyOf(managed);
         nodeAffinities = List.copyOf(nodeAffinities);
@@ -127,9 +131,11 @@ public record GuestPlacement(
         return mappings.getOrDefault(mapping, Set.of()).contains(node);
     }
 
-    /** Whether a replicated guest has a job for the member. Proxmox VE migrates it to no other (QemuMigrate.pm). */
+    /** Whether a replicated guest has a job for the member. Proxmox VE migrates it to no other, even if its jobs are
+     * disabled (QemuMigrate.pm). */
     public boolean followsReplication(String node, GuestConfig guest) {
-        return replicas.getOrDefault(guest.id().replaceFirst(".*:", ""), Set.of(node))
+        return jobTargets
+                .getOrDefault(guest.id().replaceFirst(".*:", ""), Set.of(node))
                 .contains(node);
     }
 
@@ -175,6 +181,27 @@ public record GuestPlacement(
                 .collect(Collectors.toSet());
     }
 
+    /** Returns the names of the rules and groups that can forbid a member for this resource. */
+    public List<String> restrictingRules(String resource) {
+        return Stream.concat(
+                        affinities(resource).filter(NodeAffinity::strict).map(NodeAffinity::name),
+                        resourceRules(resource).map(ResourceAffinity::name))
+                .toList();
+    }
+
+    /** Returns the names of the rules that keep this resource apart from others. */
+    public List<String> separatingRules(String resource) {
+        return resourceRules(resource)
+                .filter(rule -> !rule.together())
+                .map(ResourceAffinity::name)
+                .toList();
+    }
+
+    private Stream<ResourceAffinity> resourceRules(String resource) {
+        Set<String> group = together(resource);
+        return resourceAffinities.stream().filter(rule -> !Collections.disjoint(rule.resources(), group));
+    }
+
     /**
      * Parses the configuration files.
      *
@@ -195,15 +222,7 @@ public record GuestPlacement(
                                 section.name().equals("local") ? Set.of() : Set.copyOf(section.list("nodes"))));
             }
         }
-        Map<String, Set<String>> replicas = new HashMap<>();
-        for (SectionConfig.Section job : SectionConfig.parse(replication)) {
-            if (!job.flag("disable")) {
-                job.option("target")
-                        .ifPresent(target -> replicas.computeIfAbsent(
-                                        job.name().replaceFirst("-.*", ""), id -> new HashSet<>())
-                                .add(target));
-            }
-        }
+        List<SectionConfig.Section> jobs = SectionConfig.parse(replication);
         Map<String, Set<String>> mapped = new HashMap<>();
         mappings.lines()
                 .map(line -> line.split(" ", 2))
@@ -222,15 +241,20 @@ public record GuestPlacement(
             }
             if (rule.type().equals("node-affinity")) {
                 nodeAffinities.add(new NodeAffinity(
-                        named, nodes(rule), affinity.filter("negative"::equals).isPresent(), rule.flag("strict")));
+                        rule.name(),
+                        named,
+                        nodes(rule),
+                        affinity.filter("negative"::equals).isPresent(),
+                        rule.flag("strict")));
             } else if (rule.type().equals("resource-affinity")) {
                 resourceAffinities.add(new ResourceAffinity(
-                        named, affinity.filter("positive"::equals).isPresent()));
+                        rule.name(), named, affinity.filter("positive"::equals).isPresent()));
             }
         }
         return new GuestPlacement(
                 byName,
-                replicas,
+                targets(jobs.stream().filter(job -> !job.flag("disable")).toList()),
+                targets(jobs),
                 mapped,
                 managed.stream()
                         .filter(resource -> !resource.option("state").orElse("").matches("ignored|disabled"))
@@ -240,12 +264,25 @@ public record GuestPlacement(
                 resourceAffinities);
     }
 
+    /** Returns the targets of these replication jobs, by the guest's number. */
+    private static Map<String, Set<String>> targets(List<SectionConfig.Section> jobs) {
+        Map<String, Set<String>> targets = new HashMap<>();
+        for (SectionConfig.Section job : jobs) {
+            String guest = job.name().replaceFirst("-.*", "");
+            job.option("target")
+                    .ifPresent(target -> targets.computeIfAbsent(guest, id -> new HashSet<>())
+                            .add(target));
+        }
+        return targets;
+    }
+
     private static void groups(
             List<SectionConfig.Section> resources,
             List<SectionConfig.Section> groups,
             List<NodeAffinity> nodeAffinities) {
         for (SectionConfig.Section group : groups) {
             nodeAffinities.add(new NodeAffinity(
+                    group.name(),
                     resources.stream()
                             .filter(resource -> resource.option("group")
                                     .filter(group.name()::equals)

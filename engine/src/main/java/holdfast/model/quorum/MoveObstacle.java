@@ -1,5 +1,6 @@
 package holdfast.model.quorum;
 
+import holdfast.base.text.Plural;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -51,6 +52,27 @@ public sealed interface MoveObstacle {
         @Override
         public List<GuestNeed> lacking() {
             return List.of(need);
+        }
+    }
+
+    /** The guest could move, if these negative resource affinity rules did not exclude every other member. */
+    record KeptApart(List<String> rules) implements MoveObstacle {
+        public KeptApart {
+            rules = List.copyOf(rules);
+        }
+
+        @Override
+        public String text() {
+            return "the HA %s %s %s it apart from a guest on each member that could take it"
+                    .formatted(
+                            Plural.of(rules.size(), "rule", "rules"),
+                            String.join(", ", rules),
+                            Plural.of(rules.size(), "keeps", "keep"));
+        }
+
+        @Override
+        public List<GuestNeed> lacking() {
+            return List.of();
         }
     }
 

@@ -18,8 +18,6 @@ import java.util.function.Supplier;
 /** One attempt to place guests on the remaining members, HA's guests first, and then the largest. */
 final class Packing {
 
-    private static final GuestNeed RULES = GuestNeed.other("a placement that the HA rules allow");
-
     final Map<String, String> targets = new TreeMap<>();
 
     /** The guests that were not placed. */
@@ -105,7 +103,7 @@ final class Packing {
     private Optional<MoveObstacle> place(GuestConfig guest, MigrationFacts source) {
         Map<TargetMember, GuestNeed> lacking = new LinkedHashMap<>();
         members.forEach(member -> member.lack(guest, source)
-                .or(() -> rulesAllow(guest, member) ? Optional.empty() : Optional.of(RULES))
+                .or(() -> rulesAllow(guest, member) ? Optional.empty() : Optional.of(placementByRules(guest)))
                 .ifPresent(lack -> lacking.put(member, lack)));
         Optional<TargetMember> target = members.stream()
                 .filter(member -> !lacking.containsKey(member) && member.free >= guest.memory())
@@ -130,11 +128,17 @@ final class Packing {
                 .mapToInt(member -> placement.priority(member.name, guest.id()))
                 .max()
                 .orElse(0);
-        List<TargetMember> candidates = members.stream()
-                .filter(member -> placement.priority(member.name, guest.id()) == highest && rulesAllow(guest, member))
+        List<TargetMember> preferred = members.stream()
+                .filter(member -> placement.priority(member.name, guest.id()) == highest)
                 .toList();
+        List<TargetMember> candidates =
+                preferred.stream().filter(member -> rulesAllow(guest, member)).toList();
         if (candidates.isEmpty()) {
-            return Optional.of(new MoveObstacle.NoTarget(RULES));
+            boolean isOnlyKeptApart = preferred.stream().anyMatch(member -> rulesAllowWithoutSeparation(guest, member));
+            return Optional.of(
+                    isOnlyKeptApart
+                            ? new MoveObstacle.KeptApart(placement.separatingRules(guest.id()))
+                            : new MoveObstacle.NoTarget(placementByRules(guest)));
         }
         for (TargetMember member : candidates) {
             Optional<GuestNeed> need = member.lack(guest, source);
@@ -155,10 +159,19 @@ final class Packing {
         return Optional.empty();
     }
 
+    private GuestNeed placementByRules(GuestConfig guest) {
+        return GuestNeed.other("a placement that the HA rules allow (%s)"
+                .formatted(String.join(", ", placement.restrictingRules(guest.id()))));
+    }
+
     private boolean rulesAllow(GuestConfig guest, TargetMember member) {
+        return Collections.disjoint(member.guests, placement.apart(guest.id()))
+                && rulesAllowWithoutSeparation(guest, member);
+    }
+
+    private boolean rulesAllowWithoutSeparation(GuestConfig guest, TargetMember member) {
         Set<String> together = placement.together(guest.id());
         return placement.allows(member.name, guest.id())
-                && Collections.disjoint(member.guests, placement.apart(guest.id()))
                 && members.stream()
                         .allMatch(other -> other.name.equals(member.name)
                                 || together.size() == 1

@@ -1,5 +1,6 @@
 package holdfast.operation.maintenance;
 
+import holdfast.base.text.Shell;
 import holdfast.model.proxmox.StartupOrder;
 import holdfast.model.quorum.GuestNeed;
 import holdfast.model.quorum.MoveObstacle;
@@ -118,20 +119,35 @@ public record GuestMove(String guest, boolean managed, StartupOrder startup, Cou
         }
         boolean isVm = guest.startsWith("vm:");
         StringBuilder refusal = new StringBuilder("%s cannot move: %s; ".formatted(guest, obstacle.text()));
+        boolean needsStop = managed && isVm && request.unmovable() != MaintenanceRequest.Unmovable.STOP;
+        if (!needsStop && request.unmovable() != MaintenanceRequest.Unmovable.REFUSE) {
+            return Optional.empty();
+        }
+        if (obstacle instanceof MoveObstacle.KeptApart(var rules)) {
+            return Optional.of(refusal + suspension(rules));
+        }
         if (obstacle instanceof MoveObstacle.HaChoice) {
             refusal.append("prefer other members in an HA rule, ");
         }
         if (isVm && obstacle.lacks(GuestNeed.Kind.DISKS) && !request.localDisks()) {
             refusal.append("add --local-disks, ");
         }
-        if (managed && isVm && request.unmovable() != MaintenanceRequest.Unmovable.STOP) {
-            return Optional.of(
-                    refusal
-                            + "shut it down, or use --unmovable stop, because HA powers off a VM that does not shut down in time");
-        }
-        return request.unmovable() == MaintenanceRequest.Unmovable.REFUSE
-                ? Optional.of(refusal + "shut it down, or use --unmovable shutdown")
-                : Optional.empty();
+        return Optional.of(refusal
+                + (needsStop
+                        ? "shut it down, or use --unmovable stop, because HA powers off a VM that does not shut down in time"
+                        : "shut it down, or use --unmovable shutdown"));
+    }
+
+    /** holdfast edits no HA rule, because it cannot know whether the guests may share a member for one night. */
+    private static String suspension(List<String> rules) {
+        List<String> lines = new ArrayList<>(
+                List.of("if these guests may share a member during the maintenance, suspend that on any member:"));
+        rules.forEach(
+                rule -> lines.add("ha-manager rules set resource-affinity %s --disable 1".formatted(Shell.word(rule))));
+        lines.add("after the maintenance, restore it:");
+        rules.forEach(rule ->
+                lines.add("ha-manager rules set resource-affinity %s --delete disable".formatted(Shell.word(rule))));
+        return String.join("\n", lines);
     }
 
     /** Returns the entry of a journal. */

@@ -203,7 +203,7 @@ final class HeadroomTest {
                 without("vm:1", NFS, "vm:2", NFS, "vm:3", NFS, "vm:4", NFS, "vm:5", NFS, "vm:6", NFS, "vm:8", NFS);
         assertThat(obstacles(ruled))
                 .containsOnlyKeys("vm:1", "vm:3", "vm:6")
-                .containsValue("a placement that the HA rules allow");
+                .containsEntry("vm:6", "a placement that the HA rules allow (apart)");
         other("pve3", 8192);
         assertThat(without("vm:6", NFS).decision()).isEqualTo(Decision.GO);
     }
@@ -502,6 +502,44 @@ final class HeadroomTest {
 
         starts.put("pve3", lacksHookscript);
         assertThat(obstacle(without("vm:101", NFS), "vm:101").text()).contains("local:snippets/hook.sh");
+    }
+
+    @Test
+    void negativeAffinityIsNamedIfItIsTheOnlyObstacle() {
+        files.put("resources", "vm: 1\n\nvm: 2\n");
+        files.put("rules", "resource-affinity: k8s\n\taffinity negative\n\tresources vm:1,vm:2\n");
+        migrate(false, Map.of());
+        other("pve1", 8192, "vm:2", NFS);
+        assertThat(obstacle(without("vm:1", NFS), "vm:1")).isEqualTo(new MoveObstacle.KeptApart(List.of("k8s")));
+
+        files.merge("rules", "\nnode-affinity: home\n\tnodes pve2\n\tresources vm:1\n\tstrict 1\n", String::concat);
+        other("pve1", 8192, "vm:2", NFS);
+        assertThat(obstacle(without("vm:1", NFS), "vm:1").text()).contains("(home, k8s)");
+    }
+
+    @Test
+    void disabledReplicationJobStillRestrictsTheTarget() {
+        files.put("replication", "local: 1-0\n\ttarget pve3\n\tdisable 1\n");
+        other("pve1", 65536);
+        other("pve3", 8192);
+        migrate(true, Map.of("vm:1", disk("tank:vm-1-disk-0", 1, true)));
+
+        assertThat(without("vm:1", "scsi0: tank:vm-1-disk-0\n").targets()).containsEntry("vm:1", "pve3");
+    }
+
+    @Test
+    void containerWithGenericDeviceCanMove() {
+        other("pve1", 8192);
+
+        Headroom headroom = without(
+                "ct:1",
+                "dev0: /dev/net/tun\n",
+                "ct:2",
+                "dev0: mode=0666,path=/dev/fuse\n",
+                "ct:3",
+                "dev0: /dev/dri/card0\n");
+
+        assertThat(headroom.stranded()).containsOnlyKeys("ct:3");
     }
 
     private static MoveObstacle obstacle(Headroom headroom, String guest) {
