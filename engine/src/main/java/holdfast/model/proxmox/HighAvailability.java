@@ -29,6 +29,9 @@ public record HighAvailability(
         boolean disarmed,
         long timestamp) {
 
+    /** An LRM writes its status every ten seconds or more often. The rest allows for a difference between the clocks. */
+    private static final long STALE_AGENT_SECONDS = 120;
+
     /**
      * An HA resource.
      *
@@ -69,6 +72,17 @@ public record HighAvailability(
         nodes = Collections.unmodifiableMap(new TreeMap<>(nodes));
         services = List.copyOf(services);
         agents = Collections.unmodifiableMap(new TreeMap<>(agents));
+    }
+
+    /**
+     * Whether a member's LRM has been stopped or has never run. The CRM still counts such a member as online, and freezes
+     * a resource that it sends there (Manager.pm).
+     */
+    public boolean isAgentStopped(String node) {
+        Agent agent = agents.get(node);
+        return agent == null
+                || agent.mode().matches("restart|shutdown")
+                || timestamp - agent.timestamp() > STALE_AGENT_SECONDS;
     }
 
     /** The resources on one member. */

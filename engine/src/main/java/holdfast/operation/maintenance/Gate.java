@@ -73,6 +73,7 @@ record Gate(Operations operations, MaintenanceRequest request) {
         reasons.addAll(status.notUp());
         reasons.addAll(status.neededElsewhere());
         reasons.addAll(cluster.haActivity());
+        reasons.addAll(request.inPlace() ? List.of() : cluster.stoppedAgents(node.member()));
         return reasons.isEmpty() ? operations.obstacles(node) : reasons;
     }
 

@@ -2,10 +2,14 @@ package holdfast.operation.maintenance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.model.proxmox.HighAvailability;
+import holdfast.model.quorum.MoveObstacle;
 import holdfast.operation.maintenance.MaintenanceRequest.Reboot;
 import holdfast.operation.maintenance.MaintenanceRequest.Unmovable;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -120,5 +124,57 @@ class OthersAtWorkTest extends SimulatedRuns {
         run(state);
 
         assertThat(messages).anyMatch(message -> message.startsWith("migrate vm:101 to a3 instead of a2"));
+    }
+
+    @Test
+    void stoppedHaAgentRefusesOnlyTheMemberWhoseGuestsHaWouldMove() throws InterruptedException {
+        fleet.addGuest("vm:100", "a1", true);
+        fleet.nodes.get("a3").agentMode = "restart";
+
+        List<NodePlan> plans = plan(EVERYTHING);
+
+        assertThat(plans.getFirst().refusals())
+                .singleElement()
+                .asString()
+                .contains("HA agent on a3", "systemctl enable --now");
+        assertThat(plans.get(1).refusals()).isEmpty();
+        assertThat(plan(with(UPGRADE, Checkpoint.Key.IN_PLACE, "true"))
+                        .getFirst()
+                        .refusals())
+                .isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "active, 995, false",
+        "restart, 995, true",
+        "shutdown, 995, true",
+        "active, 700, true",
+        "active, 1300, false"
+    })
+    void frozenResourceNamesItsStoppedAgent(String mode, long written, boolean isStopped) {
+        HighAvailability ha = new HighAvailability(
+                Optional.of("a1"),
+                Map.of("a3", "online"),
+                List.of(new HighAvailability.Service("vm:100", "a3", "freeze")),
+                Map.of("a3", new HighAvailability.Agent(mode, "active", written)),
+                false,
+                1000);
+
+        String activity = new ClusterStatus(null, Map.of(), ha).haActivity().getFirst();
+
+        assertThat(activity.contains("pve-ha-lrm")).as(activity).isEqualTo(isStopped);
+    }
+
+    @Test
+    void negativeAffinityIsRefusedWithTheCommandsThatSuspendAndRestoreIt() throws InterruptedException {
+        SimulatedFleet.Guest guest = fleet.addGuest("vm:100", "a1", true);
+        guest.movable = false;
+        guest.obstacle = new MoveObstacle.KeptApart(List.of("k8s"));
+
+        assertThat(plan(plain()).getFirst().refusals())
+                .singleElement()
+                .asString()
+                .contains("resource-affinity k8s --disable 1", "resource-affinity k8s --delete disable");
     }
 }

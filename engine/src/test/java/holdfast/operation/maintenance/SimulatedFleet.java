@@ -65,6 +65,7 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
         boolean upgraded;
         List<String> bootMessages = List.of();
         boolean haMaintenance;
+        String agentMode = "active";
         boolean noout;
         boolean neverReturns;
         boolean isController;
@@ -453,6 +454,10 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
                 runningOn(member).forEach(guest -> running.put(guest.id, member));
                 flags.addAll(reach(member).noout ? List.of("noout " + osd(member)) : List.of());
             }
+            Map<String, HighAvailability.Agent> agents = new HashMap<>();
+            states.keySet()
+                    .forEach(member ->
+                            agents.put(member, new HighAvailability.Agent(nodes.get(member).agentMode, "active", 0)));
             List<HighAvailability.Service> services = guests.values().stream()
                     .filter(guest -> guest.managed && node.members().contains(guest.node))
                     .map(guest -> new HighAvailability.Service(
@@ -467,7 +472,7 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
                             downOsds(node.cluster()),
                             flags),
                     running,
-                    new HighAvailability(Optional.empty(), states, services, Map.of(), false, 0));
+                    new HighAvailability(Optional.empty(), states, services, agents, false, 0));
         });
     }
 
