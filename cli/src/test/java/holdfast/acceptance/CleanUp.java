@@ -95,7 +95,7 @@ public final class CleanUp {
         for (Node node : nodes) {
             if (!node.hasProgram("sudo")) {
                 // Unlike dpkg, apt-get can wait for the lock, which the daily apt timer may hold.
-                run(node, "SUDO_FORCE_REMOVE=yes apt-get -y -o DPkg::Lock::Timeout=60 purge sudo");
+                run(node, "! dpkg -s sudo || SUDO_FORCE_REMOVE=yes apt-get -y -o DPkg::Lock::Timeout=60 purge sudo");
             }
         }
         restore(nodes, "", "/etc/sudoers.d/holdfast-" + ADMINISTRATOR);
