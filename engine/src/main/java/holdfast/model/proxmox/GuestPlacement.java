@@ -149,6 +149,17 @@ public record GuestPlacement(
         return affinities(resource).mapToInt(rule -> rule.priority(node)).min().orElse(0);
     }
 
+    /** Returns those of the available members that the node affinity rules let HA choose for a resource. */
+    public List<String> choices(List<String> available, String resource) {
+        int highest = available.stream()
+                .mapToInt(node -> priority(node, resource))
+                .max()
+                .orElse(0);
+        return available.stream()
+                .filter(node -> priority(node, resource) == highest && allows(node, resource))
+                .toList();
+    }
+
     /** A resource inherits the rules of those that it must run with (pve-ha-manager, Rules.pm). */
     private Stream<NodeAffinity> affinities(String resource) {
         Set<String> group = together(resource);

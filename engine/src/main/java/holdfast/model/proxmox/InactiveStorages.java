@@ -32,11 +32,12 @@ public final class InactiveStorages {
         List<String> guests =
                 volumes.stream().map(StartObstacle::guest).distinct().toList();
         StartObstacle first = volumes.getFirst();
-        boolean isOnlyOneImage = volumes.size() == 1 && first.kind() == StartObstacle.Kind.IMAGE;
-        String repair = isOnlyOneImage
-                ? "on the node of that VM, " + first.repair()
-                : "make it available, and test that on %s: pvesm status --storage %s"
-                        .formatted(place.member(), Shell.word(place.storage()));
+        boolean hasOnlyImages = volumes.stream().allMatch(volume -> volume.kind() == StartObstacle.Kind.IMAGE);
+        String repair = "%smake the storage available, and test that on %s: pvesm status --storage %s"
+                .formatted(
+                        hasOnlyImages ? "eject its ISO images from these VMs, or " : "",
+                        place.member(),
+                        Shell.word(place.storage()));
         return "%s may not start on %s, where the storage %s could not be used (%s); %s"
                 .formatted(Plural.list(guests, MAX_GUESTS), place.member(), place.storage(), first.error(), repair);
     }

@@ -63,7 +63,7 @@ public sealed interface MoveObstacle {
 
         @Override
         public String text() {
-            return "the HA %s %s %s it apart from a guest on each member that could take it"
+            return "the HA %s %s %s it apart from a guest on each member that HA may choose"
                     .formatted(
                             Plural.of(rules.size(), "rule", "rules"),
                             String.join(", ", rules),

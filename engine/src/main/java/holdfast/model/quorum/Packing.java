@@ -133,18 +133,28 @@ final class Packing {
                 .toList();
         List<TargetMember> candidates =
                 preferred.stream().filter(member -> rulesAllow(guest, member)).toList();
+        boolean isKeptApart = candidates.isEmpty();
+        if (isKeptApart) {
+            // Disabling the rule helps only if these members can take the guest, so they are tested in the same way.
+            candidates = preferred.stream()
+                    .filter(member -> rulesAllowWithoutSeparation(guest, member))
+                    .toList();
+        }
         if (candidates.isEmpty()) {
-            boolean isOnlyKeptApart = preferred.stream().anyMatch(member -> rulesAllowWithoutSeparation(guest, member));
-            return Optional.of(
-                    isOnlyKeptApart
-                            ? new MoveObstacle.KeptApart(placement.separatingRules(guest.id()))
-                            : new MoveObstacle.NoTarget(placementByRules(guest)));
+            return Optional.of(new MoveObstacle.NoTarget(placementByRules(guest)));
         }
         for (TargetMember member : candidates) {
             Optional<GuestNeed> need = member.lack(guest, source);
             if (need.isPresent() || leastFree(member) < guest.memory()) {
-                return Optional.of(new MoveObstacle.HaChoice(member.name, need.orElse(GuestNeed.MEMORY)));
+                GuestNeed lacking = need.orElse(GuestNeed.MEMORY);
+                return Optional.of(
+                        isKeptApart
+                                ? new MoveObstacle.NoTarget(List.of(placementByRules(guest), lacking))
+                                : new MoveObstacle.HaChoice(member.name, lacking));
             }
+        }
+        if (isKeptApart) {
+            return Optional.of(new MoveObstacle.KeptApart(placement.separatingRules(guest.id())));
         }
         OlderScheduler chosen =
                 older(Collections.min(candidates, Comparator.comparingLong(member -> older(member).guests)));

@@ -1,10 +1,12 @@
 package holdfast.operation.maintenance;
 
+import holdfast.model.proxmox.GuestPlacement;
 import holdfast.model.proxmox.HighAvailability;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * The current state of a node's cluster.
@@ -38,18 +40,31 @@ public record ClusterStatus(CephRecovery ceph, Map<String, String> running, High
         return activity;
     }
 
-    /** Describes the members on which HA would freeze a guest that leaves this member. */
-    List<String> stoppedAgents(String member) {
-        boolean hasHaGuests =
-                ha.on(member).stream().anyMatch(service -> service.state().equals("started"));
-        List<String> stopped = new ArrayList<>();
-        ha.nodes().forEach((other, state) -> {
-            if (hasHaGuests && state.equals("online") && ha.isAgentStopped(other)) {
-                stopped.add(
-                        "the HA agent on %s is stopped, so a guest that HA moves there would be unprotected and could not return; %s"
-                                .formatted(other, START_AGENT));
+    boolean hasStoppedAgent() {
+        return online().stream().anyMatch(ha::isAgentStopped);
+    }
+
+    /** Describes the members that HA may choose for a guest of this member, and on which that guest would freeze. */
+    List<String> stoppedAgents(String member, GuestPlacement placement) {
+        List<String> others =
+                online().stream().filter(other -> !other.equals(member)).toList();
+        Set<String> needed = new TreeSet<>();
+        for (HighAvailability.Service service : ha.on(member)) {
+            if (service.state().equals("started")) {
+                needed.addAll(placement.choices(others, service.id()));
             }
-        });
-        return stopped;
+        }
+        return needed.stream()
+                .filter(ha::isAgentStopped)
+                .map(other ->
+                        "the HA agent on %s is stopped, so a guest that HA moves there would be unprotected and could not return; %s"
+                                .formatted(other, START_AGENT))
+                .toList();
+    }
+
+    private List<String> online() {
+        return ha.nodes().keySet().stream()
+                .filter(member -> "online".equals(ha.nodes().get(member)))
+                .toList();
     }
 }

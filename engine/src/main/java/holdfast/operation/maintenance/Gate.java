@@ -73,7 +73,9 @@ record Gate(Operations operations, MaintenanceRequest request) {
         reasons.addAll(status.notUp());
         reasons.addAll(status.neededElsewhere());
         reasons.addAll(cluster.haActivity());
-        reasons.addAll(request.inPlace() ? List.of() : cluster.stoppedAgents(node.member()));
+        if (!request.inPlace() && cluster.hasStoppedAgent()) {
+            reasons.addAll(cluster.stoppedAgents(node.member(), operations.placement(node.name())));
+        }
         return reasons.isEmpty() ? operations.obstacles(node) : reasons;
     }
 

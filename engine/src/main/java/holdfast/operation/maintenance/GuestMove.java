@@ -123,8 +123,11 @@ public record GuestMove(String guest, boolean managed, StartupOrder startup, Cou
         if (!needsStop && request.unmovable() != MaintenanceRequest.Unmovable.REFUSE) {
             return Optional.empty();
         }
+        String shutdown = needsStop
+                ? "shut it down, or use --unmovable stop, because HA powers off a VM that does not shut down in time"
+                : "shut it down, or use --unmovable shutdown";
         if (obstacle instanceof MoveObstacle.KeptApart(var rules)) {
-            return Optional.of(refusal + suspension(rules));
+            return Optional.of(refusal + suspension(rules) + "\notherwise, " + shutdown);
         }
         if (obstacle instanceof MoveObstacle.HaChoice) {
             refusal.append("prefer other members in an HA rule, ");
@@ -132,19 +135,16 @@ public record GuestMove(String guest, boolean managed, StartupOrder startup, Cou
         if (isVm && obstacle.lacks(GuestNeed.Kind.DISKS) && !request.localDisks()) {
             refusal.append("add --local-disks, ");
         }
-        return Optional.of(refusal
-                + (needsStop
-                        ? "shut it down, or use --unmovable stop, because HA powers off a VM that does not shut down in time"
-                        : "shut it down, or use --unmovable shutdown"));
+        return Optional.of(refusal + shutdown);
     }
 
     /** holdfast edits no HA rule, because it cannot know whether the guests may share a member for one night. */
     private static String suspension(List<String> rules) {
         List<String> lines = new ArrayList<>(
-                List.of("if these guests may share a member during the maintenance, suspend that on any member:"));
+                List.of("if these guests may share a member during the maintenance, disable the rule:"));
         rules.forEach(
                 rule -> lines.add("ha-manager rules set resource-affinity %s --disable 1".formatted(Shell.word(rule))));
-        lines.add("after the maintenance, restore it:");
+        lines.add("after the maintenance, enable the rule again:");
         rules.forEach(rule ->
                 lines.add("ha-manager rules set resource-affinity %s --delete disable".formatted(Shell.word(rule))));
         return String.join("\n", lines);

@@ -1,5 +1,6 @@
 package holdfast.operation.maintenance;
 
+import holdfast.model.proxmox.GuestPlacement;
 import holdfast.model.proxmox.GuestStarts;
 import holdfast.model.proxmox.HighAvailability;
 import holdfast.remote.node.NodeException;
@@ -54,6 +55,9 @@ public interface Operations {
 
     /** Whether HA moves guests by itself to balance the load. */
     boolean balancesLoad(String node) throws NodeException;
+
+    /** Returns the cluster's storages and HA rules. */
+    GuestPlacement placement(String node) throws NodeException;
 
     /** Describes the running tasks of a Proxmox Backup Server on the node. */
     List<String> backupServerTasks(String node) throws NodeException;

@@ -12,8 +12,10 @@ import holdfast.base.text.Shell;
 import holdfast.inventory.Assignment;
 import holdfast.model.proxmox.ClusterFiles;
 import holdfast.model.proxmox.Guest;
+import holdfast.model.proxmox.GuestPlacement;
 import holdfast.model.proxmox.GuestStarts;
 import holdfast.model.proxmox.HighAvailability;
+import holdfast.model.proxmox.MemberLoad;
 import holdfast.model.record.NodeRecord;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Phase;
@@ -192,6 +194,12 @@ public final class SshOperations implements Operations {
     @Override
     public boolean balancesLoad(String node) throws NodeException {
         return isBalancing(clusters.read(node, SCHEDULING));
+    }
+
+    @Override
+    public GuestPlacement placement(String node) throws NodeException {
+        return ClusterQueries.known(
+                node, clusters.read(node, MemberLoad.WITH_MIGRATION).placement());
     }
 
     /** The basic scheduler does not balance (pve-ha-manager, Manager.pm). */

@@ -511,6 +511,9 @@ final class HeadroomTest {
         migrate(false, Map.of());
         other("pve1", 8192, "vm:2", NFS);
         assertThat(obstacle(without("vm:1", NFS), "vm:1")).isEqualTo(new MoveObstacle.KeptApart(List.of("k8s")));
+        assertThat(obstacle(without("vm:1", "net0: virtio=x,bridge=vmbr9\n" + NFS), "vm:1")
+                        .text())
+                .contains("k8s", "vmbr9");
 
         files.merge("rules", "\nnode-affinity: home\n\tnodes pve2\n\tresources vm:1\n\tstrict 1\n", String::concat);
         other("pve1", 8192, "vm:2", NFS);

@@ -97,7 +97,7 @@ final class GuestStartTest extends SimulatedRuns {
         assertThat(plan(EVERYTHING).getFirst().remarks().get(Remark.WARNINGS))
                 .singleElement()
                 .asString()
-                .contains("storage nas", "qm set 100 --ide2 none,media=cdrom");
+                .contains("eject its ISO images", "pvesm status --storage nas");
     }
 
     @Test

@@ -2,6 +2,7 @@ package holdfast.operation.maintenance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.model.proxmox.GuestPlacement;
 import holdfast.model.proxmox.HighAvailability;
 import holdfast.model.quorum.MoveObstacle;
 import holdfast.operation.maintenance.MaintenanceRequest.Reboot;
@@ -10,6 +11,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -176,5 +178,15 @@ class OthersAtWorkTest extends SimulatedRuns {
                 .singleElement()
                 .asString()
                 .contains("resource-affinity k8s --disable 1", "resource-affinity k8s --delete disable");
+    }
+
+    @Test
+    void stoppedHaAgentIsHarmlessOnMemberThatHaWouldNotChoose() throws InterruptedException {
+        fleet.addGuest("vm:100", "a1", true);
+        fleet.nodes.get("a3").agentMode = "restart";
+        fleet.nodeAffinities.add(
+                new GuestPlacement.NodeAffinity("compute", Set.of("vm:100"), Map.of("a1", 0, "a2", 0), false, false));
+
+        assertThat(plan(EVERYTHING).getFirst().refusals()).isEmpty();
     }
 }

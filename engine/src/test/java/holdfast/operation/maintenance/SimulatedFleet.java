@@ -1,6 +1,7 @@
 package holdfast.operation.maintenance;
 
 import holdfast.audit.result.FaultEntry;
+import holdfast.model.proxmox.GuestPlacement;
 import holdfast.model.proxmox.GuestStarts;
 import holdfast.model.proxmox.HighAvailability;
 import holdfast.model.proxmox.StartObstacle;
@@ -174,6 +175,7 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
     int operations;
     boolean inPlace;
     boolean balancesLoad;
+    final List<GuestPlacement.NodeAffinity> nodeAffinities = new ArrayList<>();
     boolean cephIsInactive;
     boolean isDiskFull;
     boolean cephHasQuorum = true;
@@ -423,6 +425,11 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
     @Override
     public Set<String> networkPackages(String node) throws NodeException {
         return operation(() -> reach(node).networkPackages);
+    }
+
+    @Override
+    public GuestPlacement placement(String node) {
+        return new GuestPlacement(Map.of(), Map.of(), Map.of(), Map.of(), Set.of(), nodeAffinities, List.of());
     }
 
     @Override
