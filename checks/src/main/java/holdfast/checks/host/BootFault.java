@@ -1,8 +1,8 @@
 package holdfast.checks.host;
 
+import holdfast.audit.check.BootFaultKind;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Severity;
-import holdfast.audit.result.BootFaultKind;
 import holdfast.remote.remedy.Remedy;
 
 /**

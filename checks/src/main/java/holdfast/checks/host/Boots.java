@@ -5,15 +5,15 @@ import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
 import static holdfast.remote.remedy.Remedy.refused;
 
+import holdfast.audit.check.BootFaultKind;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
+import holdfast.audit.check.FaultEntry;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.FaultMessage;
 import holdfast.audit.check.Faults;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
-import holdfast.audit.result.BootFaultKind;
-import holdfast.audit.result.FaultEntry;
 import holdfast.base.text.Clean;
 import holdfast.checks.host.Startup.Loader;
 import holdfast.model.policy.Policy;

@@ -2,10 +2,10 @@ package holdfast.checks.host;
 
 import static holdfast.remote.remedy.Remedy.refused;
 
+import holdfast.audit.check.BootFaultKind;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.FaultMessage;
 import holdfast.audit.check.Severity;
-import holdfast.audit.result.BootFaultKind;
 import holdfast.base.text.Clean;
 import holdfast.base.text.PackageVersion;
 import holdfast.base.text.Shell;

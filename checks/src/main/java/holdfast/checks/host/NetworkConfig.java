@@ -2,9 +2,9 @@ package holdfast.checks.host;
 
 import static holdfast.remote.remedy.Remedy.refused;
 
+import holdfast.audit.check.BootFaultKind;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Severity;
-import holdfast.audit.result.BootFaultKind;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
 import holdfast.checks.host.HostSetup.NodeName;

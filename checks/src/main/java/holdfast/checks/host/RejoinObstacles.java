@@ -1,7 +1,7 @@
 package holdfast.checks.host;
 
+import holdfast.audit.check.BootFaultKind;
 import holdfast.audit.check.Severity;
-import holdfast.audit.result.BootFaultKind;
 import holdfast.model.quorum.HostObstacles;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.remedy.Advice;

@@ -2,8 +2,8 @@ package holdfast.checks.host;
 
 import static holdfast.remote.remedy.Remedy.refused;
 
+import holdfast.audit.check.BootFaultKind;
 import holdfast.audit.check.Severity;
-import holdfast.audit.result.BootFaultKind;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;

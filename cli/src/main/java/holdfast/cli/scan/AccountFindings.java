@@ -1,6 +1,6 @@
 package holdfast.cli.scan;
 
-import holdfast.audit.result.FaultEntry;
+import holdfast.audit.check.FaultEntry;
 import holdfast.audit.result.Finding;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;

@@ -2,11 +2,11 @@ package holdfast.cli.scan;
 
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckRegistry;
+import holdfast.audit.check.FaultEntry;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.Verdict;
 import holdfast.audit.result.DataGap;
-import holdfast.audit.result.FaultEntry;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.Headlines;
 import holdfast.audit.result.MessageParts;

@@ -1,5 +1,6 @@
 package holdfast.audit.result;
 
+import holdfast.audit.check.FaultEntry;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;

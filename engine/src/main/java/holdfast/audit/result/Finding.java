@@ -1,6 +1,7 @@
 package holdfast.audit.result;
 
 import holdfast.audit.check.AdviceReader;
+import holdfast.audit.check.FaultEntry;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.SkipReason;
 import holdfast.model.policy.Waiver;

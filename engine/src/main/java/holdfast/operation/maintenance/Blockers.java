@@ -1,6 +1,6 @@
 package holdfast.operation.maintenance;
 
-import holdfast.audit.result.FaultEntry;
+import holdfast.audit.check.FaultEntry;
 import holdfast.base.text.Shell;
 import holdfast.model.proxmox.HighAvailability;
 import holdfast.model.proxmox.MemberLogins;

@@ -1,6 +1,6 @@
 package holdfast.operation.maintenance;
 
-import holdfast.audit.result.FaultEntry;
+import holdfast.audit.check.FaultEntry;
 import holdfast.base.text.Digests;
 import holdfast.base.text.Plural;
 import holdfast.model.proxmox.CephStatus;

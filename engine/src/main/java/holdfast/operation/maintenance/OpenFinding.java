@@ -1,9 +1,9 @@
 package holdfast.operation.maintenance;
 
+import holdfast.audit.check.BootFaultKind;
+import holdfast.audit.check.FaultEntry;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.SkipReason;
-import holdfast.audit.result.BootFaultKind;
-import holdfast.audit.result.FaultEntry;
 import holdfast.audit.result.Finding;
 import holdfast.model.quorum.Rejoin;
 import java.util.List;

@@ -2,6 +2,7 @@ package holdfast.audit.result;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.audit.check.FaultEntry;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -1,6 +1,6 @@
 package holdfast.operation.maintenance;
 
-import holdfast.audit.result.FaultEntry;
+import holdfast.audit.check.FaultEntry;
 import holdfast.model.proxmox.GuestPlacement;
 import holdfast.model.proxmox.GuestStarts;
 import holdfast.model.proxmox.HighAvailability;

@@ -1,7 +1,5 @@
-package holdfast.audit.result;
+package holdfast.audit.check;
 
-import holdfast.audit.check.FaultId;
-import holdfast.audit.check.Verdict;
 import java.util.List;
 import java.util.Optional;
 
@@ -25,7 +23,7 @@ public record FaultEntry(String key, Optional<String> value) {
                 .toList();
     }
 
-    /** Reads a subject. Its value can be more readable than that of the fingerprint; see {@link Subjects}. */
+    /** Reads a subject. Its value can be more readable than that of the fingerprint; see {@code Subjects}. */
     public static FaultEntry ofSubject(String subject) {
         return split(subject, " ");
     }

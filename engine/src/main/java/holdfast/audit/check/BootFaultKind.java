@@ -1,6 +1,5 @@
-package holdfast.audit.result;
+package holdfast.audit.check;
 
-import holdfast.audit.check.FaultId;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
