@@ -9,7 +9,7 @@ my ($storages, %inactive, %image_error, $has_environment, %listed, %machine_type
 sub need {
     my ($start, $kind, $key, $subject, $test) = @_;
     my $doubt;
-    local $start->{lacks_storage};
+    local $start->{lacks_storage} = 0;
     my $is_met = eval { $doubt = $test->(); 1 };
     return if $is_met && !$doubt;
     my ($error) = ($doubt || $@) =~ /(.*)/;
