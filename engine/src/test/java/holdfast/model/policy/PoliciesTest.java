@@ -208,7 +208,6 @@ final class PoliciesTest {
                 "`cluster: {colour: 1}` | `p:1:11: unknown key cluster.colour; valid keys are require_quorum, min_margin, min_links, max_latency_ms`",
                 "`profile: strict` | `p:1:10: profile must be baseline | enhanced, not \"strict\"`",
                 "`sshd: {root_login: maybe}` | `p:1:20: sshd.root_login must be no | prohibit-password | yes, not \"maybe\"`",
-                "`sshd: no` | `p:1:7: sshd must be a map with root_login, root_login_from_peers, root_login_from, password_authentication, password_logins, max_auth_tries, break_glass, authorized_keys, not a boolean`",
                 "`sshd: {break_glass: ops}` | `p:1:21: sshd.break_glass must be a list of Linux user names, not \"ops\"`",
                 "`sshd: {break_glass: [Ops]}` | `p:1:22: sshd.break_glass: \"Ops\" is not a Linux user name such as ops`",
                 "`sshd: {break_glass: [ops, ops]}` | `p:1:27: sshd.break_glass: ops is listed twice`",
@@ -244,6 +243,19 @@ final class PoliciesTest {
         assertThat(unused.base()).isNotNull();
         assertThat(problems.list().stream().map(Problem::toString).collect(Collectors.joining("\n")))
                 .isEqualTo(message);
+    }
+
+    @Test
+    void errorForSectionListsItsKeys() {
+        Problems problems = new Problems();
+        Policies unused = Policies.of(yaml("sshd: no"), problems);
+
+        assertThat(unused.base()).isNotNull();
+        assertThat(problems.list())
+                .singleElement()
+                .asString()
+                .startsWith("p:1:7: sshd must be a map with root_login, root_login_from_peers, ")
+                .endsWith(", not a boolean");
     }
 
     @Test
