@@ -4,7 +4,7 @@ import holdfast.base.problem.ProblemsException;
 import holdfast.cli.console.Commands;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.options.InventoryOptions;
+import holdfast.cli.options.InventoryLoader;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
 import java.util.ArrayList;
@@ -20,7 +20,7 @@ import picocli.CommandLine.Mixin;
 final class CompletionNames {
 
     @Mixin
-    private InventoryOptions inventory;
+    private InventoryLoader inventory;
 
     /**
      * Returns the names with their descriptions.

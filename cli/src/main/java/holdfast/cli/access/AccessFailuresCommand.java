@@ -8,12 +8,12 @@ import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
+import holdfast.cli.options.Connections;
 import holdfast.cli.options.DurationConverter;
 import holdfast.cli.options.ForksOption;
 import holdfast.cli.options.FormatOption;
-import holdfast.cli.options.InventoryOptions;
+import holdfast.cli.options.InventoryLoader;
 import holdfast.cli.options.ScreenOptions;
-import holdfast.cli.options.SshOptionGroup;
 import holdfast.inventory.Host;
 import holdfast.model.access.FailedLogins;
 import holdfast.model.access.FailedLogins.Breach;
@@ -68,7 +68,7 @@ public final class AccessFailuresCommand implements Callable<Integer> {
     private Duration since = Duration.ofHours(24);
 
     @Mixin
-    private InventoryOptions inventory;
+    private InventoryLoader inventory;
 
     @Mixin
     private ForksOption forks = new ForksOption();
@@ -80,7 +80,7 @@ public final class AccessFailuresCommand implements Callable<Integer> {
     private ScreenOptions view = new ScreenOptions();
 
     @Mixin
-    private SshOptionGroup ssh;
+    private Connections ssh;
 
     private final Environment environment;
     private final Terminal terminal;
@@ -96,7 +96,7 @@ public final class AccessFailuresCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         Terminal screen = view.on(terminal);
-        ssh.validate();
+        ssh.options.validate();
         Notices notices = new Notices(environment, view.quiet);
         List<Host> hosts = inventory.selectMembers(notices);
         int hours = (int) Math.max(1, (since.toMinutes() + 59) / 60);

@@ -4,10 +4,10 @@ import holdfast.audit.poll.AccessPoll;
 import holdfast.audit.poll.AccessRun;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
+import holdfast.cli.options.Connections;
 import holdfast.cli.options.ForksOption;
-import holdfast.cli.options.InventoryOptions;
+import holdfast.cli.options.InventoryLoader;
 import holdfast.cli.options.ScreenOptions;
-import holdfast.cli.options.SshOptionGroup;
 import holdfast.inventory.Host;
 import java.time.Duration;
 import java.time.Instant;
@@ -18,7 +18,7 @@ import picocli.CommandLine.Mixin;
 public final class AccessOptions {
 
     @Mixin
-    public InventoryOptions inventory;
+    public InventoryLoader inventory;
 
     @Mixin
     public ForksOption forks = new ForksOption();
@@ -27,7 +27,7 @@ public final class AccessOptions {
     public ScreenOptions screen = new ScreenOptions();
 
     @Mixin
-    public SshOptionGroup ssh;
+    public Connections ssh;
 
     private final Environment environment;
 
@@ -40,7 +40,7 @@ public final class AccessOptions {
      * connecting.
      */
     public List<Host> hosts() {
-        ssh.validate();
+        ssh.options.validate();
         return inventory.selectMembers(new Notices(environment, screen.quiet));
     }
 

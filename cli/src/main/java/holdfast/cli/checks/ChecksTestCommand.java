@@ -23,9 +23,9 @@ import holdfast.cli.console.Notices;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.CheckFiles;
 import holdfast.cli.options.CheckSources;
+import holdfast.cli.options.Connections;
 import holdfast.cli.options.ForksOption;
-import holdfast.cli.options.InventoryOptions;
-import holdfast.cli.options.SshOptionGroup;
+import holdfast.cli.options.InventoryLoader;
 import holdfast.cli.scan.HostArguments;
 import holdfast.cli.settings.Settings;
 import holdfast.inventory.Host;
@@ -77,10 +77,10 @@ final class ChecksTestCommand implements Callable<Integer> {
     private List<String> on = new ArrayList<>();
 
     @Mixin
-    private InventoryOptions inventory;
+    private InventoryLoader inventory;
 
     @Mixin
-    private SshOptionGroup ssh;
+    private Connections ssh;
 
     @Mixin
     private ForksOption forks = new ForksOption();
@@ -120,7 +120,7 @@ final class ChecksTestCommand implements Callable<Integer> {
         if (on.isEmpty()) {
             return runCases(checks);
         }
-        ssh.validate();
+        ssh.options.validate();
         List<Host> hosts = inventory.select(HostArguments.of("--on", on).load(inventory, builtIn));
         CheckSources.validate(checks, hosts);
         int cases = runCases(checks);

@@ -9,11 +9,11 @@ import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
+import holdfast.cli.options.Connections;
 import holdfast.cli.options.ForksOption;
 import holdfast.cli.options.FormatOption;
-import holdfast.cli.options.InventoryOptions;
+import holdfast.cli.options.InventoryLoader;
 import holdfast.cli.options.ScreenOptions;
-import holdfast.cli.options.SshOptionGroup;
 import holdfast.inventory.Host;
 import holdfast.model.netfilter.Transport;
 import holdfast.output.report.FirewallReport;
@@ -56,7 +56,7 @@ public final class FirewallCanCommand implements Callable<Integer> {
     private String port = "";
 
     @Mixin
-    private InventoryOptions inventory;
+    private InventoryLoader inventory;
 
     @Mixin
     private ForksOption forks = new ForksOption();
@@ -68,7 +68,7 @@ public final class FirewallCanCommand implements Callable<Integer> {
     private ScreenOptions view = new ScreenOptions();
 
     @Mixin
-    private SshOptionGroup ssh;
+    private Connections ssh;
 
     private final Environment environment;
     private final Terminal terminal;
@@ -82,7 +82,7 @@ public final class FirewallCanCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         Terminal screen = view.on(terminal);
         FirewallPoll.FirewallQuery query = query();
-        ssh.validate();
+        ssh.options.validate();
         Notices notices = new Notices(environment, view.quiet);
         List<Host> hosts = inventory.selectMembers(notices);
         List<FirewallPoll.FirewallResult> results = ssh.on(

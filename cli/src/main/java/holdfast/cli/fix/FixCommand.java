@@ -19,11 +19,12 @@ import holdfast.cli.operation.FleetContext;
 import holdfast.cli.operation.JournaledRun;
 import holdfast.cli.options.CheckSelection;
 import holdfast.cli.options.CheckSources;
-import holdfast.cli.options.InventoryOptions;
+import holdfast.cli.options.Connections;
+import holdfast.cli.options.FailedRuns;
+import holdfast.cli.options.InventoryLoader;
 import holdfast.cli.options.ReportFile;
 import holdfast.cli.options.RunIdentity;
 import holdfast.cli.options.RunOptions;
-import holdfast.cli.options.SshOptionGroup;
 import holdfast.cli.options.StoreOptions;
 import holdfast.cli.options.TemplatesOption;
 import holdfast.cli.scan.HostArguments;
@@ -83,7 +84,7 @@ public final class FixCommand implements Callable<Integer> {
     private HostArguments named = new HostArguments("fix");
 
     @Mixin
-    private InventoryOptions inventory;
+    private InventoryLoader inventory;
 
     @Mixin
     private CheckSelection selection = new CheckSelection();
@@ -92,7 +93,7 @@ public final class FixCommand implements Callable<Integer> {
     private CheckSources sources;
 
     @Mixin
-    private SshOptionGroup ssh;
+    private Connections ssh;
 
     @Mixin
     private FixOptions fixing = new FixOptions();
@@ -158,7 +159,7 @@ public final class FixCommand implements Callable<Integer> {
             throw new UsageError("--resume uses the hosts of its run; omit HOST, or select some of them with -l");
         }
         recorded = resume == null ? RecordedOptions.NONE : resume(resume);
-        ssh.validate();
+        ssh.options.validate();
 
         // Read the files that they name.
         Notices notices = new Notices(environment, options.screen.quiet);
@@ -171,16 +172,17 @@ public final class FixCommand implements Callable<Integer> {
                 .map(file -> SavedPlan.read(
                         file,
                         hosts.stream().map(Host::name).toList(),
-                        host -> inventory.limit != null && loaded.host(host).isPresent()));
+                        host -> inventory.options.limit != null
+                                && loaded.host(host).isPresent()));
         CheckRegistry registry = selection.withFrameworks(available, hosts, sources);
-        List<Check<?>> checks = sources.select(selection, registry, inventory.sources, notices);
+        List<Check<?>> checks = sources.select(selection, registry, inventory.options.sources, notices);
         List<String> quorumOverrides = fixing.overrides(screen);
         Templates templates = customTemplates.load();
         Consumer<String> notes = notices.once(options.verbose());
         // Always show which inventory and policy a changing command uses.
         inventory.chosen().forEach(notices);
         loaded.notices(hosts).forEach(notes);
-        sources.ignored(inventory.sources).forEach(notes);
+        sources.ignored(inventory.options.sources).forEach(notes);
         sources.validate(hosts, notices);
 
         // Run the workflow.
@@ -239,10 +241,10 @@ public final class FixCommand implements Callable<Integer> {
                         request.templates())
                 .remembering(archive.past(/* deep= */ true)
                         .approvedIn(RunIdentity.series(options.seriesName(), inventory, selection)))
-                .against(request.inventory(), inventory.sources)
+                .against(request.inventory(), inventory.options.sources)
                 .forFix();
-        InventoryEditor editor =
-                new InventoryEditor(request.inventory(), fleet.hostNames(), inventory::load, ssh.personalUser());
+        InventoryEditor editor = new InventoryEditor(
+                request.inventory(), fleet.hostNames(), inventory::load, ssh.options.personalUser());
         ChangeReport report = new ChangeReport(run, options, fixing, registry);
         report.select(named);
         FixConsole console = new FixConsole(
@@ -260,7 +262,7 @@ public final class FixCommand implements Callable<Integer> {
                 .filter(host -> !selected.contains(host.name())
                         && !host.access().foreign()
                         && host.unusable().isEmpty())
-                .map(host -> host.assignment(ssh.login()))
+                .map(host -> host.assignment(ssh.options.login()))
                 .toList();
     }
 
@@ -288,14 +290,14 @@ public final class FixCommand implements Callable<Integer> {
                                                 .map(Shell::word)
                                                 .collect(Collectors.joining(" "))));
             }
-            List<String> left = InventoryOptions.remainingNodes(run);
+            List<String> left = FailedRuns.remainingNodes(run);
             if (left.isEmpty()) {
                 throw new UsageError("--resume: run %s is already complete".formatted(run.id()));
             }
             RecordedOptions recordedOptions = RecordedOptions.restore(run.started(), Journal.RESUME, this, inventory);
             RecordedOptions.restoreTyped(run.started(), fixing, options.forks);
-            if (inventory.limit == null) {
-                inventory.limit = String.join(",", left);
+            if (inventory.options.limit == null) {
+                inventory.options.limit = String.join(",", left);
             }
             selection.unlessGiven(run.started().checks());
             return recordedOptions;

@@ -18,7 +18,7 @@ import holdfast.cli.operation.Confirmation;
 import holdfast.cli.operation.FleetContext;
 import holdfast.cli.operation.JournaledRun;
 import holdfast.cli.options.CheckSelection;
-import holdfast.cli.options.InventoryOptions;
+import holdfast.cli.options.InventoryLoader;
 import holdfast.cli.options.ReportFile;
 import holdfast.cli.options.RunIdentity;
 import holdfast.cli.options.RunOptions;
@@ -104,7 +104,7 @@ record FixConsole(
     @Override
     public Shown promptAndApply(FixWorkflow.Planned planned) throws InterruptedException {
         FleetContext fleet = run.fleet();
-        InventoryOptions inventory = fleet.inventory();
+        InventoryLoader inventory = fleet.inventory();
         Scan.Result before = planned.before();
         Plan plan = planned.plan();
         PolicyDifferences differences = planned.differences();
@@ -115,7 +115,7 @@ record FixConsole(
         report.place(entries);
         report.name(unchanged);
         Inventory shared = inventory.withoutExtraVars(request.inventory());
-        AnsibleConfig config = inventory.ansible.ofAnsible();
+        AnsibleConfig config = inventory.options.ansible.ofAnsible();
         Function<List<TargetPlan>, AnsibleAdvice> ansible =
                 targets -> new AnsibleAdvice(targets, before, shared, config);
         AnsibleAdvice forAnsible = ansible.apply(plan.changing());

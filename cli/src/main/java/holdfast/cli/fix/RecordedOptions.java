@@ -4,7 +4,7 @@ import holdfast.cli.arguments.JournalOptions;
 import holdfast.cli.arguments.Repeated.Journal;
 import holdfast.cli.console.Commands;
 import holdfast.cli.console.Environment;
-import holdfast.cli.options.InventoryOptions;
+import holdfast.cli.options.InventoryLoader;
 import holdfast.cli.token.TokenCommand;
 import holdfast.inventory.Assignment;
 import holdfast.operation.journal.Entry;
@@ -32,8 +32,7 @@ public record RecordedOptions(Path directory) {
      * Sets the inventory and those options of a command that its own command line leaves open. If the recorded options
      * can no longer be parsed, none are used.
      */
-    public static RecordedOptions restore(
-            Entry.Started run, Journal scope, Object command, InventoryOptions inventory) {
+    public static RecordedOptions restore(Entry.Started run, Journal scope, Object command, InventoryLoader inventory) {
         // fix accepts every option that a journal records. Older versions recorded only the typed arguments.
         Optional<CommandSpec> recorded = parse(run.options()
                 .map(options ->
@@ -51,11 +50,11 @@ public record RecordedOptions(Path directory) {
                     .setValue(recorded.get().findOption("--ansible-config").getValue() == null);
             JournalOptions.restore(recorded.get().userObject(), scope, directory, command);
         }
-        if (!inventory.sources.isEmpty()) {
+        if (!inventory.options.sources.isEmpty()) {
             // The paths in another inventory are relative to the current directory.
             return NONE;
         }
-        inventory.sources = run.inventory();
+        inventory.options.sources = run.inventory();
         return new RecordedOptions(directory);
     }
 

@@ -21,11 +21,11 @@ import holdfast.cli.history.RunLookup;
 import holdfast.cli.operation.FleetContext;
 import holdfast.cli.operation.JournaledRun;
 import holdfast.cli.options.CheckSelection;
-import holdfast.cli.options.InventoryOptions;
+import holdfast.cli.options.Connections;
+import holdfast.cli.options.InventoryLoader;
 import holdfast.cli.options.ReportFile;
 import holdfast.cli.options.RunIdentity;
 import holdfast.cli.options.RunOptions;
-import holdfast.cli.options.SshOptionGroup;
 import holdfast.cli.options.StoreOptions;
 import holdfast.inventory.Assignment;
 import holdfast.inventory.Host;
@@ -101,10 +101,10 @@ public final class UndoCommand implements Callable<Integer> {
     private boolean fromNodes;
 
     @Mixin
-    private InventoryOptions inventory;
+    private InventoryLoader inventory;
 
     @Mixin
-    private SshOptionGroup ssh;
+    private Connections ssh;
 
     @Mixin
     private FixOptions fixing = new FixOptions();
@@ -143,7 +143,7 @@ public final class UndoCommand implements Callable<Integer> {
         RecordedOptions recordedOptions = recorded.map(
                         run -> RecordedOptions.restore(run.started(), Journal.UNDO, this, inventory))
                 .orElse(RecordedOptions.NONE);
-        ssh.validate();
+        ssh.options.validate();
         Inventory loaded = inventory.load();
         List<Host> hosts = inventory.select(loaded);
         List<String> quorumOverrides = fixing.overrides(screen);
@@ -189,7 +189,7 @@ public final class UndoCommand implements Callable<Integer> {
         String undone = in.recorded().map(RecordedRun::id).orElse(wanted);
         Set<String> selected = new LinkedHashSet<>(fleet.hostNames());
         InventoryEditor editor =
-                new InventoryEditor(in.inventory(), fleet.hostNames(), inventory::load, ssh.personalUser());
+                new InventoryEditor(in.inventory(), fleet.hostNames(), inventory::load, ssh.options.personalUser());
         List<String> unread = new ArrayList<>();
         Set<String> omitted = new LinkedHashSet<>();
         KeyRemovals removals = new KeyRemovals(
@@ -213,7 +213,9 @@ public final class UndoCommand implements Callable<Integer> {
                                                 in.recorded().get(),
                                                 in.superseded(),
                                                 Undoer.byName(in.nodes()),
-                                                inventory.limit == null ? Optional.empty() : Optional.of(selected)),
+                                                inventory.options.limit == null
+                                                        ? Optional.empty()
+                                                        : Optional.of(selected)),
                         in.nodes(),
                         // A node of the run that cannot be reached has its own refusal.
                         member -> true));
@@ -258,7 +260,12 @@ public final class UndoCommand implements Callable<Integer> {
                 result.exitCode(options.failOn),
                 !unread.isEmpty() ? ExitCode.INCOMPLETE : plan.refusals().isEmpty() ? ExitCode.OK : ExitCode.NEGATIVE));
         return report.finish(
-                done, result, code, archive, in.files(), () -> report.afterUndo(done, result, undone, ssh.askPassword));
+                done,
+                result,
+                code,
+                archive,
+                in.files(),
+                () -> report.afterUndo(done, result, undone, ssh.options.askPassword));
     }
 
     /** Returns the nodes that a plan changes, with their present logins. */
@@ -288,7 +295,7 @@ public final class UndoCommand implements Callable<Integer> {
     /** Warns if the undo returns the inventory to a login that needed {@code -k}. */
     private Optional<PlanLine> passwordLogin(Plan plan) {
         boolean restoresLogin = plan.changing().stream().anyMatch(target -> target.stage() == Stage.INVENTORY);
-        if (!restoresLogin || !ssh.askPassword) {
+        if (!restoresLogin || !ssh.options.askPassword) {
             return Optional.empty();
         }
         return Optional.of(

@@ -9,9 +9,9 @@ import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Text;
 import holdfast.cli.console.UsageError;
+import holdfast.cli.options.Connections;
 import holdfast.cli.options.ForksOption;
-import holdfast.cli.options.InventoryOptions;
-import holdfast.cli.options.SshOptionGroup;
+import holdfast.cli.options.InventoryLoader;
 import holdfast.model.record.NodeRecord;
 import java.io.PrintStream;
 import java.util.ArrayList;
@@ -41,13 +41,13 @@ final class NodeHistory {
     private boolean isRequested;
 
     @Mixin
-    private InventoryOptions inventory;
+    private InventoryLoader inventory;
 
     @Mixin
     private ForksOption forks = new ForksOption();
 
     @Mixin
-    private SshOptionGroup ssh;
+    private Connections ssh;
 
     private final Environment environment;
 
@@ -60,7 +60,7 @@ final class NodeHistory {
     }
 
     boolean isRequested() {
-        if (!isRequested && (inventory.limit != null || !inventory.sources.isEmpty())) {
+        if (!isRequested && (inventory.options.limit != null || !inventory.options.sources.isEmpty())) {
             throw new UsageError("--inventory and --limit require --from-nodes");
         }
         return isRequested;
@@ -72,7 +72,7 @@ final class NodeHistory {
      * @param run the beginning of the IDs to show
      */
     int list(Optional<String> run, Optional<String> command, int last, boolean json) throws InterruptedException {
-        ssh.validate();
+        ssh.options.validate();
         Notices notices = new Notices(environment, false);
         RecordsPoll found = ssh.on(
                 inventory.selectMembers(notices),

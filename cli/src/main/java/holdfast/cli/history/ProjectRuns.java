@@ -3,7 +3,7 @@ package holdfast.cli.history;
 import holdfast.audit.result.Run;
 import holdfast.audit.result.Series;
 import holdfast.cli.console.Environment;
-import holdfast.cli.options.InventoryOptions;
+import holdfast.cli.options.InventoryLoader;
 import holdfast.cli.options.RunIdentity;
 import holdfast.cli.settings.Settings;
 import holdfast.output.store.RunFilter;
@@ -28,7 +28,7 @@ public record ProjectRuns(Series series, List<String> inventory) {
         if (Settings.ofProcess().project().isEmpty()) {
             return Optional.empty();
         }
-        List<String> sources = new InventoryOptions(environment).configuredSources();
+        List<String> sources = new InventoryLoader(environment).configuredSources();
         if (sources.isEmpty()) {
             return Optional.empty();
         }

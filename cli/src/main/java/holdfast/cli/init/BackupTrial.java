@@ -7,7 +7,7 @@ import holdfast.base.text.Plural;
 import holdfast.checks.backup.DestinationAccess;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Terminal;
-import holdfast.cli.options.SshOptionGroup;
+import holdfast.cli.options.Connections;
 import holdfast.inventory.Host;
 import holdfast.model.policy.Policies;
 import holdfast.model.policy.PolicyKeys;
@@ -30,7 +30,7 @@ import java.util.Objects;
 import java.util.Optional;
 
 /** Tests the policy's backup destination from the nodes, and prints what is missing. Changes nothing. */
-record BackupTrial(SshOptionGroup ssh, Notices notices, Terminal terminal) {
+record BackupTrial(Connections ssh, Notices notices, Terminal terminal) {
 
     private static final int FORKS = 8;
     private static final Duration LIMIT = Duration.ofSeconds(40);

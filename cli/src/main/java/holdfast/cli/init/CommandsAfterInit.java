@@ -4,8 +4,8 @@ import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
 import holdfast.cli.arguments.Arguments;
 import holdfast.cli.console.ProgramName;
+import holdfast.cli.options.Connections;
 import holdfast.cli.options.Credentials;
-import holdfast.cli.options.SshOptionGroup;
 import holdfast.cli.options.StoreOptions;
 import holdfast.cli.settings.Trust;
 import holdfast.inventory.HostConnection;
@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The commands that follow {@code init}, with the options that the settings do not supply. */
-record CommandsAfterInit(SshOptionGroup ssh, StoreOptions store, InventorySourceOptions inventory, PrintStream out) {
+record CommandsAfterInit(Connections ssh, StoreOptions store, InventorySourceOptions inventory, PrintStream out) {
 
     private static final String SUDO_CREDENTIAL = "/etc/holdfast-sudo.cred";
 
@@ -27,20 +27,20 @@ record CommandsAfterInit(SshOptionGroup ssh, StoreOptions store, InventorySource
         List<String> fix = new ArrayList<>(List.of("fix"));
         boolean trusted = Trust.covers(project.settings());
         if (!trusted && !fleet.isAdopted()) {
-            ssh.configuration().ifPresent(file -> fix.addAll(List.of("-F", ProjectWriter.absolute(file))));
+            ssh.options.configuration().ifPresent(file -> fix.addAll(List.of("-F", ProjectWriter.absolute(file))));
             fix.addAll(Arguments.of(store).words());
         }
-        if (ssh.askBecomePassword) {
+        if (ssh.options.askBecomePassword) {
             fix.add("-K");
         }
         List<Survey.Node> lackingKey = runsOnNode ? survey.withPasswordLogin() : survey.lackingOwnKey();
         int passwordLogins = survey.withPasswordLogin().size();
-        if (ssh.askPassword && (survey.isEmpty() || passwordLogins > lackingKey.size())) {
+        if (ssh.options.askPassword && (survey.isEmpty() || passwordLogins > lackingKey.size())) {
             fix.add("-k");
         }
         // The settings have no place for these.
         List<String> unstored = new ArrayList<>(inventory.ansible.given().words());
-        if (fleet.isAdopted() && ssh.become && !ssh.askBecomePassword && survey.isEmpty()) {
+        if (fleet.isAdopted() && ssh.options.become && !ssh.options.askBecomePassword && survey.isEmpty()) {
             unstored.add("-b");
         }
         fix.addAll(unstored);
@@ -51,7 +51,7 @@ record CommandsAfterInit(SshOptionGroup ssh, StoreOptions store, InventorySource
             out.println(
                     "The values of -e are not stored. Before you schedule the nightly scan, set them in host_vars or group_vars, and encrypt any password with ansible-vault.");
         }
-        if (ssh.askBecomePassword) {
+        if (ssh.options.askBecomePassword) {
             out.println(
                     "A timer cannot type the sudo password. Store it as shown below, or as ansible_become_password in Ansible Vault.");
         }
@@ -74,7 +74,7 @@ record CommandsAfterInit(SshOptionGroup ssh, StoreOptions store, InventorySource
                         inventory.extraVars.stream().allMatch(value -> value.startsWith("@"))
                                 ? ""
                                 : "    # add your -e options, until the inventory has their values"));
-        if (ssh.askBecomePassword) {
+        if (ssh.options.askBecomePassword) {
             out.println("  sudo sh -c "
                     + Shell.quote(
                             "systemd-ask-password -n \"sudo password on the nodes:\" | systemd-creds encrypt --with-key=host --name=%s - %s"
@@ -83,7 +83,7 @@ record CommandsAfterInit(SshOptionGroup ssh, StoreOptions store, InventorySource
         out.println("  %s schedule install%s%s"
                 .formatted(
                         ProgramName.asTyped(),
-                        ssh.askBecomePassword
+                        ssh.options.askBecomePassword
                                 ? " --encrypted-credential %s=%s".formatted(Credentials.SUDO_PASSWORD, SUDO_CREDENTIAL)
                                 : "",
                         unstored.isEmpty()
@@ -93,11 +93,11 @@ record CommandsAfterInit(SshOptionGroup ssh, StoreOptions store, InventorySource
 
     /** Returns the command that lets the operator log in with a key, which a fix of sshd requires. */
     private String copyKey(Survey.Node node) {
-        Target target = node.place().host().target(ssh.login());
+        Target target = node.place().host().target(ssh.options.login());
         List<String> words = new ArrayList<>(List.of("ssh-copy-id"));
         target.privateKey().ifPresent(key -> words.addAll(List.of("-i", key.toString())));
         target.port().ifPresent(port -> words.addAll(List.of("-p", Integer.toString(port))));
-        ssh.configuration().ifPresent(file -> words.addAll(List.of("-F", ProjectWriter.absolute(file))));
+        ssh.options.configuration().ifPresent(file -> words.addAll(List.of("-F", ProjectWriter.absolute(file))));
         HostConnection access = node.place().host().access();
         boolean isSecret = Stream.of("ansible_host", "ansible_user", "ansible_port", "ansible_ssh_private_key_file")
                 .anyMatch(access::isSecret);

@@ -5,14 +5,14 @@ import holdfast.cli.console.Notices;
 import holdfast.cli.console.Prompts;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.history.Baseline;
-import holdfast.cli.options.SshOptionGroup;
+import holdfast.cli.options.Connections;
 import holdfast.cli.settings.Trust;
 import java.io.IOException;
 import java.nio.file.Path;
 
 /** What every stage of {@code init} works with. */
 record InitContext(InitOptions options, Project project, Prompts prompts, Environment environment) {
-    SshOptionGroup ssh() {
+    Connections ssh() {
         return options.ssh;
     }
 

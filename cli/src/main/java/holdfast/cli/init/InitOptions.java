@@ -5,7 +5,7 @@ import holdfast.cli.console.Environment;
 import holdfast.cli.console.Prompts;
 import holdfast.cli.inventory.AddressOption;
 import holdfast.cli.options.ColourOption;
-import holdfast.cli.options.SshOptionGroup;
+import holdfast.cli.options.Connections;
 import holdfast.cli.options.StoreOptions;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -83,7 +83,7 @@ final class InitOptions {
     AddressOption addresses = new AddressOption();
 
     @Mixin
-    SshOptionGroup ssh;
+    Connections ssh;
 
     @Mixin
     StoreOptions store;
@@ -92,13 +92,13 @@ final class InitOptions {
     ColourOption colours = new ColourOption();
 
     InitOptions(Environment environment) {
-        this.ssh = new SshOptionGroup(environment);
+        this.ssh = new Connections(environment);
         inventory.ansible.vault.promptIn(environment);
     }
 
     /** Validates the options before any node is contacted. */
     void validate(Prompts prompts) {
-        ssh.validate();
+        ssh.options.validate();
         policy.validate();
         addresses.byNode();
         mail.validate(prompts);

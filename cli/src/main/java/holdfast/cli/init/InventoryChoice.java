@@ -8,7 +8,7 @@ import holdfast.base.text.Plural;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Prompts;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.options.InventoryOptions;
+import holdfast.cli.options.InventoryLoader;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
 import holdfast.inventory.InventoryContext;
@@ -40,13 +40,13 @@ record InventoryChoice(InventorySourceOptions given) {
     }
 
     /** Returns the options of a command that reads the fleet. An inventory that the command line names is trusted. */
-    InventoryOptions options(Environment environment, Fleet fleet, boolean isTrusted) {
-        InventoryOptions options = new InventoryOptions(environment);
-        options.sources = fleet.sources();
-        options.ansible = given.ansible;
-        options.use(fleet.policies(), given.extraVars);
-        options.trust(isTrusted || !given.sources.isEmpty(), isTrusted);
-        return options;
+    InventoryLoader loader(Environment environment, Fleet fleet, boolean isTrusted) {
+        InventoryLoader loader = new InventoryLoader(environment);
+        loader.options.sources = fleet.sources();
+        loader.options.ansible = given.ansible;
+        loader.options.use(fleet.policies(), given.extraVars);
+        loader.options.trust(isTrusted || !given.sources.isEmpty(), isTrusted);
+        return loader;
     }
 
     /** Returns the validated sources, and prompts before a program of the repository runs. */

@@ -3,7 +3,7 @@ package holdfast.cli.init;
 import holdfast.base.text.Clean;
 import holdfast.cli.console.Prompts;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.options.SshOptionGroup;
+import holdfast.cli.options.Connections;
 import holdfast.cli.settings.SettingKey;
 import holdfast.remote.node.LoginFailure;
 import holdfast.remote.node.NodeException;
@@ -19,7 +19,7 @@ final class LoginQuestions {
     /** A third wrong password can lock the account (pam_faillock). */
     private static final int MAX_PASSWORDS = 2;
 
-    private final SshOptionGroup ssh;
+    private final Connections ssh;
     private final Prompts prompts;
     private boolean hasOfferedUser;
     private int sshPasswords;
@@ -32,11 +32,11 @@ final class LoginQuestions {
      */
     record Failure(String host, NodeException error, boolean lacksUser) {}
 
-    LoginQuestions(SshOptionGroup ssh, Prompts prompts) {
+    LoginQuestions(Connections ssh, Prompts prompts) {
         this.ssh = ssh;
         this.prompts = prompts;
-        this.sshPasswords = ssh.askPassword ? 1 : 0;
-        this.sudoPasswords = ssh.askBecomePassword ? 1 : 0;
+        this.sshPasswords = ssh.options.askPassword ? 1 : 0;
+        this.sudoPasswords = ssh.options.askBecomePassword ? 1 : 0;
     }
 
     /**
@@ -66,7 +66,7 @@ final class LoginQuestions {
             return false;
         }
         return switch (kind.get()) {
-            case NOT_ROOT -> !ssh.login().become();
+            case NOT_ROOT -> !ssh.options.login().become();
             case SUDO_PASSWORD_MISSING -> sudoPasswords == 0;
             case SUDO_PASSWORD_INCORRECT -> sudoPasswords < MAX_PASSWORDS && !hasOtherLogin;
             case DENIED -> mayChooseUser(failure, hasOtherLogin) || mayEnterPassword(failure, hasOtherLogin);
@@ -88,8 +88,9 @@ final class LoginQuestions {
         String host = Clean.line(failure.host(), 100);
         LoginFailure kind = failure.error().loginFailure().orElseThrow();
         if (kind == LoginFailure.NOT_ROOT) {
-            ssh.become = prompts.confirm("holdfast needs root privileges on %s. Use sudo?".formatted(host), true);
-            return ssh.become;
+            ssh.options.become =
+                    prompts.confirm("holdfast needs root privileges on %s. Use sudo?".formatted(host), true);
+            return ssh.options.become;
         }
         if (kind != LoginFailure.DENIED) {
             say(
@@ -103,7 +104,7 @@ final class LoginQuestions {
         if (mayChooseUser(failure, hasOtherLogin)) {
             hasOfferedUser = true;
             say("The inventory names no user, and the login as %s was refused.".formatted(login));
-            ssh.user = prompts.value("User to log in as", "root", LoginQuestions::user);
+            ssh.options.user = prompts.value("User to log in as", "root", LoginQuestions::user);
             return true;
         }
         say(

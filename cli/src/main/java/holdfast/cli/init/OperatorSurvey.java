@@ -3,7 +3,7 @@ package holdfast.cli.init;
 import holdfast.base.text.PublicKeyLine;
 import holdfast.base.text.Shell;
 import holdfast.cli.console.Notices;
-import holdfast.cli.options.SshOptionGroup;
+import holdfast.cli.options.Connections;
 import holdfast.inventory.Assignment;
 import holdfast.model.accounts.NodeKeys.KeyLine;
 import holdfast.model.service.SshdAdmission;
@@ -31,7 +31,7 @@ record OperatorSurvey(LocalRun run, List<PublicKeyLine> keys, Set<String> nodeKe
     private static final int FORKS = 32;
 
     /** Returns empty on any other machine. */
-    static Optional<OperatorSurvey> of(Survey survey, SshOptionGroup ssh, Notices notices) throws InterruptedException {
+    static Optional<OperatorSurvey> of(Survey survey, Connections ssh, Notices notices) throws InterruptedException {
         if (survey.isEmpty() || Controller.ifProxmox().isEmpty()) {
             return Optional.empty();
         }

@@ -4,7 +4,7 @@ import holdfast.base.problem.ProblemsException;
 import holdfast.base.yaml.YamlEditor;
 import holdfast.cli.console.EditedFile;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.options.InventoryOptions;
+import holdfast.cli.options.InventoryLoader;
 import holdfast.cli.scan.WaiveCommand;
 import java.util.List;
 
@@ -45,9 +45,9 @@ record PolicyWriter(InitContext init, Surveyed surveyed) {
     }
 
     private boolean waive(PolicyDecisions.Waived waived) throws InterruptedException {
-        InventoryOptions hosts = init.inventory()
-                .options(init.environment(), surveyed.fleet(), surveyed.files().isTrusted());
-        hosts.limit = String.join(",", waived.hosts());
+        InventoryLoader hosts = init.inventory()
+                .loader(init.environment(), surveyed.fleet(), surveyed.files().isTrusted());
+        hosts.options.limit = String.join(",", waived.hosts());
         try {
             WaiveCommand.of(init.environment(), hosts, init.ssh(), init.options().store, waived.waiver())
                     .call();

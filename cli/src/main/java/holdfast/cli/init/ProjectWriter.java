@@ -8,7 +8,7 @@ import holdfast.cli.arguments.Argument;
 import holdfast.cli.arguments.Arguments;
 import holdfast.cli.console.OutputFile;
 import holdfast.cli.history.Baseline;
-import holdfast.cli.options.SshOptionGroup;
+import holdfast.cli.options.Connections;
 import holdfast.cli.options.StoreOptions;
 import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
@@ -23,17 +23,17 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Turns the options of {@code init} into the files of a project. */
-record ProjectWriter(boolean force, SshOptionGroup ssh, PrintStream out) {
+record ProjectWriter(boolean force, Connections ssh, PrintStream out) {
 
     void useKnownHosts(Project project, @Nullable Path knownHosts) {
-        Optional<Path> configuration = ssh.configuration();
+        Optional<Path> configuration = ssh.options.configuration();
         // SSH reads only the files of host keys that its configuration names.
         if (knownHosts != null && !isSame(knownHosts, ClusterDiscovery.defaultKnownHosts())) {
             if (configuration.filter(file -> isSame(file, project.sshConfig())).isEmpty()
                     && isMissing(project.sshConfig())) {
                 write(project.sshConfig(), Project.sshConfigText(knownHosts, configuration));
             }
-            ssh.useConfiguration(project.sshConfig());
+            ssh.options.useConfiguration(project.sshConfig());
         }
     }
 
@@ -46,8 +46,8 @@ record ProjectWriter(boolean force, SshOptionGroup ssh, PrintStream out) {
                         .filter(name -> store.none() || baseline.last(sources).isEmpty()))
                 .ifPresent(name -> settings.put(SettingKey.SERIES, name));
 
-        ssh.key().ifPresent(file -> settings.put(SettingKey.PRIVATE_KEY, absolute(file)));
-        ssh.configuration().ifPresent(file -> settings.put(SettingKey.SSH_CONFIG, absolute(file)));
+        ssh.options.key().ifPresent(file -> settings.put(SettingKey.PRIVATE_KEY, absolute(file)));
+        ssh.options.configuration().ifPresent(file -> settings.put(SettingKey.SSH_CONFIG, absolute(file)));
         for (Argument given : Arguments.of(store).absolute().all()) {
             settings.put(SettingKey.STORE, given.value().orElseThrow());
         }

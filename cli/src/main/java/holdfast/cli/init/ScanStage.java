@@ -4,7 +4,7 @@ import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Shell;
 import holdfast.cli.console.ProgramName;
 import holdfast.cli.console.Terminal;
-import holdfast.cli.options.InventoryOptions;
+import holdfast.cli.options.InventoryLoader;
 import holdfast.cli.scan.ScanCommand;
 import holdfast.cli.settings.Setting;
 import holdfast.cli.settings.SettingKey;
@@ -49,8 +49,8 @@ record ScanStage(InitContext init, Surveyed surveyed) {
                     .formatted(Shell.word(project.directory().toString()), ProgramName.asTyped()));
             return ExitCode.INCOMPLETE;
         }
-        InventoryOptions files = init.inventory()
-                .options(init.environment(), fleet, surveyed.files().isTrusted());
+        InventoryLoader files = init.inventory()
+                .loader(init.environment(), fleet, surveyed.files().isTrusted());
         if (ProjectWriter.isSame(project.directory(), Path.of("")) && !project.hasForeignSettings()) {
             files.enterProject();
         }

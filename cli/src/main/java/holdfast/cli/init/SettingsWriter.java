@@ -106,7 +106,7 @@ record SettingsWriter(InitContext init, Surveyed surveyed, Decided decided) {
 
     /** Returns the user that this run has logged in as, unless the settings already have it. */
     private Optional<String> loginUser() {
-        return Optional.ofNullable(init.ssh().user)
+        return Optional.ofNullable(init.ssh().options.user)
                 .filter(user -> !surveyed.files().stored(SettingKey.USER).contains(user));
     }
 

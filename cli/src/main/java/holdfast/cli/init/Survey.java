@@ -15,7 +15,7 @@ import holdfast.checks.sshd.RecentLogins;
 import holdfast.checks.sshd.RootAccess;
 import holdfast.checks.updates.EnabledChannels;
 import holdfast.cli.console.Notices;
-import holdfast.cli.options.SshOptionGroup;
+import holdfast.cli.options.Connections;
 import holdfast.inventory.ClusterHosts;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
@@ -137,7 +137,7 @@ record Survey(List<Node> nodes, List<String> errors, List<String> others) {
      *
      * @param forPrompts whether to also read what only a prompt can approve
      */
-    static Survey of(List<Host> hosts, SshOptionGroup ssh, LoginQuestions logins, Notices notices, boolean forPrompts)
+    static Survey of(List<Host> hosts, Connections ssh, LoginQuestions logins, Notices notices, boolean forPrompts)
             throws InterruptedException {
         Map<String, Survey> byHost = new LinkedHashMap<>();
         List<Host> remaining = hosts;
@@ -161,7 +161,7 @@ record Survey(List<Node> nodes, List<String> errors, List<String> others) {
     /** The result for one host. */
     private record Attempt(String host, Survey result, Optional<LoginQuestions.Failure> failure) {}
 
-    private static List<Attempt> attempt(List<Host> hosts, SshOptionGroup ssh, Notices notices, boolean forPrompts)
+    private static List<Attempt> attempt(List<Host> hosts, Connections ssh, Notices notices, boolean forPrompts)
             throws InterruptedException {
         return ssh.on(
                 hosts,

@@ -11,7 +11,7 @@ import holdfast.cli.inventory.MemberAddress;
 import holdfast.cli.inventory.MemberDiscovery;
 import holdfast.cli.inventory.OverrideRepair;
 import holdfast.cli.operation.Confirmation;
-import holdfast.cli.options.SshOptionGroup;
+import holdfast.cli.options.Connections;
 import holdfast.cli.settings.SettingKey;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
@@ -35,7 +35,7 @@ final class SurveyStage {
     private final InitOptions options;
     private final Project project;
     private final Prompts prompts;
-    private final SshOptionGroup ssh;
+    private final Connections ssh;
     private final LoginQuestions logins;
 
     /**
@@ -315,12 +315,12 @@ final class SurveyStage {
 
     /** Returns empty for root, whom the inventory names by itself. */
     private Optional<String> userOf(MemberAddress member) {
-        return member.user().or(() -> Optional.ofNullable(ssh.user)).filter(user -> !user.equals("root"));
+        return member.user().or(() -> Optional.ofNullable(ssh.options.user)).filter(user -> !user.equals("root"));
     }
 
     /** Makes all later logins use this user, and the host keys that the discovery has saved. */
     private void logInAs(Optional<String> user) {
-        ssh.user = user.orElse(null);
+        ssh.options.user = user.orElse(null);
         init.writer().useKnownHosts(project, options.knownHosts);
     }
 
@@ -330,6 +330,6 @@ final class SurveyStage {
     }
 
     private boolean confirmsHostKeys() {
-        return !ssh.hasHostKeyRule() && prompts.enabled();
+        return !ssh.options.hasHostKeyRule() && prompts.enabled();
     }
 }

@@ -9,8 +9,8 @@ import holdfast.cli.console.ProgramName;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
+import holdfast.cli.options.Connections;
 import holdfast.cli.options.ScreenOptions;
-import holdfast.cli.options.SshOptionGroup;
 import holdfast.inventory.discovery.Discovered;
 import holdfast.inventory.discovery.KeyCheck;
 import java.io.PrintStream;
@@ -81,7 +81,7 @@ public final class DiscoverCommand implements Callable<Integer> {
     private AddressOption addresses = new AddressOption();
 
     @Mixin
-    private SshOptionGroup ssh;
+    private Connections ssh;
 
     @Mixin
     private ScreenOptions view = new ScreenOptions();
@@ -100,7 +100,7 @@ public final class DiscoverCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         Terminal screen = view.on(terminal);
-        ssh.validate();
+        ssh.options.validate();
         MemberAddress first = MemberAddress.parse(member);
         Optional<OutputFile> inventory =
                 Optional.ofNullable(output).map(file -> new OutputFile("--output", file).check(force));
@@ -161,11 +161,11 @@ public final class DiscoverCommand implements Callable<Integer> {
                         .formatted(word(keys.get().file().file())));
             }
             words.add("%s scan -i %s".formatted(ProgramName.asTyped(), word(output)));
-            ssh.configuration().ifPresent(file -> words.add("-F " + word(file)));
-            if (ssh.privateKey != null) {
-                words.add("--private-key " + word(ssh.privateKey));
+            ssh.options.configuration().ifPresent(file -> words.add("-F " + word(file)));
+            if (ssh.options.privateKey != null) {
+                words.add("--private-key " + word(ssh.options.privateKey));
             }
-            if (ssh.askBecomePassword) {
+            if (ssh.options.askBecomePassword) {
                 words.add("-K");
             }
             messages.println("next: " + String.join(" ", words));

@@ -9,8 +9,8 @@ import holdfast.cli.console.Environment;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.options.InventoryOptions;
-import holdfast.cli.options.SshOptionGroup;
+import holdfast.cli.options.Connections;
+import holdfast.cli.options.InventoryLoader;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
 import holdfast.inventory.Login;
@@ -61,7 +61,7 @@ public final class InventoryCommand implements Runnable {
         private final Terminal terminal;
 
         @Mixin
-        private InventoryOptions inventory;
+        private InventoryLoader inventory;
 
         @Option(names = "--list", description = "Print JSON in Ansible's dynamic inventory format")
         @NotRepeated
@@ -71,11 +71,11 @@ public final class InventoryCommand implements Runnable {
         @NotRepeated
         private boolean showPolicy;
 
-        private final SshOptionGroup ssh;
+        private final Connections ssh;
 
         ListCommand(Environment environment) {
             this.terminal = environment.terminal();
-            this.ssh = new SshOptionGroup(environment);
+            this.ssh = new Connections(environment);
         }
 
         @Override
@@ -88,13 +88,14 @@ public final class InventoryCommand implements Runnable {
             Stream.concat(inventory.chosen().stream(), loaded.notices(hosts).stream())
                     .forEach(notice -> terminal.err().println("note: " + Clean.line(notice)));
             if (json) {
-                List<Host> listed = inventory.limit == null ? loaded.hosts() : hosts;
+                List<Host> listed = inventory.options.limit == null ? loaded.hosts() : hosts;
                 terminal.out().println(loaded.toAnsibleJson(listed).stripTrailing());
                 if (!loaded.withheld().isEmpty()) {
                     terminal.err()
                             .println("note: omitted the values of variables that %slook like secrets: "
                                             .formatted(
                                                     inventory
+                                                                    .options
                                                                     .ansible
                                                                     .pluginProgram()
                                                                     .isPresent()
@@ -108,10 +109,10 @@ public final class InventoryCommand implements Runnable {
                 loaded.describePolicies(hosts).forEach(terminal.out()::println);
                 return ExitCode.OK;
             }
-            if (inventory.limit == null && !inventory.outside().isEmpty()) {
+            if (inventory.options.limit == null && !inventory.outside().isEmpty()) {
                 terminal.err().println("note: outside the project's limit: " + Plural.list(inventory.outside(), 10));
             }
-            Login login = ssh.login(hosts);
+            Login login = ssh.options.login(hosts);
             hosts.stream()
                     .filter(host -> host.access().user().isEmpty())
                     .flatMap(host -> host.ansible().remoteUser().stream())
@@ -179,7 +180,7 @@ public final class InventoryCommand implements Runnable {
         private final Terminal terminal;
 
         @Mixin
-        private InventoryOptions inventory;
+        private InventoryLoader inventory;
 
         GraphCommand(Terminal terminal) {
             this.terminal = terminal;
@@ -187,7 +188,7 @@ public final class InventoryCommand implements Runnable {
 
         @Override
         public Integer call() {
-            if (inventory.limit != null) {
+            if (inventory.options.limit != null) {
                 throw new UsageError(
                         "graph always shows the entire inventory; to filter hosts, use 'inventory list -l PATTERN'");
             }

@@ -3,7 +3,7 @@ package holdfast.cli.inventory;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Names;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.options.SshOptionGroup;
+import holdfast.cli.options.Connections;
 import holdfast.remote.node.Target;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -45,17 +45,17 @@ public record MemberAddress(String text, String host, OptionalInt port, Optional
         return new MemberAddress(member, host, port, Optional.ofNullable(user));
     }
 
-    Target target(SshOptionGroup ssh) {
-        if (user.isPresent() && ssh.user != null && !user.get().equals(ssh.user)) {
-            throw invalidMember(text, "the user conflicts with -u %s".formatted(ssh.user));
+    Target target(Connections ssh) {
+        if (user.isPresent() && ssh.options.user != null && !user.get().equals(ssh.options.user)) {
+            throw invalidMember(text, "the user conflicts with -u %s".formatted(ssh.options.user));
         }
         return new Target(
                 host,
                 host,
                 port,
-                user.or(() -> ssh.login().user()),
-                ssh.key(),
-                ssh.login().become(),
+                user.or(() -> ssh.options.login().user()),
+                ssh.options.key(),
+                ssh.options.login().become(),
                 false);
     }
 

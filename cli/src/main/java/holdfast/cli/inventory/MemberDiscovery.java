@@ -8,7 +8,7 @@ import holdfast.cli.console.Notices;
 import holdfast.cli.console.OutputFile;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Version;
-import holdfast.cli.options.SshOptionGroup;
+import holdfast.cli.options.Connections;
 import holdfast.inventory.discovery.Discovered;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Target;
@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /** Discovers a cluster from one member, and saves its verified host keys. */
-public record MemberDiscovery(SshOptionGroup ssh, AddressOption addresses, Notices notices, Terminal screen) {
+public record MemberDiscovery(Connections ssh, AddressOption addresses, Notices notices, Terminal screen) {
 
     private static final int FORKS = 50;
 
@@ -61,7 +61,7 @@ public record MemberDiscovery(SshOptionGroup ssh, AddressOption addresses, Notic
     }
 
     public boolean usesSudo(Discovered found) {
-        return ssh.login().become() && !found.user().equals("root");
+        return ssh.options.login().become() && !found.user().equals("root");
     }
 
     public void show(Discovered found, PrintStream out) {

@@ -18,9 +18,9 @@ import holdfast.cli.console.OutputFile;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.operation.ConfirmOptions;
+import holdfast.cli.options.Connections;
 import holdfast.cli.options.ForksOption;
-import holdfast.cli.options.InventoryOptions;
-import holdfast.cli.options.SshOptionGroup;
+import holdfast.cli.options.InventoryLoader;
 import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
 import holdfast.inventory.Host;
@@ -97,10 +97,10 @@ final class SyncCommand implements Callable<Integer> {
     private List<String> restored = new ArrayList<>();
 
     @Mixin
-    private InventoryOptions inventory;
+    private InventoryLoader inventory;
 
     @Mixin
-    private SshOptionGroup ssh;
+    private Connections ssh;
 
     @Mixin
     private ForksOption forks = new ForksOption();
@@ -119,7 +119,7 @@ final class SyncCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        ssh.validate();
+        ssh.options.validate();
         addresses.byNode();
         int code = sync(new Notices(environment, false), List.of());
         // A node with a new host key was reinstalled, so it has none of the fixes.
@@ -292,7 +292,7 @@ final class SyncCommand implements Callable<Integer> {
                                     host,
                                     target,
                                     loaded.hosts().stream()
-                                            .map(other -> other.target(ssh.login()))
+                                            .map(other -> other.target(ssh.options.login()))
                                             .toList())
                             .ifPresent(moves::add);
                 }
@@ -325,7 +325,7 @@ final class SyncCommand implements Callable<Integer> {
                         name,
                         keys.output().file()));
         try {
-            if (!move.host().target(ssh.login()).host().equals(move.address())) {
+            if (!move.host().target(ssh.options.login()).host().equals(move.address())) {
                 new MemberEditor(inventory::load)
                         .move(move.host(), move.address(), Map.of("ansible_host", move.address()));
             }
@@ -454,7 +454,7 @@ final class SyncCommand implements Callable<Integer> {
                 if (gap.isAmbiguous() && added.size() == gap.missing().size()) {
                     Stream.concat(gap.unreachable().stream(), gap.unselected().stream())
                             .forEach(name -> moved.ruleOut(
-                                    loaded.host(name).orElseThrow().target(ssh.login()), added));
+                                    loaded.host(name).orElseThrow().target(ssh.options.login()), added));
                 }
                 InventoryGap rest = moved.rest(gap);
                 Optional<String> objection = unreliable.or(() -> SyncPlan.ambiguity(moved.undecided(rest)));

@@ -21,12 +21,12 @@ import holdfast.cli.operation.JournaledRun;
 import holdfast.cli.operation.WhyOption;
 import holdfast.cli.options.CheckSelection;
 import holdfast.cli.options.CheckSources;
+import holdfast.cli.options.Connections;
 import holdfast.cli.options.ForksOption;
 import holdfast.cli.options.FormatOption;
-import holdfast.cli.options.InventoryOptions;
+import holdfast.cli.options.InventoryLoader;
 import holdfast.cli.options.RunIdentity;
 import holdfast.cli.options.ScreenOptions;
-import holdfast.cli.options.SshOptionGroup;
 import holdfast.cli.options.StoreOptions;
 import holdfast.cli.options.TemplatesOption;
 import holdfast.inventory.Assignment;
@@ -96,7 +96,7 @@ public final class MaintainCommand implements Callable<Integer> {
                             : Optional.empty()));
 
     @Mixin
-    private InventoryOptions inventory;
+    private InventoryLoader inventory;
 
     @Mixin
     private MaintainOptions options = new MaintainOptions();
@@ -135,7 +135,7 @@ public final class MaintainCommand implements Callable<Integer> {
     private StoreOptions store;
 
     @Mixin
-    private SshOptionGroup ssh;
+    private Connections ssh;
 
     @Spec
     @SuppressWarnings("NullAway.Init") // injected by picocli
@@ -162,7 +162,7 @@ public final class MaintainCommand implements Callable<Integer> {
                 return maintain(mode, id, now.toInstant(), guard);
             }
         }
-        if (inventory.limit != null) {
+        if (inventory.options.limit != null) {
             throw new UsageError(
                     "--limit cannot be changed for an existing run; omit it, or abort the run and start a new one");
         }
@@ -194,7 +194,7 @@ public final class MaintainCommand implements Callable<Integer> {
                 ? confirm.confirmation().alwaysPrompting(screen)
                 : confirm.confirmation();
         confirmation.requireTerminal(screen, "start");
-        ssh.validate();
+        ssh.options.validate();
         Notices notices = new Notices(environment, view.quiet);
         MaintainNotifier notifier = new MaintainNotifier(notify.channels(), notify.topics(), notices);
         CheckRegistry registry = sources.load();
@@ -223,7 +223,7 @@ public final class MaintainCommand implements Callable<Integer> {
                             new ClusterQueries(
                                     sessions,
                                     recorded.resolveKeys(members),
-                                    recorded.resolveKeys(inventory.outside(ssh.login()))),
+                                    recorded.resolveKeys(inventory.outside(ssh.options.login()))),
                             settings(origin, registry, recorded),
                             new MaintainView(screen, format.json(), verbose, mode.request()),
                             targetOptions)
@@ -232,7 +232,7 @@ public final class MaintainCommand implements Callable<Integer> {
     }
 
     private String targetOptions(MaintainMode mode) {
-        if (!(mode instanceof MaintainMode.Continue run) || !inventory.sources.isEmpty()) {
+        if (!(mode instanceof MaintainMode.Continue run) || !inventory.options.sources.isEmpty()) {
             return Arguments.typed(spec).targets().without("--limit").quoted();
         }
         Stream<String> sourceOptions = run.first().inventory().stream().flatMap(source -> Stream.of("-i", source));

@@ -5,8 +5,8 @@ import holdfast.cli.console.LiveProgress;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.history.Archive;
-import holdfast.cli.options.InventoryOptions;
-import holdfast.cli.options.SshOptionGroup;
+import holdfast.cli.options.Connections;
+import holdfast.cli.options.InventoryLoader;
 import holdfast.cli.options.StoreOptions;
 import holdfast.inventory.Host;
 import holdfast.remote.session.Sessions;
@@ -23,8 +23,8 @@ public record FleetContext(
         CommandSpec spec,
         Terminal screen,
         Notices notices,
-        InventoryOptions inventory,
-        SshOptionGroup ssh,
+        InventoryLoader inventory,
+        Connections ssh,
         StoreOptions store,
         List<Host> hosts,
         Sessions sessions) {
@@ -43,7 +43,7 @@ public record FleetContext(
     }
 
     public String limit() {
-        return Objects.toString(inventory.limit, "");
+        return Objects.toString(inventory.options.limit, "");
     }
 
     public Archive openArchive() {

@@ -119,7 +119,7 @@ public final class JournaledRun implements AutoCloseable {
                 Operator.machine(),
                 Version.number(),
                 arguments,
-                RunIdentity.absolute(fleet.inventory().sources),
+                RunIdentity.absolute(fleet.inventory().options.sources),
                 fleet.limit(),
                 scope.checks(),
                 scope.nodes(),

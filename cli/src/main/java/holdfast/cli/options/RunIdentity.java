@@ -32,20 +32,20 @@ public final class RunIdentity {
     }
 
     /** Returns the context of a command that has no {@code --series} and selects no checks. */
-    public static Run.Context context(InventoryOptions inventory, List<Host> hosts, CheckRegistry registry) {
+    public static Run.Context context(InventoryLoader inventory, List<Host> hosts, CheckRegistry registry) {
         return context(inventory, hosts, registry, series(Optional.empty(), inventory, new CheckSelection()));
     }
 
     /** Describes who runs the command, from where, and against what. */
     public static Run.Context context(
-            InventoryOptions inventory, List<Host> hosts, CheckRegistry registry, Series series) {
+            InventoryLoader inventory, List<Host> hosts, CheckRegistry registry, Series series) {
         return new Run.Context(
                         Version.number(),
                         Operator.name(),
                         Operator.machine(),
-                        inventory.sources,
+                        inventory.options.sources,
                         registry.policyDigest(Inventory.policyDigest(hosts)),
-                        inventory.limit == null ? "" : inventory.limit,
+                        inventory.options.limit == null ? "" : inventory.options.limit,
                         series)
                 .with(PolicySummary.of(Inventory.policies(hosts))
                         .withFrameworks(registry.frameworks().stream()
@@ -58,10 +58,10 @@ public final class RunIdentity {
      *
      * @param name the value of {@code --series}
      */
-    public static Series series(Optional<String> name, InventoryOptions inventory, CheckSelection selection) {
+    public static Series series(Optional<String> name, InventoryLoader inventory, CheckSelection selection) {
         Series series = new Series(
-                name.orElseGet(() -> seriesOf(inventory.sources).text()),
-                Optional.ofNullable(inventory.limit).filter(limit -> !limit.isEmpty()),
+                name.orElseGet(() -> seriesOf(inventory.options.sources).text()),
+                Optional.ofNullable(inventory.options.limit).filter(limit -> !limit.isEmpty()),
                 selection.frameworks.addingChecks(),
                 selection.asOptions());
         // A path or a pattern can contain what looks like an option, and the history knows only the text.

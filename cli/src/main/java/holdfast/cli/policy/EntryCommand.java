@@ -12,7 +12,7 @@ import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.ProgramName;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.options.InventoryOptions;
+import holdfast.cli.options.InventoryLoader;
 import holdfast.cli.options.StoreOptions;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
@@ -53,7 +53,7 @@ abstract class EntryCommand implements Callable<Integer> {
     private TargetOptions targets;
 
     @Mixin
-    private InventoryOptions inventory;
+    private InventoryLoader inventory;
 
     @Mixin
     private StoreOptions store;
@@ -74,7 +74,7 @@ abstract class EntryCommand implements Callable<Integer> {
         PolicyProject project = PolicyProject.forEditing(inventory, targets);
         Inventory loaded = project.inventory();
         List<EditedFile> files =
-                inventory.policyFiles().stream().map(EditedFile::read).toList();
+                inventory.options.policyFiles().stream().map(EditedFile::read).toList();
         if (files.isEmpty()) {
             throw new UsageError(
                     "there is no policy file to edit; run 'holdfast init', or create an empty file and specify it with --policy");
@@ -82,7 +82,7 @@ abstract class EntryCommand implements Callable<Integer> {
         PolicyFiles before = new PolicyFiles(
                 files.stream().map(file -> file.path().toString()).toList(),
                 files.stream().map(EditedFile::text).toList());
-        PolicyEntry entry = requested(before, loaded, targets.resolve(loaded, store, inventory.sources));
+        PolicyEntry entry = requested(before, loaded, targets.resolve(loaded, store, inventory.options.sources));
         validate(before, entry);
         PolicyEditor editor = new PolicyEditor(
                 loaded.hosts().stream().map(EntryNotes::nameAndGroups).toList());
@@ -130,7 +130,7 @@ abstract class EntryCommand implements Callable<Integer> {
     private void validate(PolicyFiles files, PolicyEntry entry) {
         boolean runsProgram =
                 key.equals("logging.verify_command") && entry.values().stream().anyMatch(value -> !value.isEmpty());
-        if (runsProgram && !inventory.isTrusted()) {
+        if (runsProgram && !inventory.options.isTrusted()) {
             throw new UsageError(
                     "%s runs a program, which an untrusted project cannot do; first run: holdfast config --trust"
                             .formatted(key));

@@ -6,7 +6,7 @@ import holdfast.base.text.Plural;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.options.InventoryOptions;
+import holdfast.cli.options.InventoryLoader;
 import holdfast.cli.options.StoreOptions;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
@@ -29,7 +29,7 @@ abstract class ReadCommand implements Callable<Integer> {
     private TargetOptions targets;
 
     @Mixin
-    private InventoryOptions inventory;
+    private InventoryLoader inventory;
 
     @Mixin
     private StoreOptions store;
@@ -43,7 +43,7 @@ abstract class ReadCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         Inventory loaded = PolicyProject.load(inventory, targets);
-        PolicyTarget target = targets.resolve(loaded, store, inventory.sources);
+        PolicyTarget target = targets.resolve(loaded, store, inventory.options.sources);
         print(
                 loaded,
                 loaded.hosts().stream()

@@ -13,12 +13,12 @@ import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
+import holdfast.cli.options.Connections;
 import holdfast.cli.options.DurationConverter;
 import holdfast.cli.options.ForksOption;
 import holdfast.cli.options.FormatOption;
-import holdfast.cli.options.InventoryOptions;
+import holdfast.cli.options.InventoryLoader;
 import holdfast.cli.options.ScreenOptions;
-import holdfast.cli.options.SshOptionGroup;
 import holdfast.cli.scan.HostArguments;
 import holdfast.inventory.Assignment;
 import holdfast.inventory.Host;
@@ -74,7 +74,7 @@ public final class QuorumCommand implements Callable<Integer> {
     private HostArguments named = new HostArguments("quorum");
 
     @Mixin
-    private InventoryOptions inventory;
+    private InventoryLoader inventory;
 
     /** The hosts that are not selected, but are queried if they are members. */
     private List<Assignment> outside = List.of();
@@ -126,7 +126,7 @@ public final class QuorumCommand implements Callable<Integer> {
     private ScreenOptions view = new ScreenOptions();
 
     @Mixin
-    private SshOptionGroup ssh;
+    private Connections ssh;
 
     @Spec
     @SuppressWarnings("NullAway.Init") // injected by picocli
@@ -147,14 +147,15 @@ public final class QuorumCommand implements Callable<Integer> {
         // Keep empty names so that they are rejected. Dropping an unset shell variable would change the query.
         without = lists.stream().flatMap(list -> Stream.of(list.split(",", -1))).toList();
         validate();
-        ssh.validate();
+        ssh.options.validate();
         Notices notices = new Notices(environment, view.quiet);
         Inventory loaded = named.words().isEmpty()
                 ? inventory.load()
                 : named.load(inventory, environment.builtInChecks().get());
         List<Host> hosts = inventory.selectMembers(loaded, notices);
         QuorumRun run = ssh.urgentlyOn(hosts, notices, (sessions, nodes, progress) -> {
-            QuorumPoll poll = new QuorumPoll(sessions, forks.reads(), ssh.askPassword, progress, RejoinObstacles.PROBE);
+            QuorumPoll poll =
+                    new QuorumPoll(sessions, forks.reads(), ssh.options.askPassword, progress, RejoinObstacles.PROBE);
             outside = possibleMembers(loaded, hosts);
             List<Assignment> all =
                     Stream.concat(nodes.stream(), outside.stream()).toList();
@@ -187,13 +188,13 @@ public final class QuorumCommand implements Callable<Integer> {
     /** A HOST stands for its cluster, while {@code --limit} leaves the other members out. */
     private List<Assignment> possibleMembers(Inventory loaded, List<Host> selected) {
         if (named.words().isEmpty()) {
-            return inventory.limit == null ? inventory.outside(ssh.login()) : List.of();
+            return inventory.options.limit == null ? inventory.outside(ssh.options.login()) : List.of();
         }
         Set<String> names = selected.stream().map(Host::name).collect(Collectors.toSet());
         return loaded.hosts().stream()
                 .filter(host -> !names.contains(host.name()) && !host.access().foreign())
                 .filter(host -> host.errors().isEmpty() && host.unusable().isEmpty())
-                .map(host -> host.assignment(ssh.login()))
+                .map(host -> host.assignment(ssh.options.login()))
                 .toList();
     }
 

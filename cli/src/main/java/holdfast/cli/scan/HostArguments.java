@@ -8,7 +8,7 @@ import holdfast.cli.arguments.Argument;
 import holdfast.cli.arguments.Arguments;
 import holdfast.cli.console.TypedCommand;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.options.InventoryOptions;
+import holdfast.cli.options.InventoryLoader;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
 import java.io.File;
@@ -58,11 +58,11 @@ public final class HostArguments {
     }
 
     /** Loads the inventory, and sets its options so that they select these hosts. */
-    public Inventory load(InventoryOptions options, CheckRegistry registry) {
+    public Inventory load(InventoryLoader loader, CheckRegistry registry) {
         if (words.isEmpty()) {
-            return options.load();
+            return loader.load();
         }
-        if (options.limit != null) {
+        if (loader.options.limit != null) {
             throw new UsageError(label + " and --limit both select hosts; use only one of them");
         }
         List<String> hosts = words.stream()
@@ -73,8 +73,8 @@ public final class HostArguments {
         if (hosts.isEmpty()) {
             throw new UsageError("HOST is empty; name a host, or omit it to select the entire inventory");
         }
-        boolean explicit = !options.sources.isEmpty();
-        Optional<Inventory> configured = options.hasInventory() ? Optional.of(options.load()) : Optional.empty();
+        boolean explicit = !loader.options.sources.isEmpty();
+        Optional<Inventory> configured = loader.hasInventory() ? Optional.of(loader.load()) : Optional.empty();
         List<String> known = configured.stream()
                 .flatMap(inventory ->
                         Stream.concat(inventory.hosts().stream().map(Host::name), inventory.groups().keySet().stream()))
@@ -91,25 +91,25 @@ public final class HostArguments {
         boolean mustBeListed = explicit || (configured.isPresent() && command.equals("fix"));
         others.forEach(host -> validate(host, known, mustBeListed, registry));
         if (others.isEmpty()) {
-            options.limit = String.join(",", hosts);
+            loader.options.limit = String.join(",", hosts);
             Optional<String> login = listed.otherUser().map("ansible_user="::concat);
-            login.ifPresent(options::addVariable);
-            equivalent.addAll(List.of("-l", options.limit));
+            login.ifPresent(loader.options::addVariable);
+            equivalent.addAll(List.of("-l", loader.options.limit));
             login.ifPresent(variable -> equivalent.addAll(List.of("-e", variable)));
-            return login.isPresent() ? options.load() : configured.orElseThrow();
+            return login.isPresent() ? loader.load() : configured.orElseThrow();
         }
-        options.leaveProject();
+        loader.leaveProject();
         String list = String.join(",", others) + ",";
         if (others.size() == hosts.size()) {
-            options.sources = List.of(list);
+            loader.options.sources = List.of(list);
             equivalent.addAll(List.of("-i", list));
         } else {
-            options.sources =
-                    Stream.concat(options.sources.stream(), Stream.of(list)).toList();
-            options.limit = String.join(
+            loader.options.sources = Stream.concat(loader.options.sources.stream(), Stream.of(list))
+                    .toList();
+            loader.options.limit = String.join(
                     ",", hosts.stream().map(HostArguments::withoutUserAndPort).toList());
         }
-        return options.load();
+        return loader.load();
     }
 
     private static String withoutUserAndPort(String host) {

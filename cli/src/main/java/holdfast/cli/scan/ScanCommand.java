@@ -38,11 +38,11 @@ import holdfast.cli.notify.NotifyOptions;
 import holdfast.cli.notify.SummaryOption;
 import holdfast.cli.options.CheckSelection;
 import holdfast.cli.options.CheckSources;
-import holdfast.cli.options.InventoryOptions;
+import holdfast.cli.options.Connections;
+import holdfast.cli.options.InventoryLoader;
 import holdfast.cli.options.ReportFile;
 import holdfast.cli.options.RunIdentity;
 import holdfast.cli.options.RunOptions;
-import holdfast.cli.options.SshOptionGroup;
 import holdfast.cli.options.StoreOptions;
 import holdfast.cli.options.VulnerabilityOptions;
 import holdfast.inventory.Assignment;
@@ -97,7 +97,7 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
     private HostArguments named = new HostArguments("scan");
 
     @Mixin
-    private InventoryOptions inventory;
+    private InventoryLoader inventory;
 
     @Mixin
     private CheckSelection selection = new CheckSelection();
@@ -106,7 +106,7 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
     private CheckSources sources;
 
     @Mixin
-    private SshOptionGroup ssh;
+    private Connections ssh;
 
     @Mixin
     private RunOptions options = new RunOptions();
@@ -153,7 +153,7 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
 
     /** Returns a scan with the default checks, for a command that prints its own next steps. */
     public static ScanCommand of(
-            Environment environment, InventoryOptions inventory, SshOptionGroup ssh, StoreOptions store) {
+            Environment environment, InventoryLoader inventory, Connections ssh, StoreOptions store) {
         ScanCommand scan = new ScanCommand(environment);
         scan.inventory = inventory;
         scan.ssh = ssh;
@@ -209,16 +209,16 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
                     "notifications report what changed since earlier runs, but --store none disables the history; omit --store none, or scan without --notify and without the notify setting ('holdfast config' shows where it is set)");
         }
         List<ReportFile> files = options.files();
-        ssh.validate();
+        ssh.options.validate();
         vulnerabilities.update(notices);
         CheckRegistry available = sources.load(vulnerabilities);
         Consumer<String> facts = notices.once(options.verbose());
         Inventory loaded = named.load(inventory, available);
         List<Host> selected = inventory.select(loaded);
         CheckRegistry registry = selection.withFrameworks(available, selected, sources);
-        List<Check<?>> checks = sources.select(selection, registry, inventory.sources, notices);
+        List<Check<?>> checks = sources.select(selection, registry, inventory.options.sources, notices);
         selection.hint(registry).ifPresent(notices);
-        sources.ignored(inventory.sources).forEach(facts);
+        sources.ignored(inventory.options.sources).forEach(facts);
         sources.validate(selected, notices);
         inventory.chosen().forEach(facts);
         loaded.notices(selected).forEach(facts);
@@ -258,7 +258,7 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
                 ReportFile.print(screen, format, reported.apply(format));
             } else {
                 TypedCommand typed = named.asOption(typed(), spec).with(scanned.advice());
-                boolean hasPolicy = !inventory.policyFiles().isEmpty()
+                boolean hasPolicy = !inventory.options.policyFiles().isEmpty()
                         || hosts.stream().anyMatch(host -> host.vars().containsKey("holdfast"));
                 new ConsoleView(
                                 screen,
@@ -369,7 +369,7 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
                             live,
                             new Templates(TemplatesIndex.class.getClassLoader()))
                     .remembering(past)
-                    .against(loaded, inventory.sources);
+                    .against(loaded, inventory.options.sources);
             List<Assignment> assignments = ssh.assignments(hosts, notices, notices.once(options.verbose()));
             Scan.Result result = scan.run(assignments);
             past.finish();

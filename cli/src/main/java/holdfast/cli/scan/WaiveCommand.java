@@ -26,11 +26,11 @@ import holdfast.cli.history.Archive;
 import holdfast.cli.history.StoredScanCache;
 import holdfast.cli.options.CheckSelection;
 import holdfast.cli.options.CheckSources;
+import holdfast.cli.options.Connections;
 import holdfast.cli.options.ForksOption;
 import holdfast.cli.options.FrameworkOption;
-import holdfast.cli.options.InventoryOptions;
+import holdfast.cli.options.InventoryLoader;
 import holdfast.cli.options.RunIdentity;
-import holdfast.cli.options.SshOptionGroup;
 import holdfast.cli.options.StoreOptions;
 import holdfast.cli.scan.OpenFailures.Found;
 import holdfast.inventory.Host;
@@ -129,13 +129,13 @@ public final class WaiveCommand implements Callable<Integer> {
     private boolean entire;
 
     @Mixin
-    private InventoryOptions inventory;
+    private InventoryLoader inventory;
 
     @Mixin
     private CheckSources sources;
 
     @Mixin
-    private SshOptionGroup ssh;
+    private Connections ssh;
 
     @Mixin
     private StoreOptions store;
@@ -158,11 +158,7 @@ public final class WaiveCommand implements Callable<Integer> {
 
     /** Returns the command that records a waiver which another command has prompted for. */
     public static WaiveCommand of(
-            Environment environment,
-            InventoryOptions inventory,
-            SshOptionGroup ssh,
-            StoreOptions store,
-            Waiver wanted) {
+            Environment environment, InventoryLoader inventory, Connections ssh, StoreOptions store, Waiver wanted) {
         WaiveCommand waive = new WaiveCommand(environment);
         waive.inventory = inventory;
         waive.ssh = ssh;
@@ -214,7 +210,7 @@ public final class WaiveCommand implements Callable<Integer> {
         if (entire && !subjects.isEmpty()) {
             throw new UsageError("--entire-check and --subject cannot be used together");
         }
-        ssh.validate();
+        ssh.options.validate();
     }
 
     private String owner() {
@@ -298,7 +294,7 @@ public final class WaiveCommand implements Callable<Integer> {
                     .withGroups(Inventory.groupsOf(hosts));
 
             chooseAndWrite(new OpenFailures(open, registry, prompts), hosts);
-            boolean isComplete = inventory.limit == null && run.unread().isEmpty();
+            boolean isComplete = inventory.options.limit == null && run.unread().isEmpty();
             if (isComplete && DriftApproval.among(open, prompts).confirm()) {
                 String reason = why != null ? why.strip() : prompts.value("Reason", "", WaiveCommand::reason);
                 // The scan that was shown is stored, so that no later change is approved unseen.
@@ -405,7 +401,7 @@ public final class WaiveCommand implements Callable<Integer> {
 
     private Check<?> check(CheckRegistry registry, String id) {
         if (registry.find(id).isEmpty()) {
-            sources.ignored(inventory.sources).forEach(new Notices(environment, false));
+            sources.ignored(inventory.options.sources).forEach(new Notices(environment, false));
         }
         return registry.find(id)
                 .orElseThrow(() -> new UsageError(
@@ -431,8 +427,10 @@ public final class WaiveCommand implements Callable<Integer> {
 
     /** Returns the file whose list of waivers is effective: a later file's list replaces an earlier one. */
     private EditedFile policyFile() {
-        List<EditedFile> files =
-                inventory.policyFiles().stream().map(EditedFile::read).toList().reversed();
+        List<EditedFile> files = inventory.options.policyFiles().stream()
+                .map(EditedFile::read)
+                .toList()
+                .reversed();
         if (files.isEmpty()) {
             throw new UsageError(
                     "there is no policy file to add the waiver to; run 'holdfast init', or create an empty file and specify it with --policy");
@@ -444,7 +442,7 @@ public final class WaiveCommand implements Callable<Integer> {
     }
 
     private StoredScanCache past(Archive archive) {
-        return archive.past(/* deep= */ true).approvedIn(RunIdentity.seriesOf(inventory.sources));
+        return archive.past(/* deep= */ true).approvedIn(RunIdentity.seriesOf(inventory.options.sources));
     }
 
     private Scan.Result scan(List<Check<?>> checks, Inventory loaded, List<Host> hosts) throws InterruptedException {
@@ -464,7 +462,7 @@ public final class WaiveCommand implements Callable<Integer> {
                             notices.progress(),
                             new Templates(TemplatesIndex.class.getClassLoader()))
                     .remembering(past)
-                    .against(loaded, inventory.sources)
+                    .against(loaded, inventory.options.sources)
                     .run(ssh.assignments(hosts, notices, notices.once(false)));
             result.nodes()
                     .forEach(node -> node.error()

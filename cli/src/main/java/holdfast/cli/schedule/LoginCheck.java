@@ -3,8 +3,8 @@ package holdfast.cli.schedule;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
+import holdfast.cli.options.Connections;
 import holdfast.cli.options.Credentials;
-import holdfast.cli.options.SshOptionGroup;
 import holdfast.output.schedule.Schedule;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Phase;
@@ -48,9 +48,9 @@ final class LoginCheck implements Prompter {
      * @throws UsageError if a node refuses the login, or none can be reached
      */
     Optional<Secret> run(ScanArguments.Parsed scan, Schedule schedule, Notices notices) throws InterruptedException {
-        SshOptionGroup ssh = scan.ssh();
+        Connections ssh = scan.ssh();
         List<Target> targets = scan.inventory().select(scan.inventory().load()).stream()
-                .map(host -> host.target(ssh.login()))
+                .map(host -> host.target(ssh.options.login()))
                 .toList();
         targets.stream()
                 .filter(Target::local)
@@ -58,11 +58,11 @@ final class LoginCheck implements Prompter {
                         "%s has a local connection, and the timer's sandbox will make many of its results unknown or wrong; schedule its scan on another machine"
                                 .formatted(target.name())));
         // Only the timer can read such a credential, so its first run tests the sudo passwords.
-        boolean skipsSudo = ssh.askBecomePassword
+        boolean skipsSudo = ssh.options.askBecomePassword
                 || schedule.credentials().stream()
                         .anyMatch(one -> one.id().equals(Credentials.VAULT_PASSWORD)
                                 && (one.encrypted() || !Files.isReadable(one.file())));
-        ssh.askBecomePassword = false;
+        ssh.options.askBecomePassword = false;
         List<Failure> failures;
         try (Sessions sessions = ssh.unattendedSessions(notices, schedule.agentSocket(), this)) {
             failures = Parallel.map(FORKS, targets, target -> login(sessions, target, skipsSudo)).stream()

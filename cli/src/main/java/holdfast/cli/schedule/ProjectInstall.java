@@ -113,7 +113,7 @@ record ProjectInstall(Environment environment, ScheduleOptions options, Options 
                                 .run(planned.scan().parsed(environment, schedule.credentials()), schedule, notices);
         systemd = systemd.elevated(terminal);
         Baseline baseline = new Baseline(scan.store(), notices);
-        List<String> sources = scan.inventory().sources;
+        List<String> sources = scan.inventory().options.sources;
         if (!scan.store().none() && (choices.approve != null ? choices.approve : prompts.enabled())) {
             offerBaseline(scan, baseline, prompts);
         }
@@ -247,7 +247,7 @@ record ProjectInstall(Environment environment, ScheduleOptions options, Options 
     private void offerBaseline(ScanArguments.Parsed scan, Baseline baseline, Prompts prompts)
             throws InterruptedException {
         PrintStream out = environment.terminal().out();
-        List<String> sources = scan.inventory().sources;
+        List<String> sources = scan.inventory().options.sources;
         Optional<String> before = baseline.last(sources).map(Run::id);
         scan.run();
         out.println();

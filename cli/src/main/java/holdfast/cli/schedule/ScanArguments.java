@@ -19,11 +19,11 @@ import holdfast.cli.options.AnsibleOptions;
 import holdfast.cli.options.CheckFiles;
 import holdfast.cli.options.CheckSelection;
 import holdfast.cli.options.CheckSources;
+import holdfast.cli.options.Connections;
 import holdfast.cli.options.Credentials;
-import holdfast.cli.options.InventoryOptions;
+import holdfast.cli.options.InventoryLoader;
 import holdfast.cli.options.ReportFile;
 import holdfast.cli.options.RunOptions;
-import holdfast.cli.options.SshOptionGroup;
 import holdfast.cli.options.StoreOptions;
 import holdfast.cli.options.VulnerabilityOptions;
 import holdfast.cli.scan.ScanCommand;
@@ -118,8 +118,8 @@ record ScanArguments(List<ScanArguments.Word> words) {
             }
         }
         // The timer might find a different Ansible configuration than the one found here.
-        InventoryOptions inventory = mixin(parsed, "inventory", InventoryOptions.class);
-        AnsibleOptions ansible = inventory.ansible;
+        InventoryLoader inventory = mixin(parsed, "inventory", InventoryLoader.class);
+        AnsibleOptions ansible = inventory.options.ansible;
         // A timer does not read the user's settings, so make the effective ones explicit.
         Settings settings = Settings.ofProcess();
         for (SettingKey key : copiedSettings(parsed.hasMatchedOption(SettingKey.NOTIFY.option())
@@ -154,14 +154,14 @@ record ScanArguments(List<ScanArguments.Word> words) {
         }
         if (named.isPresent()) {
             add(all, parsed, named.get());
-        } else if (inventory.sources.isEmpty()) {
+        } else if (inventory.options.sources.isEmpty()) {
             // ANSIBLE_INVENTORY is not set for the timer.
             ansible.configuration().inventory().forEach(source -> {
                 all.add(new Word.Text("-i"));
                 all.add(file(FileUse.INVENTORY, "", source));
             });
         }
-        List<String> sources = named.map(Setting::values).orElse(inventory.sources);
+        List<String> sources = named.map(Setting::values).orElse(inventory.options.sources);
         for (SettingKey key : List.of(SettingKey.SERIES, SettingKey.USER)) {
             Word option = new Word.Text(declared(parsed, key).name());
             Settings.ofInventory(sources, key)
@@ -302,7 +302,11 @@ record ScanArguments(List<ScanArguments.Word> words) {
                 throw new UsageError(
                         "invalid scan arguments after --: a scheduled scan takes no HOST; select hosts with -i or -l");
             }
-            mixin(parsed, "inventory", InventoryOptions.class).ansible.vault.neverPrompt();
+            mixin(parsed, "inventory", InventoryLoader.class)
+                    .options
+                    .ansible
+                    .vault
+                    .neverPrompt();
             return parsed;
         } catch (ParameterException e) {
             throw new UsageError("invalid scan arguments after --: " + Clean.line(Commands.reason(e), 400));
@@ -476,7 +480,7 @@ record ScanArguments(List<ScanArguments.Word> words) {
         options.validate();
         SinceOptions since = mixin(parsed, "since", SinceOptions.class);
         since.validate();
-        mixin(parsed, "ssh", SshOptionGroup.class).validate();
+        mixin(parsed, "ssh", Connections.class).options.validate();
         CheckSources sources = mixin(parsed, "sources", CheckSources.class);
         CheckRegistry available = sources.load(mixin(parsed, "vulnerabilities", VulnerabilityOptions.class));
         NotifyOptions notify = mixin(parsed, "notify", NotifyOptions.class);
@@ -488,15 +492,15 @@ record ScanArguments(List<ScanArguments.Word> words) {
         } else if (since.since != null || notify.isConfigured()) {
             throw new UsageError("--since and --notify require earlier runs, but --store none disables the history");
         }
-        InventoryOptions inventory = mixin(parsed, "inventory", InventoryOptions.class);
+        InventoryLoader inventory = mixin(parsed, "inventory", InventoryLoader.class);
         Inventory loaded = inventory.load();
         List<Host> hosts = inventory.select(loaded);
         Notices notices = new Notices(environment, false);
         CheckSelection selection = mixin(parsed, "selection", CheckSelection.class);
         selection.checks(selection.withFrameworks(available, hosts, sources));
-        sources.ignored(inventory.sources).forEach(notices);
+        sources.ignored(inventory.options.sources).forEach(notices);
         sources.validate(hosts, notices);
-        Set<String> variables = new LinkedHashSet<>(inventory.ansible.consulted());
+        Set<String> variables = new LinkedHashSet<>(inventory.options.ansible.consulted());
         if (has("--vault-password-file")) {
             variables.remove("ANSIBLE_VAULT_PASSWORD_FILE");
         }
@@ -505,8 +509,8 @@ record ScanArguments(List<ScanArguments.Word> words) {
         return new Requirements(
                 ScanInputs.of(this, new Parsed(parsed), hosts, notices),
                 variables,
-                inventory.ansible.pluginProgram(),
-                inventory.ansible.ownFile(),
+                inventory.options.ansible.pluginProgram(),
+                inventory.options.ansible.ownFile(),
                 isOnlyLocal);
     }
 
@@ -517,12 +521,12 @@ record ScanArguments(List<ScanArguments.Word> words) {
 
     /** The option groups of a scan. */
     record Parsed(ParseResult result) {
-        InventoryOptions inventory() {
-            return mixin(result, "inventory", InventoryOptions.class);
+        InventoryLoader inventory() {
+            return mixin(result, "inventory", InventoryLoader.class);
         }
 
-        SshOptionGroup ssh() {
-            return mixin(result, "ssh", SshOptionGroup.class);
+        Connections ssh() {
+            return mixin(result, "ssh", Connections.class);
         }
 
         StoreOptions store() {

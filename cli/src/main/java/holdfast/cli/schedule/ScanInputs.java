@@ -2,7 +2,7 @@ package holdfast.cli.schedule;
 
 import holdfast.cli.arguments.FileUse;
 import holdfast.cli.console.Notices;
-import holdfast.cli.options.SshOptionGroup;
+import holdfast.cli.options.Connections;
 import holdfast.cli.settings.SettingKey;
 import holdfast.inventory.Host;
 import holdfast.inventory.ansible.AnsibleConfig;
@@ -79,8 +79,8 @@ record ScanInputs(Set<Input> all, Set<String> hostsWithoutUser) {
                     .flatMap(authority -> authority.file().stream())
                     .forEach(file -> inputs.add(file, Role.AUTHORITY));
         }
-        List<Path> withVariables =
-                new ArrayList<>(scan.inventory().ansible.ownFile().stream().toList());
+        List<Path> withVariables = new ArrayList<>(
+                scan.inventory().options.ansible.ownFile().stream().toList());
         arguments.files().stream()
                 .filter(file -> file.use() == FileUse.INVENTORY)
                 .forEach(file -> withVariables.add(file.file()));
@@ -91,7 +91,7 @@ record ScanInputs(Set<Input> all, Set<String> hostsWithoutUser) {
                     .forEach(directory -> inputs.add(directory, Role.VARIABLES));
         }
         if (!arguments.has("--vault-password-file")) {
-            scan.inventory().ansible.configuration().vaultIds().stream()
+            scan.inventory().options.ansible.configuration().vaultIds().stream()
                     .map(AnsibleConfig.VaultId::file)
                     .forEach(file -> inputs.add(file, Role.VAULT_PASSWORD));
         }
@@ -106,12 +106,12 @@ record ScanInputs(Set<Input> all, Set<String> hostsWithoutUser) {
         return inputs;
     }
 
-    private void addLogins(SshOptionGroup ssh, List<Host> hosts, boolean hasKeyOption, Notices notices) {
+    private void addLogins(Connections ssh, List<Host> hosts, boolean hasKeyOption, Notices notices) {
         // Nothing logs in here.
-        ssh.askBecomePassword = false;
+        ssh.options.askBecomePassword = false;
         try (Sessions sessions = ssh.sessions(notices)) {
             for (Host host : hosts) {
-                Target target = host.target(ssh.login());
+                Target target = host.target(ssh.options.login());
                 SshFiles files = target.local()
                         ? SshFiles.NONE
                         : sessions.connector()
@@ -120,8 +120,9 @@ record ScanInputs(Set<Input> all, Set<String> hostsWithoutUser) {
                                 .orElse(SshFiles.NONE);
                 // The schedule has the key of the option with its absolute path.
                 target.privateKey()
-                        .ifPresent(key ->
-                                add(ssh.key().equals(Optional.of(key)) ? key.toAbsolutePath() : key, Role.NAMED_KEY));
+                        .ifPresent(key -> add(
+                                ssh.options.key().equals(Optional.of(key)) ? key.toAbsolutePath() : key,
+                                Role.NAMED_KEY));
                 if (target.privateKey().isEmpty() && !hasKeyOption) {
                     files.keys().forEach(key -> add(key, Role.OFFERED_KEY));
                 }

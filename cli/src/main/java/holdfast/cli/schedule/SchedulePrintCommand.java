@@ -110,17 +110,17 @@ final class SchedulePrintCommand implements Callable<Integer> {
     }
 
     private boolean hasBaseline(ScanArguments.Parsed scan) {
-        return new Baseline(scan.store(), new Notices(environment, false)).exists(scan.inventory().sources);
+        return new Baseline(scan.store(), new Notices(environment, false)).exists(scan.inventory().options.sources);
     }
 
     /** Unlike an installation, this command tests no login. The accounts that a fix creates need no password. */
     private void noteSudoPassword(ScanArguments.Parsed scan) {
         for (Host host : scan.inventory().select(scan.inventory().load())) {
-            Target target = host.target(scan.ssh().login());
+            Target target = host.target(scan.ssh().options.login());
             String user = target.user().orElse("");
             if (target.become()
                     && !user.equals("root")
-                    && !scan.ssh().askBecomePassword
+                    && !scan.ssh().options.askBecomePassword
                     && host.access().sudoPassword().isEmpty()
                     && host.policy().adminAccounts().stream()
                             .noneMatch(admin -> admin.name().equals(user))) {

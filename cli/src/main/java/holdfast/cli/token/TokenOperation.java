@@ -121,7 +121,7 @@ final class TokenOperation {
                                 Version.number(),
                                 Operator.name(),
                                 Operator.machine(),
-                                fleet.inventory().sources,
+                                fleet.inventory().options.sources,
                                 Inventory.policyDigest(fleet.hosts()),
                                 fleet.limit(),
                                 Series.NONE));

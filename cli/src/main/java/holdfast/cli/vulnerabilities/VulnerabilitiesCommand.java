@@ -10,11 +10,11 @@ import holdfast.cli.console.ProgramName;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.CheckSources;
+import holdfast.cli.options.Connections;
 import holdfast.cli.options.ForksOption;
 import holdfast.cli.options.FormatOption;
-import holdfast.cli.options.InventoryOptions;
+import holdfast.cli.options.InventoryLoader;
 import holdfast.cli.options.ScreenOptions;
-import holdfast.cli.options.SshOptionGroup;
 import holdfast.cli.options.VulnerabilityOptions;
 import holdfast.inventory.Host;
 import holdfast.model.vulnerability.AdvisoryFile;
@@ -78,7 +78,7 @@ public final class VulnerabilitiesCommand implements Callable<Integer> {
     private boolean verbose;
 
     @Mixin
-    private InventoryOptions inventory;
+    private InventoryLoader inventory;
 
     @Mixin
     private CheckSources sources;
@@ -93,7 +93,7 @@ public final class VulnerabilitiesCommand implements Callable<Integer> {
     private ScreenOptions view = new ScreenOptions();
 
     @Mixin
-    private SshOptionGroup ssh;
+    private Connections ssh;
 
     @Spec
     @SuppressWarnings("NullAway.Init") // injected by picocli
@@ -112,12 +112,12 @@ public final class VulnerabilitiesCommand implements Callable<Integer> {
             throw new UsageError(
                     "'%s' is not an id such as CVE-2024-6387; to select nodes, use -i or -l".formatted(id));
         });
-        ssh.validate();
+        ssh.options.validate();
         Notices notices = new Notices(environment, view.quiet);
         List<Host> hosts = inventory.selectMembers(notices);
         options.update(notices);
         sources.load(options);
-        sources.ignored(inventory.sources).forEach(notices);
+        sources.ignored(inventory.options.sources).forEach(notices);
         // Unlike a scan, this command also uses an earlier download without being told to.
         VulnerabilityData data = sources.vulnerabilityData(
                 options.location().or(() -> Optional.of(options.downloaded()).filter(Files::isDirectory)));

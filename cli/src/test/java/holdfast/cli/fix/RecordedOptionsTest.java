@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import holdfast.cli.arguments.CommandLines;
 import holdfast.cli.arguments.JournalOptions;
 import holdfast.cli.arguments.Repeated;
-import holdfast.cli.options.InventoryOptions;
+import holdfast.cli.options.InventoryLoader;
 import holdfast.operation.journal.Entry;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -45,7 +45,7 @@ final class RecordedOptionsTest {
     /** Returns the options of an undo with this command line. */
     private static List<String> undo(String options, Entry.Started run) {
         CommandSpec command = CommandLines.parsed("fix " + options);
-        InventoryOptions inventory = (InventoryOptions)
+        InventoryLoader inventory = (InventoryLoader)
                 Objects.requireNonNull(command.mixins().get("inventory")).userObject();
         RecordedOptions.restore(run, Repeated.Journal.UNDO, command.userObject(), inventory);
         return JournalOptions.record(

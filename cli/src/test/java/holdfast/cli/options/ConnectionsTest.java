@@ -17,13 +17,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The inventory overrides the login options, and the user is informed when it does. */
-final class SshOptionGroupTest {
+final class ConnectionsTest {
 
     private final List<String> notes = new ArrayList<>();
 
     private List<Optional<String>> usersOf(String user, List<String> extraVars) {
-        SshOptionGroup ssh = new SshOptionGroup(Environment.ofProcess());
-        ssh.user = user;
+        Connections ssh = new Connections(Environment.ofProcess());
+        ssh.options.user = user;
         Inventory inventory = Inventory.load(List.of("root@pve1,root@pve2,pve3"), extraVars, List.of());
         return ssh.assignments(inventory.hosts(), notes::add, notes::add).stream()
                 .map(Assignment::target)
@@ -41,9 +41,7 @@ final class SshOptionGroupTest {
                     return Optional.of("secret");
                 }));
         for (String login : List.of("root@pve1", "root@192.0.2.1", "anna@pve1")) {
-            new SshOptionGroup(shared)
-                    .prompter(shared.terminal(), new Notices(shared, true).progress())
-                    .password(login);
+            new LoginSecrets(shared, new Notices(shared, true).progress(), false).password(login);
         }
         assertThat(asked).containsExactly("password for root@pve1: ", "password for anna@pve1: ");
     }
@@ -69,9 +67,9 @@ final class SshOptionGroupTest {
     @ParameterizedTest
     @CsvSource({"false, -b", "true, -K"})
     void becomeOverriddenByInventoryIsReported(boolean prompt, String option) {
-        SshOptionGroup ssh = new SshOptionGroup(Environment.ofProcess());
-        ssh.become = !prompt;
-        ssh.askBecomePassword = prompt;
+        Connections ssh = new Connections(Environment.ofProcess());
+        ssh.options.become = !prompt;
+        ssh.options.askBecomePassword = prompt;
 
         ssh.assignments(
                 Inventory.load(List.of("pve1,"), List.of("ansible_become=false"), List.of())
