@@ -51,7 +51,7 @@ final class ServiceLists {
                                     "%s may be refused by %s; %s",
                                     one.getKey(),
                                     one.getValue().by(),
-                                    one.getValue().advice())
+                                    one.getValue().advice().toString())
                             .loading(one.getValue().advice().loads()));
         }
         refused.values().removeIf(one -> !one.isCertain());

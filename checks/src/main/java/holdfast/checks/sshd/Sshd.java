@@ -522,7 +522,7 @@ record Sshd(
                                     "SSH from %s may be refused by %s; %s",
                                     first.getKey().shortest(),
                                     first.getValue().by(),
-                                    first.getValue().advice())
+                                    first.getValue().advice().toString())
                             .loading(first.getValue().advice().loads());
         }
         refused.values().removeIf(why -> !why.isCertain());

@@ -50,7 +50,7 @@ public final class StepPrinter {
             step = step.with(new Advice.OnNode(typed.completed(command)));
         }
         AdviceLayout advice = step.layout();
-        String oneLine = prefix + step;
+        String oneLine = prefix + step.toString();
         if (!oneLine.contains("\n") && Text.width(oneLine) <= terminal.columns()) {
             out.println(oneLine);
             return;

@@ -73,7 +73,7 @@ record DifferenceView(List<Difference> differences, List<PolicyDifferences.Unkno
                                 nodes(group),
                                 group.getFirst().change()));
             }
-            lines.add(new PlanLine("differs", text.append(ADVICE).toString()));
+            lines.add(new PlanLine("differs", text.append(ADVICE.toString()).toString()));
         }
         unknownLines().forEach(line -> lines.add(new PlanLine("unknown", line)));
         return lines;

@@ -143,9 +143,14 @@ final class StepReader {
         boolean keepsVote = map.get("keeps_vote")
                 .flatMap(flag -> fields.flag(flag, "keeps_vote"))
                 .orElse(false);
-        return changes.orElse(List.of()).stream()
-                .map(change -> keepsVote ? change.keepingVote() : change)
-                .toList();
+        List<Change> read = new ArrayList<>();
+        for (Change change : changes.orElse(List.of())) {
+            read.add(keepsVote ? change.keepingVote() : change);
+            if (!keepsVote && (kind == Kind.RUN || kind == Kind.RELOAD)) {
+                read.add(new Change.UndeclaredVote());
+            }
+        }
+        return read;
     }
 
     private List<Effect> effects(Mapping step, String command) {

@@ -41,14 +41,9 @@ public final class FixObstacles {
 
     private FixObstacles() {}
 
-    /** Whether this is a check file's {@code run} or {@code reload} step without {@code keeps_vote}. */
-    public static boolean lacksVoteKey(Change change) {
-        return risksVote(change)
-                && switch (change) {
-                    case Change.Run run -> run.undo().endsWith(Change.Run.UNLESS_FAILED);
-                    case Change.Reload reload -> reload.purpose().equals(Change.brief(reload.manual()));
-                    default -> false;
-                };
+    /** Whether these changes have a check file's {@code run} or {@code reload} step without {@code keeps_vote}. */
+    public static boolean lacksVoteKey(List<Change> changes) {
+        return changes.contains(new Change.UndeclaredVote());
     }
 
     /** Whether the steps change sshd or its keys. */

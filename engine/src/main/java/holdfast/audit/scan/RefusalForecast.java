@@ -61,7 +61,7 @@ final class RefusalForecast {
                         FixObstacles.onlyEditsKeys(steps),
                         FixObstacles.needsSpareVote(steps, false),
                         FixObstacles.needsSpareVote(steps, true),
-                        steps.changes().stream().anyMatch(FixObstacles::lacksVoteKey)));
+                        FixObstacles.lacksVoteKey(steps.changes())));
     }
 
     /** Returns the findings of a node, or those of the cluster whose fixes run on that node. */

@@ -65,7 +65,7 @@ public final class KeptAccess {
 
     /** Returns the lines that follow a loss. */
     public static String advice(Collection<PolicyEntry> entries) {
-        return entries.isEmpty() ? "" : "\n" + step(entries);
+        return entries.isEmpty() ? "" : "\n" + step(entries).toString();
     }
 
     /** Returns the entries for a client that these rules block. */

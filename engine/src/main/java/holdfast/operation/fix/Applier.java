@@ -269,7 +269,7 @@ final class Applier {
             return;
         }
         List<String> undeclared = attempt.plan.checks().stream()
-                .filter(check -> check.changes().stream().anyMatch(FixObstacles::lacksVoteKey))
+                .filter(check -> FixObstacles.lacksVoteKey(check.changes()))
                 .map(check -> check.check().id())
                 .toList();
         boolean keyHelps = !undeclared.isEmpty()

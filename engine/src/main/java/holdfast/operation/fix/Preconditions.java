@@ -134,8 +134,7 @@ final class Preconditions {
                 .filter(source -> QuorumGuard.cluster(source)
                         .filter(ignoreQuorum::contains)
                         .isEmpty())
-                .flatMap(source -> FixObstacles.tooSmall(
-                        source, check, steps.changes().stream().anyMatch(FixObstacles::lacksVoteKey)))
+                .flatMap(source -> FixObstacles.tooSmall(source, check, FixObstacles.lacksVoteKey(steps.changes())))
                 .map(RefusalReason::of);
     }
 

@@ -23,9 +23,6 @@ record Gate(Operations operations, MaintenanceRequest request) {
     static final String RUNNING = "updates.running";
     private static final String REPOSITORIES = "updates.possible";
 
-    /** Begins the warnings that are repeated before a reboot. */
-    static final String BOOT_LOADER = "boot loader: ";
-
     /** Returns the plan to show before a run. Tasks are not considered, because the run waits for them. */
     NodePlan preview(MaintainedNode node, Consumer<String> progress) throws InterruptedException {
         try {
@@ -248,8 +245,12 @@ record Gate(Operations operations, MaintenanceRequest request) {
 
     static List<String> bootWarnings(List<OpenFinding> findings) {
         return findings.stream().flatMap(finding -> finding.faults().stream()).anyMatch(OpenFinding::isWarning)
-                ? List.of(BOOT_LOADER + "GRUB on the EFI system partition gets no updates; see the check " + BOOTS)
+                ? List.of(bootWarning("GRUB on the EFI system partition gets no updates; see the check " + BOOTS))
                 : List.of();
+    }
+
+    static String bootWarning(String message) {
+        return "boot loader: " + message;
     }
 
     Optional<String> rebootReason(NodeStatus status, List<OpenFinding> findings) {

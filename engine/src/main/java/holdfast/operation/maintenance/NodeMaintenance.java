@@ -299,12 +299,7 @@ final class NodeMaintenance {
         // The upgrade may have damaged the boot configuration.
         StopException.throwIfAny(Gate.bootObstacles(readiness));
         requireRejoin(readiness);
-        tracker.add(Checkpoint.Key.WARNINGS, Gate.bootWarnings(readiness));
-        for (String warning : tracker.state().get(Checkpoint.Key.WARNINGS)) {
-            if (warning.startsWith(Gate.BOOT_LOADER)) {
-                tracker.report("warning: " + warning);
-            }
-        }
+        warnOfBootLoader(readiness);
         Kernels kernels = tracker.retry(() -> operations.kernels(node.name()));
         // Saving may have to wait for the lock, so it comes before the last look at the cluster.
         tracker.save(tracker.state()
@@ -314,6 +309,21 @@ final class NodeMaintenance {
         tracker.announce("reboot" + reason.map(" (%s)"::formatted).orElse(""));
         operations.reboot(node.name(), status.bootId());
         awaitNewBoot(status.bootId(), kernels);
+    }
+
+    /** Shows the warnings of the checks and of the upgrade, while the operator can still interrupt the run. */
+    private void warnOfBootLoader(List<OpenFinding> readiness) throws StopException, InterruptedException {
+        List<String> warnings = new ArrayList<>(Gate.bootWarnings(readiness));
+        tracker.add(Checkpoint.Key.WARNINGS, warnings);
+        if (request.upgrade()) {
+            for (String message :
+                    tracker.retry(() -> operations.upgradeLog(node.name())).bootMessages()) {
+                warnings.add(Gate.bootWarning(message));
+            }
+        }
+        for (String warning : warnings) {
+            tracker.report("warning: " + warning);
+        }
     }
 
     /** A node refuses logins while it shuts down or boots. The advice for a refused login applies only if that lasts. */

@@ -100,9 +100,7 @@ record Upgrader(MaintainedNode node, MaintenanceRequest request, Operations oper
                 .with(Checkpoint.Key.LOGS, log.files())
                 .adding(
                         Checkpoint.Key.WARNINGS,
-                        log.bootMessages().stream()
-                                .map(Gate.BOOT_LOADER::concat)
-                                .toList())
+                        log.bootMessages().stream().map(Gate::bootWarning).toList())
                 .with(
                         Checkpoint.Key.PACKAGES,
                         operations.upgraded(node.name()).stream()

@@ -157,6 +157,9 @@ public sealed interface Change {
     /** A general remark, which only a verbose plan shows. */
     record Caveat(String text) implements Description {}
 
+    /** Marks a check file's {@code run} or {@code reload} step that does not say whether it keeps the member's vote. */
+    record UndeclaredVote() implements Description {}
+
     /**
      * Declares that the check can still fail after the other changes, so that its result does not verify them.
      *

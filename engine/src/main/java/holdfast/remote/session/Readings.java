@@ -96,7 +96,8 @@ public final class Readings implements Source {
         return switch (result) {
             case Reading.Known<Output> known -> known;
             case Reading.Unknown<Output>(var why) ->
-                why.endsWith(TimeFactor.ADVICE) ? result : Reading.unknown("%s: %s", command.name(), why);
+                // The message of a timeout already says what was being read.
+                timedOut.contains(command.name()) ? result : Reading.unknown("%s: %s", command.name(), why);
         };
     }
 
