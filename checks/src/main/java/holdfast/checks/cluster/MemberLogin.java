@@ -19,6 +19,7 @@ import holdfast.base.text.Names;
 import holdfast.base.text.Plural;
 import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.MemberLogins;
+import holdfast.model.proxmox.MigrationTunnel;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.remedy.Advice;
@@ -29,6 +30,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -52,7 +54,7 @@ public final class MemberLogin implements Check.OfCluster<MemberLogins> {
     private static final Duration UPDATECERTS = Duration.ofSeconds(100);
 
     /** A failed login, with the members' names in the cluster. */
-    private record FailedLogin(String from, String to, String network, String why) {
+    private record FailedLogin(String from, String to, String network, String why, boolean isAmbiguous) {
         /** The kind of fault is taken from the error message of ssh. */
         FaultId id() {
             if (!network.isEmpty()) {
@@ -90,10 +92,12 @@ public final class MemberLogin implements Check.OfCluster<MemberLogins> {
         Set<List<String>> tried = new HashSet<>();
         List<UnknownKeyMember> suspects = new ArrayList<>();
         List<String> unread = new ArrayList<>();
+        TunnelFaults tunnels = new TunnelFaults();
         for (Member<MemberLogins> member : members) {
             switch (member.reading()) {
                 case Reading.Unknown<MemberLogins>(var why) -> unread.add("%s: %s".formatted(member.node(), why));
                 case Reading.Known<MemberLogins>(var logins) -> {
+                    tunnels.add(logins);
                     // Both members of a pair test its login. Only a success can come from the cache, so a failure takes
                     // precedence.
                     for (MemberLogins.Login login : logins.logins()) {
@@ -108,7 +112,13 @@ public final class MemberLogin implements Check.OfCluster<MemberLogins> {
                         } else {
                             login.error()
                                     .ifPresent(why -> refused.putIfAbsent(
-                                            pair, new FailedLogin(login.from(), login.to(), login.network(), why)));
+                                            pair,
+                                            new FailedLogin(
+                                                    login.from(),
+                                                    login.to(),
+                                                    login.network(),
+                                                    why,
+                                                    login.isAmbiguous())));
                         }
                     }
                     if (!logins.isRootKeyKnown() || !logins.isHostKeyKnown() || !logins.isLinked()) {
@@ -120,23 +130,10 @@ public final class MemberLogin implements Check.OfCluster<MemberLogins> {
         List<FailedLogin> refusals = refused.values().stream()
                 .sorted(Comparator.comparing(FailedLogin::from).thenComparing(FailedLogin::to))
                 .toList();
-        if (!refusals.isEmpty()) {
-            List<FailedLogin> main =
-                    refusals.stream().filter(login -> login.network().isEmpty()).toList();
-            Verdict.Fail fail = FaultId.addTo(
-                            fail("%s", main.isEmpty() ? networkSummary(refusals) : summary(main)),
-                            refusals.stream().map(refusal -> refusal.id()))
-                    .expected("key-based SSH login from each member to every other member")
-                    .actual("%d of %d logins fail".formatted(refusals.size(), tried.size()))
-                    .evidence(refusals.stream().map(FailedLogin::describe).toList());
-            return !main.isEmpty()
-                    ? fail.remedy(remedy(main, suspects))
-                    : fail.advice(
-                            "make sure that each member has an address in that network",
-                            Advice.holdfast(
-                                    "allow those addresses in sshd and the firewall",
-                                    "fix --checks sshd.root-login,firewall.admin-networks"));
+        if (!refusals.isEmpty() || !tunnels.failed().isEmpty()) {
+            return failure(refusals, tried.size(), tunnels, suspects);
         }
+        unread.addAll(tunnels.unknown());
         if (!unread.isEmpty()) {
             return unknown("%s", String.join("; ", unread));
         }
@@ -150,9 +147,14 @@ public final class MemberLogin implements Check.OfCluster<MemberLogins> {
         long all = online
                 * (online - 1)
                 * tried.stream().map(List::getLast).distinct().count();
+        String opened = tunnels.tested() == 0
+                ? ""
+                : ", and so did %s for live migrations".formatted(Plural.count(tunnels.tested(), "tunnel"));
         return (tried.size() < all
-                        ? pass("%d of the %d SSH logins between members were tested and succeeded", tried.size(), all)
-                        : pass("all %d SSH logins between members succeeded", tried.size()))
+                        ? pass(
+                                "%d of the %d SSH logins between members were tested and succeeded%s",
+                                tried.size(), all, opened)
+                        : pass("all %d SSH logins between members succeeded%s", tried.size(), opened))
                 .evidence(
                         "successful logins as root",
                         tried.stream()
@@ -160,6 +162,61 @@ public final class MemberLogin implements Check.OfCluster<MemberLogins> {
                                 .sorted()
                                 .toList(),
                         "ssh -o BatchMode=yes MEMBER true");
+    }
+
+    private static Verdict failure(
+            List<FailedLogin> refusals, int tried, TunnelFaults tunnels, List<UnknownKeyMember> suspects) {
+        List<FailedLogin> main =
+                refusals.stream().filter(login -> login.network().isEmpty()).toList();
+        List<FaultId> faults =
+                new ArrayList<>(refusals.stream().map(FailedLogin::id).toList());
+        List<String> evidence =
+                new ArrayList<>(refusals.stream().map(FailedLogin::describe).toList());
+        List<String> summaries = new ArrayList<>();
+        List<String> counts = new ArrayList<>();
+        if (!refusals.isEmpty()) {
+            summaries.add(main.isEmpty() ? networkSummary(refusals) : summary(main));
+            counts.add("%d of %d logins fail".formatted(refusals.size(), tried));
+        }
+        List<MigrationTunnel> failed = tunnels.failed();
+        if (!failed.isEmpty()) {
+            failed.forEach(tunnel -> faults.add(TunnelFaults.id(tunnel)));
+            failed.forEach(tunnel -> evidence.add(TunnelFaults.describe(tunnel)));
+            summaries.add(TunnelFaults.describe(failed.getFirst()) + Plural.moreClauses(failed.size(), 1));
+            counts.add("%d of %d tunnels for live migrations fail".formatted(failed.size(), tunnels.tested()));
+        }
+        Verdict.Fail fail = FaultId.addTo(fail("%s", String.join("; ", summaries)), faults.stream())
+                .expected("key-based SSH login from each member to every other member"
+                        + (failed.isEmpty() ? "" : ", with a tunnel for live migrations"))
+                .actual(String.join(", and ", counts))
+                .evidence(evidence);
+        if (!main.isEmpty()) {
+            Remedy remedy = remedy(main, suspects);
+            return fail.remedy(
+                    failed.isEmpty()
+                            ? remedy
+                            : remedy.advising(Stream.concat(remedy.advice().stream(), tunnels.advice().stream())
+                                    .toList()));
+        }
+        return fail.advice(Stream.concat(networkAdvice(refusals).stream(), tunnels.advice().stream())
+                .toArray(CharSequence[]::new));
+    }
+
+    private static List<Advice> networkAdvice(List<FailedLogin> refusals) {
+        Set<Advice> steps = new LinkedHashSet<>();
+        for (FailedLogin login : refusals) {
+            if (login.isAmbiguous()) {
+                steps.add(Advice.of(
+                        "Proxmox VE needs exactly one address of %s in %s; move the others out of that network, or set a narrower network in /etc/pve/datacenter.cfg"
+                                .formatted(Clean.line(login.to(), 64), Clean.line(login.network(), 64))));
+            } else {
+                steps.add(Advice.of("make sure that each member has an address in that network"));
+                steps.add(Advice.holdfast(
+                        "allow those addresses in sshd and the firewall",
+                        "fix --checks sshd.root-login,firewall.admin-networks"));
+            }
+        }
+        return List.copyOf(steps);
     }
 
     private static String networkSummary(List<FailedLogin> refusals) {

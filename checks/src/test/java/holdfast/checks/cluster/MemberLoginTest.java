@@ -160,4 +160,42 @@ final class MemberLoginTest {
                 .fails("; pve2 to pve1")
                 .advising("back up the file on pve1, pve2");
     }
+
+    private static FakeSource withTunnel(String rows, int status) {
+        return pve3(section("login pve1", "")
+                + section("tunnel pve3 pve1", rows, status)
+                + section("sources", "192.0.2.11\n192.0.2.13"));
+    }
+
+    @Test
+    void workingTunnelPassesAndInterruptedTestIsUnknown() {
+        bench(new MemberLogin(), withTunnel("", 0)).passes("1 tunnel for live migrations");
+        bench(new MemberLogin(), withTunnel("", 124)).isUnknown("migration tunnel from pve3 to pve1");
+        bench(new MemberLogin(), withTunnel("tunnel zzqx", 9)).isUnknown("migration tunnel from pve3 to pve1");
+    }
+
+    @Test
+    void brokenTunnelNamesEachCauseWithItsRepair() {
+        bench(
+                        new MemberLogin(),
+                        withTunnel(
+                                "channel 2: open failed: connect failed: open failed\ntunnel output\ntunnel refused\ntunnel setting allowtcpforwarding no",
+                                9))
+                .fails("a live migration from pve3 to pve1 would fail, because root's shell on pve1 prints text")
+                .fails("(allowtcpforwarding no)")
+                .withSubjects("migration-tunnel-failed pve3 pve1")
+                .advising("/root/.bashrc")
+                .advising("'Match User root Address 192.0.2.11,192.0.2.13' 'AllowTcpForwarding local'");
+        bench(new MemberLogin(), withTunnel("tunnel refused", 9)).advising("no-port-forwarding");
+        bench(new MemberLogin(), withTunnel("tunnel not-requested", 9)).advising("on pve3, remove ClearAllForwardings");
+    }
+
+    @Test
+    void secondAddressInMigrationNetworkFails() {
+        String error = "pve1 has several addresses in that network (10.0.0.1 10.0.0.9)";
+        bench(new MemberLogin(), pve3(section("login pve1", "") + section("login pve1 10.0.0.0/24", error, 8)))
+                .fails(error)
+                .advising("exactly one address of pve1 in 10.0.0.0/24")
+                .notAdvising("firewall");
+    }
 }

@@ -1,5 +1,6 @@
 package holdfast.model.proxmox;
 
+import holdfast.base.text.Shell;
 import holdfast.remote.probe.CacheMode;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Probe;
@@ -21,9 +22,17 @@ import java.util.TreeMap;
  * @param isLinked whether root's authorized_keys links to the cluster's; a regular file can contain keys that exist
  *     nowhere else
  * @param logins to at most eight other online members, and from each of them back to this one
+ * @param tunnels between the same members, if the cluster has a VM and their login works
+ * @param tunnelSources the migration network, or else the members' addresses
  */
 public record MemberLogins(
-        String name, boolean isRootKeyKnown, boolean isHostKeyKnown, boolean isLinked, List<Login> logins) {
+        String name,
+        boolean isRootKeyKnown,
+        boolean isHostKeyKnown,
+        boolean isLinked,
+        List<Login> logins,
+        List<MigrationTunnel> tunnels,
+        List<String> tunnelSources) {
 
     /**
      * One login, by the members' names in the cluster.
@@ -31,8 +40,10 @@ public record MemberLogins(
      * @param network the migration or replication network; empty for the members' main addresses
      * @param error what ssh printed; empty if the login worked
      * @param timedOut whether it was ended at the time limit, which a busy node can cause
+     * @param isAmbiguous whether the target has several addresses in the network, which Proxmox VE refuses
      */
-    public record Login(String from, String to, String network, Optional<String> error, boolean timedOut) {}
+    public record Login(
+            String from, String to, String network, Optional<String> error, boolean timedOut, boolean isAmbiguous) {}
 
     /** The fingerprint key of a login that fails only in a network. Its values are the two members and the network. */
     public static final String NETWORK_FAULT = "network-login-failed";
@@ -40,11 +51,21 @@ public record MemberLogins(
     /** The exit status of timeout(1). */
     private static final int TIMED_OUT = 124;
 
+    /** The exit status of {@code single_address_ssh} for a member with several addresses. */
+    private static final int AMBIGUOUS = 8;
+
     /** The shell function {@code peer_ssh NAME ADDRESS COMMAND [OPTION]}. */
     public static final String PEER_SSH = ScriptFile.beside(MemberLogins.class, "peer-ssh.sh");
 
     /** {@link #PEER_SSH} and the shell function {@code network_ssh NAME ADDRESS NETWORK}. */
     public static final String NETWORK_SSH = PEER_SSH + ScriptFile.beside(MemberLogins.class, "network-ssh.sh");
+
+    private static final String MIGRATION_SSH = "tunnel_source=%s\ntunnel_target=%s\n%s%s"
+            .formatted(
+                    Shell.quote(ScriptFile.beside(MemberLogins.class, "tunnel-source.pl")),
+                    Shell.quote("perl -e " + Shell.quote(ScriptFile.beside(MemberLogins.class, "tunnel-target.pl"))),
+                    NETWORK_SSH,
+                    ScriptFile.beside(MemberLogins.class, "migration-ssh.sh"));
 
     /** Cached: each login needs processes on both sides, and takes seconds if a member does not respond. */
     public static final Probe<MemberLogins> PROBE = Probe.recalling(
@@ -54,7 +75,7 @@ public record MemberLogins(
                             ClusterFiles.COMMON
                                     + SourceReader.code(SourceReader.DATACENTER)
                                     + ScriptFile.beside(MemberLogins.class, "member-logins.pl"),
-                            NETWORK_SSH),
+                            MIGRATION_SSH),
                     Duration.ofSeconds(25),
                     output -> of(Sections.parse(output.stdout()).finished())),
             new CacheMode.Daily(
@@ -71,18 +92,31 @@ public record MemberLogins(
                 .filter(text -> text.matches("\\S+"))
                 .orElseThrow(() -> new IllegalArgumentException("the member's name is missing"));
         List<Login> logins = new ArrayList<>();
+        List<MigrationTunnel> tunnels = new ArrayList<>();
         new TreeMap<>(sections.all()).forEach((key, section) -> {
             Optional<String> error = section.ok() ? Optional.empty() : Optional.of(reason(section.text()));
             boolean timedOut = section.exit() == TIMED_OUT;
+            boolean isAmbiguous = section.exit() == AMBIGUOUS;
             String[] words = (key + "  ").split(" ", -1);
             if (words[0].equals("login")) {
-                logins.add(new Login(name, words[1], words[2], error, timedOut));
+                logins.add(new Login(name, words[1], words[2], error, timedOut, isAmbiguous));
             } else if (words[0].equals("return")) {
-                logins.add(new Login(words[1], name, words[2], error, timedOut));
+                logins.add(new Login(words[1], name, words[2], error, timedOut, isAmbiguous));
+            } else if (words[0].equals("tunnel")) {
+                tunnels.add(MigrationTunnel.of(words[1], words[2], section));
             }
         });
+        List<String> sources = sections.section("sources").isEmpty()
+                ? List.of()
+                : sections.rows("sources", "[0-9a-fA-F.:/]+").map(row -> row[0]).toList();
         return new MemberLogins(
-                name, isOk(sections, "root-key"), isOk(sections, "host-key"), isOk(sections, "linked"), logins);
+                name,
+                isOk(sections, "root-key"),
+                isOk(sections, "host-key"),
+                isOk(sections, "linked"),
+                logins,
+                tunnels,
+                sources);
     }
 
     /** Returns the last line, after any banners and warnings. ssh prints nothing when it is killed by the timeout. */

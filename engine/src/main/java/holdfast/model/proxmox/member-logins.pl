@@ -1,14 +1,21 @@
-# Root's logins to the other members, all at once, and then from each of them back to this one. Given: sections.pl, etc-pve.pl, datacenter.pl, and
-# peer-ssh.sh with network-ssh.sh as an argument.
+# Root's logins and migration tunnels to the other members, all at once, and then from each of them back to this one.
+# Given: sections.pl, etc-pve.pl, datacenter.pl, and migration-ssh.sh with all that it needs as an argument.
 my ($function) = @ARGV;
 my $factor = $ENV{HOLDFAST_TIME_FACTOR} // 1;
 mounted();
 my $members = needed("/etc/pve/.members");
 my ($me) = $members =~ /"nodename":\s*"([A-Za-z0-9-]+)"/ or give_up("/etc/pve/.members does not contain the node's name");
-my %networks = map { ($_ => 1) } datacenter_networks(needed("/etc/pve/datacenter.cfg"));
+my $datacenter = needed("/etc/pve/datacenter.cfg");
+my %networks = map { ($_ => 1) } datacenter_networks($datacenter);
 my @networks = sort keys %networks;
+my $migration = datacenter_value($datacenter, "migration");
+my ($migration_network) = ($migration =~ m{network=([0-9a-fA-F.:/]+)}, "");
+# Only VMs migrate through a tunnel.
+my $tunnel_type = needed("/etc/pve/.vmlist") !~ /"type":\s*"qemu"/ ? "" : $migration =~ /\binsecure\b/ ? "insecure" : "secure";
+my @tunnel = ($tunnel_type, $migration_network || "-");
 sub files_in { my ($directory, $named) = @_; opendir(my $all, $directory) or return; return map { "$directory/$_" } sort grep { /$named/ } readdir $all }
 inputs(\join(" ", $members =~ /("[^"]+":\s*\{\s*"id"[^}]*)/g), \needed("/etc/pve/nodes/$me/ssh_known_hosts"),
+    $tunnel_type ? (\"@tunnel", map { "/$_" } qw(root/.bashrc root/.ssh/rc etc/bash.bashrc etc/pve/priv/authorized_keys)) : (),
     @networks ? (\join(" ", @networks, own_addresses()), \needed("/etc/pve/firewall/cluster.fw"), \needed("/etc/pve/local/host.fw")) : (),
     files_in("/etc/ssh", qr/^ssh/), files_in("/etc/ssh/sshd_config.d", qr/\.conf$/), files_in("/root/.ssh", qr/^(?:id_|config|authorized_keys)/));
 my (@before, @behind, $met, $own);
@@ -25,8 +32,9 @@ my ($begun, @running) = time;
 for my $peer (@queried) {
     my $child = open(my $in, "-|") // give_up("cannot fork: $!");
     if (!$child) {
-        my $works = login("login $peer->[0]", "peer_ssh", @$peer, "true");
-        login("login $peer->[0] $_", "network_ssh", @$peer, $_) for $works ? @networks : ();
+        my %works = ("" => login("login $peer->[0]", "peer_ssh", @$peer, "true"));
+        $works{$_} = login("login $peer->[0] $_", "single_address_ssh", @$peer, $_) for $works{""} ? @networks : ();
+        login("tunnel $me $peer->[0]", "tunnel_ssh", @$peer, @tunnel) if $tunnel_type && $works{$migration_network};
         exit 0;
     }
     push @running, $in;
@@ -41,14 +49,22 @@ for my $in (@running) {
 }
 # A change on this node breaks logins to it, which the others have cached, or which a member outside the inventory never tries.
 # One at a time, to stay below MaxStartups.
-my %failed;
+my %returns;
 for my $network ($own ? ("", @networks) : ()) {
-    my $command = $network ? "network_ssh $me $own $network" : "peer_ssh $me $own true -oLogLevel=VERBOSE";
-    for my $peer (grep { !$failed{$_} } @reached) {
-        last if time - $begun >= 8 * $factor;
-        my $works = login(join(" ", "return", $peer->[0], $network || ()), "peer_ssh", @$peer, "$function\nHOLDFAST_TIME_FACTOR=$factor\n$command");
-        $failed{$peer} = !$works if !$network;
+    my $command = $network ? "single_address_ssh $me $own $network" : "peer_ssh $me $own true -oLogLevel=VERBOSE";
+    for my $peer (grep { !$network || $returns{$_}{""} } @reached) {
+        $returns{$peer}{$network} = login_from($peer, join(" ", "return", $peer->[0], $network || ()), $command);
     }
+}
+for my $peer (grep { $tunnel_type && $returns{$_}{$migration_network} } @reached) {
+    login_from($peer, "tunnel $peer->[0] $me", "tunnel_ssh $me $own @tunnel");
+}
+# The addresses from which tunnels come, for the advice.
+section("sources", $migration_network || join "\n", $members =~ /"ip":\s*"([0-9a-fA-F.:]+)"/g) if $tunnel_type;
+# Runs a test on another member, while time remains.
+sub login_from {
+    my ($peer, $section, $command) = @_;
+    return time - $begun < 8 * $factor && login($section, "peer_ssh", @$peer, "$function\nHOLDFAST_TIME_FACTOR=$factor\n$command");
 }
 # Prints a section, and returns whether the login worked. Retry a connection that is dropped before sshd's banner while
 # time remains; newer clients report this only in verbose mode. Retry nothing else: failed logins count against this member.

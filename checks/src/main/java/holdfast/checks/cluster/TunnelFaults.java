@@ -1,0 +1,135 @@
+package holdfast.checks.cluster;
+
+import holdfast.audit.check.FaultId;
+import holdfast.base.text.Clean;
+import holdfast.base.text.Shell;
+import holdfast.model.proxmox.MemberLogins;
+import holdfast.model.proxmox.MigrationTunnel;
+import holdfast.model.proxmox.MigrationTunnel.Fault;
+import holdfast.remote.remedy.Advice;
+import holdfast.remote.remedy.Service;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** Collects the members' tests of the tunnel for live migrations, and explains those that fail. */
+final class TunnelFaults {
+
+    private static final String DROP_IN = "/etc/ssh/sshd_config.d/00-live-migration.conf";
+
+    /** The line that permits the forwarding, for each keyword of sshd that can forbid it. */
+    private static final Map<String, String> PERMITTING = Map.of(
+            "allowtcpforwarding", "AllowTcpForwarding local",
+            "allowstreamlocalforwarding", "AllowStreamLocalForwarding local",
+            "disableforwarding", "DisableForwarding no",
+            "permitopen", "PermitOpen any");
+
+    /** By source and target. */
+    private final Map<String, MigrationTunnel> tunnels = new TreeMap<>();
+
+    private final Set<String> sources = new TreeSet<>();
+
+    /** Both members of a pair test its tunnel. Only a success can come from the cache, so any other result takes precedence. */
+    void add(MemberLogins member) {
+        sources.addAll(member.tunnelSources());
+        for (MigrationTunnel tunnel : member.tunnels()) {
+            tunnels.merge(
+                    tunnel.from() + " " + tunnel.to(),
+                    tunnel,
+                    (first, second) -> second.fails() || (!first.fails() && !second.isKnown()) ? second : first);
+        }
+    }
+
+    int tested() {
+        return tunnels.size();
+    }
+
+    List<MigrationTunnel> failed() {
+        return tunnels.values().stream().filter(MigrationTunnel::fails).toList();
+    }
+
+    List<String> unknown() {
+        return tunnels.values().stream()
+                .filter(tunnel -> !tunnel.isKnown())
+                .map(tunnel -> "the test of the migration tunnel from %s to %s timed out"
+                        .formatted(name(tunnel.from()), name(tunnel.to())))
+                .toList();
+    }
+
+    static FaultId id(MigrationTunnel tunnel) {
+        return FaultId.of(MigrationTunnel.FAULT, tunnel.from(), tunnel.to());
+    }
+
+    static String describe(MigrationTunnel tunnel) {
+        String causes =
+                tunnel.faults().stream().map(fault -> cause(fault, tunnel)).collect(Collectors.joining(", and "));
+        return "a live migration from %s to %s would fail, because %s"
+                .formatted(name(tunnel.from()), name(tunnel.to()), causes);
+    }
+
+    private static String cause(Fault fault, MigrationTunnel tunnel) {
+        String settings = tunnel.settings().isEmpty() ? "" : " (%s)".formatted(String.join(", ", tunnel.settings()));
+        return switch (fault) {
+            case OUTPUT -> "root's shell on %s prints text before it runs a command".formatted(name(tunnel.to()));
+            case REFUSED -> "sshd on %s refuses to forward a Unix socket%s".formatted(name(tunnel.to()), settings);
+            case NOT_REQUESTED -> "ssh on %s is configured not to forward anything".formatted(name(tunnel.from()));
+        };
+    }
+
+    List<Advice> advice() {
+        Set<Advice> steps = new LinkedHashSet<>();
+        for (MigrationTunnel tunnel : failed()) {
+            for (Fault fault : tunnel.faults()) {
+                steps.add(repair(fault, tunnel));
+            }
+        }
+        return List.copyOf(steps);
+    }
+
+    private Advice repair(Fault fault, MigrationTunnel tunnel) {
+        return switch (fault) {
+            case OUTPUT ->
+                Advice.onNode(
+                        "on %s, keep /root/.bashrc from printing anything unless the shell is interactive"
+                                .formatted(name(tunnel.to())),
+                        "sed -i '1i case $- in *i*) ;; *) return ;; esac' /root/.bashrc");
+            case REFUSED -> permitForwarding(tunnel);
+            case NOT_REQUESTED ->
+                Advice.onNode(
+                        "on %s, remove ClearAllForwardings from the files that this command lists"
+                                .formatted(name(tunnel.from())),
+                        "grep -rils ClearAllForwardings /etc/ssh /root/.ssh/config");
+        };
+    }
+
+    /** The drop-in's Match block is read before those of other files, and so takes precedence over them. */
+    private Advice permitForwarding(MigrationTunnel tunnel) {
+        List<String> lines = new ArrayList<>();
+        for (String setting : tunnel.settings()) {
+            String permitting = PERMITTING.get(setting.replaceFirst(" .*", ""));
+            if (permitting != null) {
+                lines.add(permitting);
+            }
+        }
+        if (lines.isEmpty()) {
+            return Advice.of(
+                    "in /etc/pve/priv/authorized_keys, remove the options no-port-forwarding, permitopen and restrict from the key of root on "
+                            + name(tunnel.from()));
+        }
+        lines.addFirst("Match User root Address " + String.join(",", sources));
+        String words = lines.stream().map(Shell::quote).collect(Collectors.joining(" "));
+        return Advice.onNode(
+                        "on %s, permit forwarding for root from the cluster's members".formatted(name(tunnel.to())),
+                        "printf '%%s\\n' %s >> %s && sshd -t && systemctl reload ssh".formatted(words, DROP_IN))
+                .loading(Service.SSHD.reload());
+    }
+
+    private static String name(String member) {
+        return Clean.line(member, 64);
+    }
+}

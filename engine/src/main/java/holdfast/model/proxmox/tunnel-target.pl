@@ -1,0 +1,21 @@
+# The target's end of a tunnel: it waits for one connection to a socket. The arguments are its path and a time limit.
+# Without a connection, it prints the settings of sshd that forbid the forwarding for this client.
+my ($path, $seconds) = @ARGV;
+local $| = 1;
+local @SIG{qw(HUP INT PIPE TERM)} = (sub { exit 1 }) x 4;
+END { unlink $path }
+umask 077;
+# 1 is both AF_UNIX and SOCK_STREAM.
+socket(my $listener, 1, 1, 0) or exit 1;
+bind($listener, pack "S Z*", 1, $path) and listen($listener, 1) or exit 1;
+print "tunnel online\n";
+vec(my $ready = "", fileno $listener, 1) = 1;
+if (select($ready, undef, undef, $seconds) > 0 && accept(my $client, $listener)) {
+    syswrite $client, "forwarded\n";
+    exit 0;
+}
+my ($from, undef, $to, $port) = split " ", $ENV{SSH_CONNECTION} // "";
+open(my $sshd, "-|", "/usr/sbin/sshd", "-T", "-C", "user=root,host=$from,addr=$from,laddr=$to,lport=$port") or exit 1;
+my @settings = readline $sshd;
+close $sshd or exit 1;
+print map { "setting $_" } grep { /^allow(?:tcp|streamlocal)forwarding (?:no|remote)$/i || /^(?:disableforwarding yes$|permitopen (?!any$))/i } @settings;
