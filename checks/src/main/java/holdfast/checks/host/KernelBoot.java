@@ -65,7 +65,26 @@ record KernelBoot(List<BootFault> obstacles, List<String> unread, String summary
         };
         return startup.pinned()
                 .or(() -> menus.flatMap(menu -> menu.chosenKernel().stream()).findFirst())
-                .or(() -> newest(startup));
+                .or(() -> newest(startup))
+                .or(() -> otherKernel(startup));
+    }
+
+    /** Proxmox VE also runs on Debian's kernel or a self-built one, but proxmox-boot-tool does not copy those. */
+    private static Optional<String> otherKernel(Startup startup) {
+        return switch (startup.loader()) {
+            case Loader.Partitions all -> Optional.empty();
+            case Loader.Grub(var menu)
+            when menu.unrecognized().isEmpty()
+                    && startup.kernels().containsKey(IMAGE + menu.defaultEntry().kernel()) ->
+                Optional.of(menu.defaultEntry().kernel());
+            default -> installed(startup).max(PackageVersion.ORDER);
+        };
+    }
+
+    private static Stream<String> installed(Startup startup) {
+        return startup.kernels().keySet().stream()
+                .filter(file -> file.startsWith(IMAGE))
+                .map(file -> file.substring(IMAGE.length()));
     }
 
     static KernelBoot of(Startup startup) {
@@ -126,9 +145,8 @@ record KernelBoot(List<BootFault> obstacles, List<String> unread, String summary
 
     /** Proxmox VE copies only its own kernels. On other systems, GRUB boots the newest of all. */
     static Optional<String> newest(Startup startup) {
-        return startup.kernels().keySet().stream()
-                .filter(file -> file.startsWith(IMAGE) && (!startup.host().isProxmox() || file.endsWith("-pve")))
-                .map(file -> file.substring(IMAGE.length()))
+        return installed(startup)
+                .filter(kernel -> !startup.host().isProxmox() || kernel.endsWith("-pve"))
                 .max(PackageVersion.ORDER);
     }
 

@@ -3,6 +3,7 @@ package holdfast.checks.storage;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Severity;
 import holdfast.base.text.Clean;
+import holdfast.base.text.Shell;
 import holdfast.model.policy.Waiver;
 import java.util.List;
 import java.util.Optional;
@@ -32,7 +33,7 @@ final class DeviceMapper {
     private static final List<Rule> FAULTS = List.of(
             new Rule(
                     "thin-pool-failed",
-                    "thin-pool (?:Fail|Error|.* (?:ro|out_of_data_space|needs_check)\\b)",
+                    "thin-pool (?:Fail|Error|.* (?:ro|needs_check)\\b)",
                     Severity.CRITICAL,
                     "thin pool %s no longer accepts writes",
                     INSPECT),
@@ -90,6 +91,7 @@ final class DeviceMapper {
     private static final Pattern LINE = Pattern.compile("(.+?): \\d+ \\d+ (.+)");
     private static final Pattern THIN_POOL = Pattern.compile("thin-pool \\d+ (\\d+)/(\\d+) (\\d+)/(\\d+) ");
 
+    private static final Pattern OUT_OF_SPACE = Pattern.compile("thin-pool .* out_of_data_space (?!.*needs_check)");
     private static final Pattern ARRAY = Pattern.compile(": 0 \\d+ (?:raid )?(raid\\w+|mirror) ");
 
     private DeviceMapper() {}
@@ -110,6 +112,10 @@ final class DeviceMapper {
         }
         String name = Clean.line(fields.group(1).replaceFirst("-tpool$", ""), 80);
         String status = fields.group(2);
+        if (OUT_OF_SPACE.matcher(status).lookingAt()) {
+            outOfSpace(name, health);
+            return;
+        }
         for (Rule rule : FAULTS) {
             if (rule.status().matcher(status).lookingAt()) {
                 health.fault(
@@ -144,7 +150,24 @@ final class DeviceMapper {
                     "thin pool %s has used %s%% of its %s space: guests can no longer write once it is full"
                             .formatted(name, percent, part),
                     "show the usage: lvs -a -o name,size,data_percent,metadata_percent",
-                    "extend the pool: lvextend %s VG/POOL".formatted(option));
+                    "extend the pool: lvextend %s %s".formatted(option, volume(name)));
         }
+    }
+
+    /** No disk has failed, and the pool accepts writes again as soon as it has space. */
+    private static void outOfSpace(String name, StorageFaults health) {
+        health.fault(
+                FaultId.of("thin-pool-failed", name).qualified(Waiver.OUT_OF_SPACE),
+                Severity.CRITICAL,
+                "thin pool %s is full, so the writes of its guests fail".formatted(name),
+                "show the usage, and the free space of the volume group: lvs -o name,size,data_percent,metadata_percent,vg_free",
+                "if the volume group has free space, extend the pool: lvextend -L +SIZE " + volume(name),
+                "if it has none, delete snapshots or unused disks, or run fstrim in the guests whose disks have the discard option",
+                "afterward, check the file systems of the guests, because writes may have been lost; for a stopped container: pct fsck VMID");
+    }
+
+    /** Returns VG/LV for the name of a device, in which LVM doubles the hyphens of both. */
+    private static String volume(String device) {
+        return Shell.word(device.replaceFirst("(?<!-)((?:--)*)-(?!-)", "$1/").replace("--", "-"));
     }
 }

@@ -103,7 +103,7 @@ public final class Redundancy implements Check.OfNode<Redundancy.Facts> {
                 .severity(faults.getFirst().severity())
                 .expected("no failed or missing disk, and less than %d%% in use".formatted(StorageFaults.FULL))
                 .remedy(Remedy.refused(
-                        "disks must be replaced and data deleted manually",
+                        "an administrator must decide whether to add space, delete data or replace a disk",
                         faults.stream()
                                 .flatMap(fault -> fault.advice().stream())
                                 .distinct()

@@ -190,6 +190,15 @@ final class BootsTest {
                 .advising("apt remove linux-image-amd64 linux-image-6.12.9-amd64");
     }
 
+    @Test
+    void debianKernelPassesIfThereIsNoOther() {
+        String kernels =
+                "8 vmlinuz-6.12.9-amd64\n8 initrd.img-6.12.9-amd64\n9 vmlinuz-6.12.9-cloud-amd64\n9 initrd.img-6.12.9-cloud-amd64";
+        on(node().with("boot", kernels).grub("0", "6.12.9-amd64", "6.12.9-cloud-amd64"))
+                .passes("GRUB boots kernel 6.12.9-amd64");
+        on(node().with("boot", kernels).partitions("1111-AAAA")).fails("no Proxmox VE kernel is installed");
+    }
+
     @ParameterizedTest
     @CsvSource({"'', missing", "0 initrd.img-6.8.12-11-pve, empty"})
     void kernelWithoutInitrdFails(String disk, String state) {

@@ -4,8 +4,10 @@ import static holdfast.testkit.CheckBench.bench;
 import static holdfast.testkit.SectionOutput.absent;
 import static holdfast.testkit.SectionOutput.finished;
 import static holdfast.testkit.SectionOutput.section;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.audit.check.Severity;
+import holdfast.model.policy.Waiver;
 import holdfast.remote.probe.Sections;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.FakeSource;
@@ -268,7 +270,15 @@ final class RedundancyTest {
                 .failsAs(Severity.CRITICAL, "99% of its metadata space");
         with("volumes", VOLUMES.replace(" rw ", " out_of_data_space "))
                 .check()
-                .failsAs(Severity.CRITICAL, "no longer accepts writes");
+                .failsAs(Severity.CRITICAL, "thin pool pve-data is full")
+                .withSubjects("thin-pool-failed pve-data out-of-space")
+                .advising("lvextend -L +SIZE pve/data")
+                .advising("pct fsck");
+        assertThat(Waiver.includes("thin-pool-failed pve-data", "thin-pool-failed pve-data out-of-space"))
+                .isTrue();
+        with("volumes", VOLUMES.replace("pve-data", "my--vg-thin--1").replace(" rw ", " out_of_data_space "))
+                .check()
+                .advising("lvextend -L +SIZE my-vg/thin-1");
         with("volumes", "pve-data-tpool: 0 285212672 thin-pool Fail").check().fails("no longer accepts writes");
     }
 

@@ -32,6 +32,9 @@ public record Waiver(
     /** Ends a fault that has passed its second threshold. */
     public static final String URGENT = "urgent";
 
+    /** Ends the subject of a thin pool that has failed only because it is full. A waiver without this word covers it too. */
+    public static final String OUT_OF_SPACE = "out-of-space";
+
     /** The subjects of a waiver that explicitly accepts any fault. */
     public static final List<String> ALL = List.of("*");
 
@@ -73,7 +76,7 @@ public record Waiver(
                 return false;
             }
         }
-        return wanted.isEmpty();
+        return wanted.isEmpty() || wanted.equals(OUT_OF_SPACE);
     }
 
     /** Combines the waivers of one finding for reports that have room for one, and keeps each reason with its owner. */
