@@ -5,6 +5,7 @@ import holdfast.model.netfilter.ProxmoxChains;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Edit;
 import holdfast.remote.remedy.Effect;
 import holdfast.remote.remedy.Remedy;
 import holdfast.remote.remedy.ServiceLoads;
@@ -91,10 +92,30 @@ record Activation(Enabled.Facts facts, RequiredAccess callers) {
         }
         Remedy.Steps steps =
                 Remedy.steps(changes.toArray(Change[]::new)).guarded().settlingWithin(SETTLE);
-        boolean clusterWide = changes.stream()
-                .anyMatch(change ->
-                        change instanceof Change.EditFile edit && edit.path().equals(EnableFirewall.CLUSTER_FILE));
-        return clusterWide ? steps.needing(Remedy.Need.EVERY_MEMBER) : steps;
+        List<Edit> clusterEdits = new ArrayList<>();
+        for (Change change : changes) {
+            if (change instanceof Change.EditFile file && file.path().equals(EnableFirewall.CLUSTER_FILE)) {
+                clusterEdits.add(file.edit());
+            }
+        }
+        if (clusterEdits.isEmpty()) {
+            return steps;
+        }
+        boolean keepsMembers =
+                facts.isClusterEnabled() && loaded() && clusterEdits.stream().allMatch(Activation::onlyChangesClients);
+        return steps.needing(keepsMembers ? Remedy.Need.EVERY_ONLINE_MEMBER : Remedy.Need.EVERY_MEMBER);
+    }
+
+    /** Whether an edit only admits clients, or removes holdfast's own lines. {@link OutdatedLines} keeps those of members. */
+    private static boolean onlyChangesClients(Edit edit) {
+        return switch (edit) {
+            case FirewallEdit.AddManagement added -> true;
+            case FirewallEdit.AddRules added -> true;
+            case FirewallEdit.RemoveManagement removed -> true;
+            case FirewallEdit.DisableRules disabled ->
+                disabled.rules().stream().allMatch(rule -> Mark.of(rule).isPresent());
+            default -> false;
+        };
     }
 
     /** The daemon also rejects the timestamp of a trial, but the fix replaces that. */

@@ -55,7 +55,7 @@ public final class AdminNetworks implements Check.OfNode<AdminNetworks.Facts> {
 
     @Override
     public Verdict evaluate(Facts facts, Policy policy) {
-        Verdict verdict = evaluateFixed(facts, policy);
+        Verdict verdict = evaluateFirewall(facts, policy, /* isAfterFix= */ false);
         if (!(verdict instanceof Verdict.Pass || verdict instanceof Verdict.Fail)) {
             return verdict;
         }
@@ -69,6 +69,10 @@ public final class AdminNetworks implements Check.OfNode<AdminNetworks.Facts> {
 
     @Override
     public Verdict evaluateFixed(Facts facts, Policy policy) {
+        return evaluateFirewall(facts, policy, /* isAfterFix= */ true);
+    }
+
+    private static Verdict evaluateFirewall(Facts facts, Policy policy, boolean isAfterFix) {
         if (!policy.get(PolicyKeys.FIREWALL_ENABLED)
                 || (policy.get(PolicyKeys.FIREWALL_ADMIN_NETWORKS).isEmpty()
                         && policy.loginExceptions().sources().isEmpty()
@@ -87,8 +91,9 @@ public final class AdminNetworks implements Check.OfNode<AdminNetworks.Facts> {
         }
         Reading<Verdict> verdict = facts.filter()
                 .then(filter -> RequiredAccess.of(firewall, policy)
-                        .then(access ->
-                                access.membership().members().map(members -> evaluate(firewall, filter, access))));
+                        .then(access -> access.membership()
+                                .members()
+                                .map(members -> evaluate(firewall, filter, access, isAfterFix))));
         return switch (verdict) {
             case Reading.Known<Verdict>(var known) -> known;
             case Reading.Unknown<Verdict>(var why) -> unknown("the firewall's state could not be read: %s", why);
@@ -119,7 +124,8 @@ public final class AdminNetworks implements Check.OfNode<AdminNetworks.Facts> {
         return faults;
     }
 
-    private static Verdict evaluate(Enabled.Facts firewall, PacketFilter filter, RequiredAccess access) {
+    private static Verdict evaluate(
+            Enabled.Facts firewall, PacketFilter filter, RequiredAccess access, boolean isAfterFix) {
         List<Integer> ports = access.environment().sshPorts();
         if (ports.isEmpty()) {
             return unknown("no listening SSH server was found");
@@ -172,7 +178,8 @@ public final class AdminNetworks implements Check.OfNode<AdminNetworks.Facts> {
                     faults.stream().allMatch(fault -> fault.id().key().equals(NO_PING));
             return onlyLacksPing ? failure.severity(Severity.LOW) : failure;
         }
-        if (unread.isPresent() && shared.stream().anyMatch(admission::blocksPartOf)) {
+        // A fix without an offline member must still be verifiable on the others.
+        if (!isAfterFix && unread.isPresent() && shared.stream().anyMatch(admission::blocksPartOf)) {
             return unknown(
                     "the firewall allows only a part of %s, and the addresses of %s there could not be read: scan all members while they are reachable",
                     Cidr.list(shared), unread.get());

@@ -431,6 +431,8 @@ final class FixTest extends OwnState {
                             .replaceFirst("(?m)^.*1 pve3\\n", ""));
             Map<String, String> before = configuration(node);
             String[] only = {"--checks", "sshd.*"};
+            assertThat(fix(cluster, all(only, "--check")).out().replaceAll("\\s+", " "))
+                    .contains("will be REFUSED", "--ignore-quorum practice");
             Invocation refused = fix(cluster, only);
             assertThat(refused.out().replaceAll("\\s+", " ")).contains("--ignore-quorum 'practice'");
             assertThat(refused.code()).isEqualTo(1);

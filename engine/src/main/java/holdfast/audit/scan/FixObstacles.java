@@ -9,12 +9,14 @@ import holdfast.model.proxmox.Membership;
 import holdfast.model.quorum.MemberState;
 import holdfast.model.quorum.QuorumAssessment;
 import holdfast.remote.probe.LoginUsed;
+import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Source;
 import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.FixRisk;
 import holdfast.remote.remedy.Lockout;
 import holdfast.remote.remedy.Remedy;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -39,6 +41,9 @@ public final class FixObstacles {
     public static final String CONSOLE_ONLY =
             "or, if you want to use only the console, run the fix or undo with the option: --console-only";
 
+    private static final String REMOVE_MEMBER =
+            "if a member will never return, remove it from the cluster: pvecm delnode NAME";
+
     private FixObstacles() {}
 
     /** Whether these changes have a check file's {@code run} or {@code reload} step without {@code keeps_vote}. */
@@ -48,7 +53,8 @@ public final class FixObstacles {
 
     /** Whether the steps change sshd or its keys. */
     public static boolean changesSshd(Remedy.Steps steps) {
-        return steps.needs().stream().anyMatch(need -> need != Remedy.Need.EVERY_MEMBER)
+        return steps.needs().stream()
+                        .anyMatch(need -> need != Remedy.Need.EVERY_MEMBER && need != Remedy.Need.EVERY_ONLINE_MEMBER)
                 || (steps.risk() == FixRisk.GUARDED
                         && steps.changes().stream()
                                 .flatMap(change ->
@@ -105,15 +111,55 @@ public final class FixObstacles {
 
     /** A cluster-wide change is verified on every member; one that is not queried could be locked out unnoticed. */
     public static Optional<Remedy.Refused> unreadMembers(List<Membership> read) {
+        Set<String> missing = missing(read);
+        if (missing.isEmpty()) {
+            return Optional.empty();
+        }
+        List<CharSequence> steps =
+                new ArrayList<>(List.of("select all cluster members and make sure that each is reachable"));
+        if (!offlineMembers(read).isEmpty()) {
+            steps.add(REMOVE_MEMBER);
+        }
+        return Optional.of(new Remedy.Refused(unverifiable(missing), steps, Optional.empty()));
+    }
+
+    /** Like {@link #unreadMembers(List)}, for a fix that the operator can apply without the members that are offline. */
+    public static Optional<Remedy.Refused> unreadOnlineMembers(List<Membership> read) {
+        Set<String> offline = offlineMembers(read);
+        if (offline.isEmpty()) {
+            return unreadMembers(read);
+        }
+        String cluster = Shell.word(Clean.line(read.getFirst().clusterName().orElse(""), 100));
+        return Optional.of(Remedy.refused(
+                unverifiable(offline),
+                "bring each member online; if one stays offline, change the others now: run the same command with --ignore-quorum "
+                        + cluster));
+    }
+
+    /** Returns the members that were not read, if the cluster has quorum and reports all of them as offline. */
+    public static Set<String> offlineMembers(List<Membership> read) {
+        Set<String> missing = missing(read);
+        for (Membership member : read) {
+            if (!(member.members() instanceof Reading.Known<Membership.Members>(var view)) || !view.quorate()) {
+                return Set.of();
+            }
+            if (missing.stream().map(view.nodes()::get).anyMatch(node -> node == null || node.online())) {
+                return Set.of();
+            }
+        }
+        return missing;
+    }
+
+    private static Set<String> missing(List<Membership> read) {
         Set<String> missing = new LinkedHashSet<>();
         read.forEach(member -> missing.addAll(member.memberNames()));
         read.forEach(member -> missing.remove(member.nodeName()));
-        return missing.isEmpty()
-                ? Optional.empty()
-                : Optional.of(Remedy.refused(
-                        "the change would also affect %s, where this run cannot verify access"
-                                .formatted(String.join(", ", missing)),
-                        "select all cluster members and make sure that each is reachable"));
+        return missing;
+    }
+
+    private static String unverifiable(Set<String> members) {
+        return "the change would also affect %s, where this run cannot verify access"
+                .formatted(String.join(", ", members));
     }
 
     /**

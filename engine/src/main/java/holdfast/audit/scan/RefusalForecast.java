@@ -5,6 +5,7 @@ import holdfast.audit.result.Finding;
 import holdfast.audit.result.Resolution;
 import holdfast.base.text.Clean;
 import holdfast.model.policy.Policy;
+import holdfast.model.proxmox.Membership;
 import holdfast.model.quorum.MemberState;
 import holdfast.model.quorum.QuorumAssessment;
 import holdfast.remote.cached.ApiUsageHistory;
@@ -113,11 +114,15 @@ final class RefusalForecast {
     }
 
     private static Optional<Remedy.Refused> byMembers(Fix fix, String check, Home home) {
-        Optional<Remedy.Refused> unread = fix.needs().contains(Remedy.Need.EVERY_MEMBER)
-                ? FixObstacles.unreadMembers(home.findings().keySet().stream()
-                        .flatMap(member -> member.membership.stream())
-                        .toList())
-                : Optional.empty();
+        List<Membership> read = home.findings().keySet().stream()
+                .flatMap(member -> member.membership.stream())
+                .toList();
+        Optional<Remedy.Refused> unread = Optional.empty();
+        if (fix.needs().contains(Remedy.Need.EVERY_MEMBER)) {
+            unread = FixObstacles.unreadMembers(read);
+        } else if (fix.needs().contains(Remedy.Need.EVERY_ONLINE_MEMBER)) {
+            unread = FixObstacles.unreadOnlineMembers(read);
+        }
         return unread.or(() -> home.findings().entrySet().stream()
                 .filter(member -> fix.isShared()
                         && member.getValue().stream()

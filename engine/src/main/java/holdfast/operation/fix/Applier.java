@@ -25,6 +25,7 @@ import holdfast.remote.session.Sessions;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -52,6 +53,8 @@ final class Applier {
 
     /** The timer generations of one run on one node, in order. */
     static final String PREPARING = "1";
+
+    private static final Duration RELOAD_LIMIT = Duration.ofSeconds(90);
 
     static final String CONFIRMING = "2";
     static final String SETTLING = "3";
@@ -526,10 +529,19 @@ final class Applier {
                             .flatMap(reload -> reload.effects().stream())
                             .toList();
             config.ifPresent(watch -> watch.beforeStep(declared, session));
-            attempt.call(session, attempt.script().call("activate", "90"), Duration.ofSeconds(100));
+            Duration limit = reloadLimit(session.scaled(RELOAD_LIMIT), attempt.left());
+            attempt.call(
+                    session,
+                    attempt.script().call("activate", Long.toString(limit.toSeconds())),
+                    limit.plusSeconds(10));
             config.ifPresent(watch -> watch.afterStep(session));
         }
         Attempt.checkInterrupted();
+    }
+
+    /** {@code --time-factor} extends a reload only until the rollback timer fires, because the rollback waits for it. */
+    static Duration reloadLimit(Duration scaled, Duration timerLeft) {
+        return Collections.max(List.of(RELOAD_LIMIT, Collections.min(List.of(scaled, timerLeft))));
     }
 
     private void perform(Attempt attempt, RootSession session, Optional<ConfigWatch> config, boolean guarded)

@@ -7,9 +7,11 @@ import holdfast.audit.scan.Scan;
 import holdfast.base.problem.ProblemsException;
 import holdfast.base.template.Templates;
 import holdfast.base.text.Clean;
+import holdfast.base.text.Shell;
 import holdfast.inventory.Assignment;
 import holdfast.model.accounts.AccessEffect;
 import holdfast.model.proxmox.Membership;
+import holdfast.model.quorum.MemberState;
 import holdfast.operation.fix.Drafts.Draft;
 import holdfast.operation.fix.Drafts.Proposal;
 import holdfast.operation.fix.Lockouts.Objection;
@@ -169,7 +171,9 @@ public final class Planner {
                                     proposal -> AccessEffect.in(proposal.steps().changes().stream()),
                                     AccessEffect::with));
                     return new PlanResult(
-                            Optional.of(AccessQueries.compared(guard.noted(), access, sessions, session)), refusals);
+                            Optional.of(AccessQueries.compared(
+                                    notingQuorum(guard.noted(), session), access, sessions, session)),
+                            refusals);
                 } catch (PlanException e) {
                     refuseAffected(draft, kept, e, refusals);
                 }
@@ -193,6 +197,21 @@ public final class Planner {
                     refusals,
                     new RefusalReason("internal error in holdfast: " + e, List.of("please report this bug")));
         }
+    }
+
+    /** A vote that is missing now may be back after the prompt, so the gate before the change still decides. */
+    private TargetPlan notingQuorum(TargetPlan plan, RootSession session) throws NodeException {
+        if (plan.inCluster().filter(cluster -> !ignoreQuorum.contains(cluster)).isEmpty()) {
+            return plan;
+        }
+        Optional<String> blocked =
+                QuorumGuard.blocked(session.read(MemberState.PROBE.commands().toList()), plan.quorumImpact());
+        return blocked.map(why -> plan.noting(
+                        "this change will be REFUSED unless the cluster recovers first: %s; to override: --ignore-quorum %s"
+                                .formatted(
+                                        Clean.line(why, 400),
+                                        Shell.word(Clean.line(plan.inCluster().orElseThrow(), 100)))))
+                .orElse(plan);
     }
 
     /** A file that cannot be changed refuses only the checks whose fixes need it. */

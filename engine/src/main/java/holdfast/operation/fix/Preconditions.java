@@ -6,6 +6,7 @@ import holdfast.audit.scan.Scan;
 import holdfast.base.text.Clean;
 import holdfast.model.policy.Admin;
 import holdfast.model.policy.Policy;
+import holdfast.model.proxmox.Membership;
 import holdfast.model.proxmox.Pmxcfs;
 import holdfast.operation.fix.Drafts.Draft;
 import holdfast.operation.fix.Drafts.Proposal;
@@ -81,7 +82,7 @@ final class Preconditions {
             if (result.refusal().isPresent()) {
                 refused.merge(proposal.finding().check(), result.refusal().get(), RefusalReason::and);
             } else {
-                Remedy.Steps steps = result.steps().orElseThrow();
+                Remedy.Steps steps = notingUnverified(result.steps().orElseThrow(), draft);
                 kept.add(
                         proposal.planned(bypass.map(login -> login.noted(steps)).orElse(steps), result.ends()));
             }
@@ -170,7 +171,11 @@ final class Preconditions {
                         .map(this::breakGlass)
                         .flatMap(Optional::stream)
                         .findFirst();
-            case EVERY_MEMBER -> everyMember(draft);
+            case EVERY_MEMBER -> FixObstacles.unreadMembers(memberships(draft)).map(RefusalReason::of);
+            case EVERY_ONLINE_MEMBER ->
+                excused(draft).isEmpty()
+                        ? FixObstacles.unreadOnlineMembers(memberships(draft)).map(RefusalReason::of)
+                        : Optional.empty();
         };
     }
 
@@ -268,11 +273,27 @@ final class Preconditions {
         return seen.source().map(Source::login).orElse(new LoginUsed("root", false));
     }
 
-    private static Optional<RefusalReason> everyMember(Draft draft) {
-        return FixObstacles.unreadMembers(draft.verifiedOn().stream()
-                        .filter(seen -> seen.source().isKnown())
-                        .flatMap(seen -> seen.membership().stream())
-                        .toList())
-                .map(RefusalReason::of);
+    private static List<Membership> memberships(Draft draft) {
+        return draft.verifiedOn().stream()
+                .filter(seen -> seen.source().isKnown())
+                .flatMap(seen -> seen.membership().stream())
+                .toList();
+    }
+
+    /** Returns the offline members without which the operator wants to change the cluster. */
+    private Set<String> excused(Draft draft) {
+        List<Membership> read = memberships(draft);
+        boolean isOverridden =
+                read.stream().flatMap(member -> member.clusterName().stream()).anyMatch(ignoreQuorum::contains);
+        return isOverridden ? FixObstacles.offlineMembers(read) : Set.of();
+    }
+
+    private Remedy.Steps notingUnverified(Remedy.Steps steps, Draft draft) {
+        Set<String> offline = steps.needs().contains(Remedy.Need.EVERY_ONLINE_MEMBER) ? excused(draft) : Set.of();
+        return offline.isEmpty()
+                ? steps
+                : steps.noting(
+                        "unverified on %s, which is offline: its addresses keep their access, and it loads the new rules when it returns; scan it then",
+                        Clean.line(String.join(", ", offline), 400));
     }
 }

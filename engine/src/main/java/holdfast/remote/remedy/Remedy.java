@@ -253,7 +253,9 @@ public sealed interface Remedy {
          */
         BREAK_GLASS,
         /** Every cluster member was read in this run, because the change affects all of them at once. */
-        EVERY_MEMBER
+        EVERY_MEMBER,
+        /** Likewise, but {@code --ignore-quorum} excuses a member that is offline, because the change cannot cut it off. */
+        EVERY_ONLINE_MEMBER
     }
 
     /** Creates a remedy without preconditions that takes effect within ten seconds. */
