@@ -58,9 +58,9 @@ final class PerlScriptsTest {
             "model/proxmox/peer-states.pl",
             "remote/session/scripts.pl");
 
-    /** The first three scripts use Proxmox VE's own modules, and the others compute digests or decode JSON. */
+    /** The first four scripts use Proxmox VE's own modules, and the others compute digests or decode JSON. */
     private static final Pattern NEEDS_MODULES = Pattern.compile(
-            "/(api-login|pveproxy-trial|guest-start|config-(files|cluster|logins|packages)|corosync-start|readers/interfaces)\\.pl:.*ProhibitEvilModules");
+            "/(api-login|pveproxy-trial|guest-start|machine-versions|config-(files|cluster|logins|packages)|corosync-start|readers/interfaces)\\.pl:.*ProhibitEvilModules");
 
     @TempDir
     private Path directory;

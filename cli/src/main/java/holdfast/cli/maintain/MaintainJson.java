@@ -39,6 +39,7 @@ final class MaintainJson {
                         .put("guest", Clean.line(move.guest()))
                         .put("action", MaintenanceRequest.label(move.action()))
                         .put("ha", move.managed())
+                        .put("returns", move.returns())
                         .put(
                                 "target",
                                 move.managed()

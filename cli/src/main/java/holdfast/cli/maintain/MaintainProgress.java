@@ -6,6 +6,7 @@ import holdfast.operation.maintenance.Maintenance;
 import holdfast.operation.maintenance.NodeOutcome;
 import holdfast.operation.maintenance.Pacing;
 import holdfast.operation.maintenance.Step;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -80,7 +81,16 @@ final class MaintainProgress implements Maintenance.Listener, Pacing {
 
     @Override
     public void pause() throws InterruptedException {
-        if (interrupted.await(notices.environment().limits().quorumInterval().toMillis(), TimeUnit.MILLISECONDS)) {
+        sleep(notices.environment().limits().quorumInterval());
+    }
+
+    @Override
+    public void pauseBriefly() throws InterruptedException {
+        sleep(notices.environment().limits().quorumInterval().dividedBy(5));
+    }
+
+    private void sleep(Duration time) throws InterruptedException {
+        if (interrupted.await(time.toMillis(), TimeUnit.MILLISECONDS)) {
             throw new InterruptedException();
         }
     }

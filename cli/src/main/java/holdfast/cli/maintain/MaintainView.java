@@ -146,18 +146,21 @@ final class MaintainView {
         String startup = move.startup().text().isEmpty() || move.isMovedByHa()
                 ? ""
                 : " (startup: %s)".formatted(move.startup().text());
+        String stays = "STAY there, because its failback is disabled";
         return switch (move.action()) {
             case MIGRATE ->
-                "migrate to %s, and back%s"
+                "migrate to %s, and %s%s"
                         .formatted(
                                 where,
+                                move.returns() ? "back" : stays,
                                 new TreeMap<>(move.disks())
                                         .entrySet().stream()
                                                 .map(disks -> ", with %s in %s"
                                                         .formatted(
                                                                 Headroom.gibibytes(disks.getValue()), disks.getKey()))
                                                 .collect(Collectors.joining()));
-            case RESTART -> "RESTART on %s, and restart again to return%s".formatted(where, startup);
+            case RESTART ->
+                "RESTART on %s, and %s%s".formatted(where, move.returns() ? "restart again to return" : stays, startup);
             case SHUTDOWN ->
                 "SHUT DOWN%s, and start afterward%s: %s"
                         .formatted(

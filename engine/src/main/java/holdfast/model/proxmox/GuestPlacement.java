@@ -21,6 +21,7 @@ import java.util.stream.Stream;
  * @param jobTargets the same, including the disabled jobs
  * @param mappings the members that have a mapped device or directory, by its name
  * @param managed the guests that HA recovers, such as {@code vm:100}; not ignored or disabled ones
+ * @param withoutFailback those that HA leaves on the member to which it has moved them
  * @param nodeAffinities HA's rules that a resource must or should run on some members
  * @param resourceAffinities HA's rules that resources run together or apart
  */
@@ -30,13 +31,18 @@ public record GuestPlacement(
         Map<String, Set<String>> jobTargets,
         Map<String, Set<String>> mappings,
         Set<String> managed,
+        Set<String> withoutFailback,
         List<NodeAffinity> nodeAffinities,
         List<ResourceAffinity> resourceAffinities) {
 
+    public static final GuestPlacement NONE =
+            new GuestPlacement(Map.of(), Map.of(), Map.of(), Map.of(), Set.of(), Set.of(), List.of(), List.of());
+
     /** The expected lines of HA's configuration, as {@code member-load.pl} prints it. */
     public static final Map<String, String> LINES = Map.of(
-            "resources", "#.*|(?:vm|ct):\\s*\\d+|group\\s+\\S+|state\\s+(?:started|enabled|stopped|disabled|ignored)",
-            "groups", "#.*|group:\\s*\\S+|nodes\\s.+|restricted(?:\\s+[01])?",
+            "resources",
+                    "#.*|(?:vm|ct):\\s*\\d+|group\\s+\\S+|failback(?:\\s+[01])?|state\\s+(?:started|enabled|stopped|disabled|ignored)",
+            "groups", "#.*|group:\\s*\\S+|nodes\\s.+|(?:restricted|nofailback)(?:\\s+[01])?",
             "rules",
                     "#.*|(?:node|resource)-affinity:\\s*\\S+|affinity\\s+(?:positive|negative)|(?:nodes|resources)\\s.+|(?:strict|disable)(?:\\s+[01])?",
             "storages", "#.*|[a-z0-9_-]+:\\s*\\S+|nodes\\s.+|(?:shared|disable)(?:\\s+[01])?",
@@ -100,6 +106,7 @@ public record GuestPlacement(
         jobTargets = Map.copyOf(jobTargets);
         mappings = Map.copyOf(mappings);
         managed = Set.copyOf(managed);
+        withoutFailback = Set.copyOf(withoutFailback);
         nodeAffinities = List.copyOf(nodeAffinities);
         resourceAffinities = List.copyOf(resourceAffinities);
     }
@@ -158,6 +165,11 @@ public record GuestPlacement(
         return available.stream()
                 .filter(node -> priority(node, resource) == highest && allows(node, resource))
                 .toList();
+    }
+
+    /** Whether a resource is to return after a maintenance. It follows any resource that it must run with. */
+    public boolean failsBack(String resource) {
+        return !withoutFailback.containsAll(together(resource));
     }
 
     /** A resource inherits the rules of those that it must run with (pve-ha-manager, Rules.pm). */
@@ -271,8 +283,26 @@ public record GuestPlacement(
                         .filter(resource -> !resource.option("state").orElse("").matches("ignored|disabled"))
                         .map(GuestPlacement::id)
                         .collect(Collectors.toSet()),
+                withoutFailback(managed, SectionConfig.parse(groups)),
                 nodeAffinities,
                 resourceAffinities);
+    }
+
+    /** Proxmox VE 9 has the option {@code failback} for each resource, and 8 has {@code nofailback} for each group. */
+    private static Set<String> withoutFailback(
+            List<SectionConfig.Section> resources, List<SectionConfig.Section> groups) {
+        List<String> stickyGroups = groups.stream()
+                .filter(group -> group.flag("nofailback"))
+                .map(SectionConfig.Section::name)
+                .toList();
+        Set<String> found = new HashSet<>();
+        for (SectionConfig.Section resource : resources) {
+            boolean isOff = resource.option("failback").filter("0"::equals).isPresent();
+            if (isOff || resource.option("group").filter(stickyGroups::contains).isPresent()) {
+                found.add(id(resource));
+            }
+        }
+        return found;
     }
 
     /** Returns the targets of these replication jobs, by the guest's number. */

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Whether some guests can start on one member, according to the read-only functions of Proxmox VE.
@@ -82,6 +83,16 @@ public record GuestStarts(
         return obstacles.stream()
                 .filter(obstacle -> obstacle.guest().equals(guest) && obstacle.mode() == mode)
                 .toList();
+    }
+
+    /** Omits what the operator has overridden for the guests that are assumed to start. */
+    public GuestStarts assuming(Predicate<String> starts) {
+        return new GuestStarts(
+                obstacles.stream()
+                        .filter(obstacle -> !starts.test(obstacle.guest()) || obstacle.concernsCopies())
+                        .toList(),
+                machines,
+                paths);
     }
 
     /** Returns why a migration of the guest to this member would certainly fail. */

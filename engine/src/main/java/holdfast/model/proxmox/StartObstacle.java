@@ -1,6 +1,7 @@
 package holdfast.model.proxmox;
 
 import holdfast.base.text.Shell;
+import java.util.EnumSet;
 
 /**
  * Something that a guest needs to start on a member, and that is or may be missing there.
@@ -42,6 +43,13 @@ public record StartObstacle(
         DEVICE("the device"),
         MACHINE("the machine version"),
         CPU("enough CPU cores"),
+        /** The subject is a line that the file in the option lacks. */
+        ID_RANGE("the ID range"),
+        THIN_POOL("a writable thin pool"),
+        UNUSED_VOLUME("the unused volume"),
+        /** The option is the snapshot's name. */
+        SNAPSHOT_VOLUME("a snapshot's volume"),
+        CLONED_VOLUME("the volume"),
         /** The guest could not be examined. */
         UNREAD("");
 
@@ -54,6 +62,12 @@ public record StartObstacle(
 
     public boolean isCertain() {
         return certainty == Certainty.CERTAIN;
+    }
+
+    /** Whether a migration must not copy the guest's volumes to the member, even if the guest is known to start there. */
+    public boolean concernsCopies() {
+        return EnumSet.of(Kind.THIN_POOL, Kind.UNUSED_VOLUME, Kind.SNAPSHOT_VOLUME, Kind.CLONED_VOLUME)
+                .contains(kind);
     }
 
     /** Whether {@link InactiveStorages} reports this, together with the other volumes of its storage. */
@@ -75,6 +89,10 @@ public record StartObstacle(
         if (kind == Kind.UNREAD) {
             return "could not determine whether %s can %s: %s".formatted(guest, start, error);
         }
+        if (kind == Kind.THIN_POOL && isCertain()) {
+            return "%s would lose data, because the thin pool %s accepts no writes (%s)"
+                    .formatted(guest, subject, error);
+        }
         String hope = "";
         if (certainty == Certainty.HOOKSCRIPT) {
             hope = ", unless its hookscript supplies that";
@@ -87,8 +105,8 @@ public record StartObstacle(
 
     /** Returns the repair on the member that runs the guest. */
     public String repair() {
-        String set = "%s set %s"
-                .formatted(guest.startsWith("ct:") ? "pct" : "qm", Shell.word(guest.replaceFirst(".*:", "")));
+        String number = Shell.word(guest.replaceFirst(".*:", ""));
+        String set = "%s set %s".formatted(guest.startsWith("ct:") ? "pct" : "qm", number);
         String delete = "%s --delete %s".formatted(set, Shell.word(option));
         return switch (kind) {
             case IMAGE ->
@@ -103,6 +121,16 @@ public record StartObstacle(
             case PATH, BRIDGE -> "restore %s, or correct %s in the guest's configuration".formatted(subject, option);
             case MACHINE -> "select an installed version under the VM's Hardware > Machine";
             case CPU -> "reduce the number of cores under the VM's Hardware > Processors";
+            case ID_RANGE -> "grant root that range: echo %s >> %s".formatted(Shell.word(subject), Shell.word(option));
+            case THIN_POOL ->
+                "extend the pool, or free space in it; to see the commands: holdfast scan --checks storage.redundancy";
+            case UNUSED_VOLUME ->
+                "delete its unused volume %s, if you no longer need the data: %s".formatted(subject, delete);
+            case SNAPSHOT_VOLUME ->
+                "delete its snapshot %s, if you no longer need it: pct delsnapshot %s %s"
+                        .formatted(option, number, Shell.word(option));
+            case CLONED_VOLUME ->
+                "replace the linked clone with a full clone, or move %s to a shared storage".formatted(option);
             case UNREAD -> "check the guest's configuration manually";
         };
     }
@@ -115,6 +143,9 @@ public record StartObstacle(
             case HOOKSCRIPT ->
                 "to let %s move, copy its hookscript to %s and make it executable, or put it on a shared storage"
                         .formatted(guest, members);
+            case ID_RANGE, THIN_POOL -> "to let %s move, on %s, %s".formatted(guest, members, repair());
+            case UNUSED_VOLUME, SNAPSHOT_VOLUME, CLONED_VOLUME ->
+                "to let %s move, on its present node, %s".formatted(guest, repair());
             default ->
                 "to let %s move, provide %s on %s".formatted(guest, (kind.noun + " " + subject).strip(), members);
         };

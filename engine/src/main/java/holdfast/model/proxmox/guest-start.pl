@@ -3,7 +3,7 @@
 #
 # The functions that are called here only read. These activate a storage or a volume, and must not be used: "qm showcmd",
 # and storage_info, vdisk_list, volume_list and abs_filesystem_path of PVE::Storage.
-my ($storages, %inactive, %image_error, $has_environment, %listed, %machine_types, @obstacles, %paths, @machines);
+my ($storages, %inactive, %image_error, $has_environment, %listed, $pool_states, %machine_types, @obstacles, %paths, @machines);
 
 # Runs one test, which dies if the requirement is not met. The test can return a reason for doubt instead.
 sub need {
@@ -16,7 +16,7 @@ sub need {
     # Proxmox's own errors have no line number. Any other means that this release has other functions.
     $kind = "unread" if $error =~ / line \d+/;
     # Snippets are read, and a container's volumes are activated, before the hookscript runs.
-    my $precedes_hookscript = $kind =~ /^(?:hookscript|snippet|machine|cpu)$/ || !$start->{is_vm} && $kind =~ /^(?:volume|storage)$/;
+    my $precedes_hookscript = $kind =~ /^(?:hookscript|snippet|machine|cpu|thin-pool|\w+-volume)$/ || !$start->{is_vm} && $kind =~ /^(?:volume|storage)$/;
     my $certainty = $doubt || $kind eq "unread" ? "doubtful" : $start->{has_hookscript} && !$precedes_hookscript ? "hookscript" : "certain";
     $certainty = "inactive-storage" if $start->{lacks_storage} && $kind ne "unread";
     push @obstacles, join "\t", map { tr/\t\n/  /r } @$start{qw(guest mode)}, $certainty, $kind, $key, $subject, $error;
@@ -87,6 +87,20 @@ sub test_volume {
     return test_path($start, $path) || $base && test_volume($start, "$storage:$template/$base");
 }
 
+# LVM lists a full pool as active, and a guest even starts on it, but then loses its writes (Linux, thin-provisioning.rst).
+sub test_thin_pool {
+    my ($options) = @_;
+    $pool_states //= [output(qw(dmsetup status --noflush --target thin-pool))];
+    my ($listing, $failed) = @$pool_states;
+    return "dmsetup status failed: $listing" if $failed;
+    my $device = join "-", map { s/-/--/gr } @$options{qw(vgname thinpool)};
+    # A pool is not listed until it is activated.
+    my ($state) = $listing =~ /^\Q$device\E(?:-tpool)?: \d+ \d+ thin-pool (.*)/m or return;
+    die "it is full\n" if $state =~ m{^\d+ \S+ (\d+)/\1 | out_of_data_space };
+    die "it has failed or is read-only\n" if $state =~ /^(?:Fail|Error)| (?:ro|needs_check)\b/;
+    return;
+}
+
 sub need_volume {
     my ($start, $kind, $key, $volume) = @_;
     return need($start, $kind, $key, $volume, sub { test_path($start, $volume) }) if $volume =~ m{^/};
@@ -99,7 +113,11 @@ sub need_volume {
         die "the storage $storage does not allow containers\n" if $is_container_image && !$storages->{ids}{$storage}{content}{rootdir};
         return;
     });
-    my $is_copied = $start->{mode} eq "migration" && $kind =~ /^(?:volume|cloud-init)$/ && !$storages->{ids}{$storage}{shared};
+    my $options = $storages->{ids}{$storage};
+    if ($options->{type} eq "lvmthin" && !$start->{pools}{$storage}++) {
+        need($start, "thin-pool", $key, "$options->{vgname}/$options->{thinpool}", sub { test_thin_pool($options) });
+    }
+    my $is_copied = $start->{mode} eq "migration" && $kind =~ /^(?:volume|cloud-init)$/ && !$options->{shared};
     return if $is_copied;
     return need($start, $kind, $key, $volume, sub {
         return test_volume($start, $volume) if $kind ne "cloud-init";
@@ -176,8 +194,52 @@ sub examine_vm {
     return need($start, "cpu", "cpu", "", sub { test_cpu($config) });
 }
 
+# LXC maps IDs with newuidmap and newgidmap, which allow root only its own ID and its ranges in this file (subuid(5)).
+sub test_id_range {
+    my ($file, $first, $count) = @_;
+    return if $first == 0 && $count == 1 || !installed("newuidmap");
+    my @ranges = map { /^(?:root|0):(\d+):(\d+)$/ ? [$1, $1 + $2] : () } split /\n/, needed($file);
+    my $next = $first;
+    for my $range (sort { $a->[0] <=> $b->[0] } @ranges) {
+        $next = $range->[1] if $range->[0] <= $next && $next < $range->[1];
+    }
+    return if $next >= $first + $count;
+    return "a directory service manages the ranges" if needed("/etc/nsswitch.conf") =~ /^subid:\s*(?!files)\S/m;
+    die "$file does not grant it\n";
+}
+
+# A migration also copies the local volumes that a container does not mount, while the container is down. It fails for a
+# linked clone, and for most snapshots, and only after the shutdown (pve-container, LXC/Migrate.pm).
+sub examine_copies {
+    my ($start) = @_;
+    require PVE::ReplicationConfig;
+    my $job = PVE::ReplicationConfig->new()->find_local_replication_job($start->{guest} =~ s/^ct://r, PVE::INotify::nodename());
+    my $examine = sub {
+        my ($key, $mount, $snapshot) = @_;
+        my ($storage) = $mount->{type} eq "volume" && $mount->{volume} !~ /^[^:\/]+:[\d.]+$/ ? PVE::Storage::parse_volume_id($mount->{volume}) : () or return;
+        my $options = $storages->{ids}{$storage} // {};
+        my $is_replicated = $job && !$job->{disable} && ($options->{type} // "") eq "zfspool" && ($mount->{replicate} // 1);
+        my $kind = defined $snapshot ? "snapshot-volume" : $key =~ /^unused/ ? "unused-volume" : "cloned-volume";
+        return need($start, $kind, $snapshot // $key, $mount->{volume}, sub {
+            PVE::Storage::storage_check_enabled($storages, $storage) if $kind ne "cloned-volume";
+            return if $options->{shared} || !%$options;
+            die "it is a linked clone on a local storage\n" if (PVE::Storage::parse_volname($storages, $mount->{volume}))[3];
+            return if $is_replicated || $kind eq "cloned-volume";
+            die "it is on a local storage, and not replicated\n";
+        });
+    };
+    PVE::LXC::Config->foreach_volume_full($start->{config}, { include_unused => 1 }, $examine);
+    my $snapshots = $start->{config}{snapshots} // {};
+    PVE::LXC::Config->foreach_volume($snapshots->{$_}, $examine, $_) for sort keys %$snapshots;
+    return;
+}
+
 sub examine_container {
     my ($start) = @_;
+    for my $entry (grep { $_->[0] eq "lxc.idmap" } @{ $start->{config}{lxc} // [] }) {
+        my ($type, $first, $count) = $entry->[1] =~ /^([ug])\s+\d+\s+(\d+)\s+(\d+)/ or next;
+        need($start, "id-range", "/etc/sub${type}id", "root:$first:$count", sub { test_id_range("/etc/sub${type}id", $first, $count) });
+    }
     PVE::LXC::Config->foreach_volume($start->{config}, sub {
         my ($key, $mount) = @_;
         # A start allocates a pending volume that has only a size.
@@ -220,6 +282,7 @@ sub examine {
         }) if $is_live && $is_here;
         need_hookscript($start);
         if ($is_vm) { examine_vm($start, $running_machine) } else { examine_container($start) }
+        examine_copies($start) if !$is_vm && !$is_here;
         for my $key (sort keys %{ $start->{config} }) {
             my $value = $start->{config}{$key};
             need($start, "device", $key, $key, sub { test_device($start, $key, $value) }) if $key =~ /^(?:hostpci|usb|serial|parallel|virtiofs|dev)\d+$/;

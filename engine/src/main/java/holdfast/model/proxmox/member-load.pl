@@ -37,8 +37,8 @@ section("ceph-configured") if -e "/etc/pve/ceph.conf";
 # Prints the section headers and the named options of a file.
 sub config_section { my ($name, $file, $options) = @_; contents($name, $file, sub { join "", map { /^\s+(?:$options)\b/ || /^(?:\S+:\s*\S+\s*)?$/ ? "$_\n" : () } split /\n/, $_[0] }) }
 config_section("storages", "/etc/pve/storage.cfg", "nodes|shared|disable");
-config_section("resources", "/etc/pve/ha/resources.cfg", "group|state");
-config_section("groups", "/etc/pve/ha/groups.cfg", "nodes|restricted");
+config_section("resources", "/etc/pve/ha/resources.cfg", "failback|group|state");
+config_section("groups", "/etc/pve/ha/groups.cfg", "nodes|nofailback|restricted");
 config_section("rules", "/etc/pve/ha/rules.cfg", "affinity|disable|nodes|resources|strict");
 config_section("replication", "/etc/pve/replication.cfg", "disable|target");
 # Which nodes have a device or directory that guests name by a mapping.

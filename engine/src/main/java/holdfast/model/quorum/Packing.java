@@ -124,13 +124,10 @@ final class Packing {
      * must be able to take the guest. The guest is then counted where the default scheduler would put it.
      */
     private Optional<MoveObstacle> placeAsHa(GuestConfig guest, MigrationFacts source) {
-        int highest = members.stream()
-                .mapToInt(member -> placement.priority(member.name, guest.id()))
-                .max()
-                .orElse(0);
-        List<TargetMember> preferred = members.stream()
-                .filter(member -> placement.priority(member.name, guest.id()) == highest)
-                .toList();
+        List<String> choices =
+                placement.choices(members.stream().map(member -> member.name).toList(), guest.id());
+        List<TargetMember> preferred =
+                members.stream().filter(member -> choices.contains(member.name)).toList();
         List<TargetMember> candidates =
                 preferred.stream().filter(member -> rulesAllow(guest, member)).toList();
         boolean isKeptApart = candidates.isEmpty();

@@ -4,6 +4,7 @@ import holdfast.audit.check.FaultEntry;
 import holdfast.base.text.Shell;
 import holdfast.model.proxmox.HighAvailability;
 import holdfast.model.proxmox.MemberLogins;
+import holdfast.model.proxmox.MigrationTunnel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -144,19 +145,39 @@ record Blockers(
         return findings.stream()
                 .filter(finding -> finding.check().equals(Gate.MEMBER_LOGIN))
                 .filter(finding ->
-                        finding.faults().isEmpty() || finding.faults().stream().anyMatch(this::needsLogin))
-                .map(OpenFinding::describe)
+                        finding.faults().isEmpty() || finding.faults().stream().anyMatch(this::preventsPlan))
+                .map(OpenFinding::withRepair)
                 .toList();
     }
 
-    /** A login through a migration network is needed only to move a guest, or to return it. HA may choose any member. */
-    private boolean needsLogin(FaultEntry fault) {
-        List<String> words = fault.words();
-        return !fault.key().equals(MemberLogins.NETWORK_FAULT)
-                || (words.contains(node.member())
-                        && guests.moves().stream()
-                                .filter(move -> move.action() != GuestMove.Action.SHUTDOWN)
-                                .anyMatch(move -> move.managed()
-                                        || move.target().filter(words::contains).isPresent()));
+    /** A login through a migration network is needed only to move a guest, and a tunnel only to move a VM. */
+    private boolean preventsPlan(FaultEntry fault) {
+        boolean isTunnel = fault.key().equals(MigrationTunnel.FAULT);
+        if (!isTunnel && !fault.key().equals(MemberLogins.NETWORK_FAULT)) {
+            return true;
+        }
+        List<String> pair = fault.words();
+        for (GuestMove move : guests.moves()) {
+            boolean needsIt = !isTunnel || move.action() == GuestMove.Action.MIGRATE;
+            for (String target : targets(move)) {
+                boolean isWayThere = pair.indexOf(node.member()) == 0 && pair.indexOf(target) == 1;
+                boolean isWayBack = pair.indexOf(target) == 0 && pair.indexOf(node.member()) == 1;
+                if (needsIt && (isWayThere || (isWayBack && move.returns()))) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /** Returns the members to which a guest may move. */
+    private List<String> targets(GuestMove move) {
+        if (!move.isMovedByHa()) {
+            return move.target().stream().toList();
+        }
+        List<String> available = ha.nodes().keySet().stream()
+                .filter(member -> !member.equals(node.member()) && !ha.inMaintenance(member))
+                .toList();
+        return guests.placement().choices(available, move.guest());
     }
 }

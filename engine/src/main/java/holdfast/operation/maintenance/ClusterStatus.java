@@ -62,7 +62,16 @@ public record ClusterStatus(CephRecovery ceph, Map<String, String> running, High
                 .toList();
     }
 
-    private List<String> online() {
+    /** Whether HA is to run this guest, which does not run yet. */
+    boolean isStarting(String guest) {
+        return !running.containsKey(guest)
+                && ha.services().stream()
+                        .anyMatch(service ->
+                                service.id().equals(guest) && service.state().equals("started"));
+    }
+
+    /** Returns the members on which HA may place guests. */
+    List<String> online() {
         return ha.nodes().keySet().stream()
                 .filter(member -> "online".equals(ha.nodes().get(member)))
                 .toList();

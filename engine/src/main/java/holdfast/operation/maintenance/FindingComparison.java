@@ -21,16 +21,16 @@ record FindingComparison(MaintainedNode node, MaintenanceRequest request, Operat
 
     private static final FaultEntry CHECK_ITSELF = new FaultEntry("", Optional.empty());
 
-    /** Scans before the maintenance. A check that is unknown is repeated, because the node is still busy. */
+    /** Scans before the maintenance. A severe check that is unknown is repeated, because the node is still busy. */
     List<OpenFinding> before() throws StopException, InterruptedException {
-        List<OpenFinding> findings = new ArrayList<>(tracker.retry(() -> severe(operations.scan(node, check -> true))));
-        Set<String> unknown = findings.stream()
+        List<OpenFinding> findings = new ArrayList<>(tracker.retry(() -> operations.scan(node, check -> true)));
+        Set<String> unknown = severe(findings).stream()
                 .filter(finding -> !finding.failed())
                 .map(OpenFinding::check)
                 .collect(Collectors.toSet());
         if (!unknown.isEmpty()) {
             findings.removeIf(finding -> unknown.contains(finding.check()));
-            findings.addAll(tracker.retry(() -> severe(operations.scan(node, unknown::contains))));
+            findings.addAll(tracker.retry(() -> operations.scan(node, unknown::contains)));
         }
         return findings;
     }
@@ -40,7 +40,8 @@ record FindingComparison(MaintainedNode node, MaintenanceRequest request, Operat
     }
 
     /** Each check has one entry even without faults. Journals of older versions have none. */
-    Checkpoint record(Checkpoint state, List<OpenFinding> findings) {
+    Checkpoint record(Checkpoint state, List<OpenFinding> scanned) {
+        List<OpenFinding> findings = severe(scanned);
         return state.with(
                         Checkpoint.Key.FINDINGS,
                         findings.stream().map(OpenFinding::key).toList())

@@ -35,7 +35,8 @@ record Gate(Operations operations, MaintenanceRequest request) {
                 progress.accept("simulate the upgrade");
                 simulation = operations.simulate(node.name(), true);
             }
-            NodePlan plan = plan(node, simulation, progress);
+            progress.accept("check the node and its services");
+            NodePlan plan = plan(node, simulation, readiness(node), progress);
             if (!plan.hasWork()) {
                 return plan;
             }
@@ -77,7 +78,11 @@ record Gate(Operations operations, MaintenanceRequest request) {
     }
 
     boolean hasWork(MaintainedNode node, Simulation simulation) throws NodeException, InterruptedException {
-        return hasWork(simulation, rebootReason(operations.status(node.name()), readiness(node)));
+        if (hasWork(simulation, Optional.empty())) {
+            return true;
+        }
+        return hasWork(
+                simulation, rebootReason(operations.status(node.name()), operations.scan(node, RUNNING::equals)));
     }
 
     private boolean hasWork(Simulation simulation, Optional<String> reboot) {
@@ -87,11 +92,12 @@ record Gate(Operations operations, MaintenanceRequest request) {
                 || request.pause() == MaintenanceRequest.Pause.DRAINED;
     }
 
-    NodePlan plan(MaintainedNode node, Simulation simulation, Consumer<String> progress)
+    /** Plans the node with the findings of {@link #readiness}, or of a complete scan. */
+    NodePlan plan(MaintainedNode node, Simulation simulation, List<OpenFinding> scanned, Consumer<String> progress)
             throws NodeException, InterruptedException {
-        progress.accept("check the node and its services");
         NodeStatus status = operations.status(node.name());
-        List<OpenFinding> findings = readiness(node);
+        List<OpenFinding> findings =
+                scanned.stream().filter(finding -> decidesPlan(finding.check())).toList();
         Optional<String> reboot = rebootReason(status, findings);
         Map<Remark, List<String>> remarks = new EnumMap<>(Remark.class);
         remarks.put(Remark.KEPT_BACK, simulation.keptBack());
@@ -124,19 +130,20 @@ record Gate(Operations operations, MaintenanceRequest request) {
         }
         ClusterStatus cluster = operations.cluster(node);
         HighAvailability ha = cluster.ha();
-        if (!node.peers().isEmpty() && !ha.services().isEmpty() && operations.balancesLoad(node.name())) {
-            warnings.add(
-                    "HA's load balancer is on (ha-auto-rebalance in datacenter.cfg), so HA may move guests on any member during the run, and restarts containers to do so");
-        }
         GuestPlan guests = GuestPlan.NONE;
         if (!request.inPlace()) {
             progress.accept("check where each guest can run");
             guests = operations.guests(node, ha, request);
         }
+        if (!node.peers().isEmpty() && !ha.services().isEmpty()) {
+            warnings.addAll(operations.scheduling(node.name()).warnings(guests.moves()));
+        }
+        QemuUpgrade qemu = QemuUpgrade.of(operations, node, simulation, request, guests.moves());
         StartForecast starts =
                 new StartForecast(node, request, guests.moves(), guests.starts(), guests.startsElsewhere());
         MountPlan mounts = request.mayReboot() ? MountPlan.read(operations, node, guests) : MountPlan.NONE;
         warnings.addAll(starts.warnings);
+        warnings.addAll(qemu.warnings);
         warnings.addAll(mounts.warnings(request));
         if (request.mayReboot() && !guests.moves().isEmpty()) {
             warnings.addAll(unconfiguredBridges(node, guests));
@@ -158,6 +165,7 @@ record Gate(Operations operations, MaintenanceRequest request) {
                         simulation)
                 .all());
         refusals.addAll(starts.refusals);
+        refusals.addAll(qemu.refusals);
         refusals.addAll(mounts.refusals(request));
         if (request.inPlace()) {
             refusals.addAll(NetworkPackages.refusal(operations, node, simulation));
@@ -203,11 +211,26 @@ record Gate(Operations operations, MaintenanceRequest request) {
     }
 
     List<OpenFinding> readiness(MaintainedNode node) throws NodeException, InterruptedException {
-        return operations.scan(
-                node,
-                check -> Set.of(Causes.FILE_SYSTEM, BOOTS, COROSYNC, MEMBER_LOGIN, RUNNING)
-                                .contains(check)
-                        || (request.upgrade() && check.equals(REPOSITORIES)));
+        return operations.scan(node, this::decidesPlan);
+    }
+
+    private boolean decidesPlan(String check) {
+        return switch (check) {
+            case Causes.FILE_SYSTEM, BOOTS, COROSYNC, RUNNING -> true;
+            case MEMBER_LOGIN -> !request.inPlace();
+            case REPOSITORIES -> request.upgrade();
+            default -> false;
+        };
+    }
+
+    /** Runs the checks that say whether the node's services would start again, and whether it would rejoin its cluster. */
+    List<OpenFinding> beforeRestart(MaintainedNode node) throws NodeException, InterruptedException {
+        return operations.scan(node, Set.of(BOOTS, COROSYNC)::contains);
+    }
+
+    /** Also says whether a reboot is needed. */
+    List<OpenFinding> beforeReboot(MaintainedNode node) throws NodeException, InterruptedException {
+        return operations.scan(node, Set.of(BOOTS, COROSYNC, RUNNING)::contains);
     }
 
     /** Returns the reasons against a reboot. A boot loader that gets no updates still boots. */
@@ -279,7 +302,7 @@ record Gate(Operations operations, MaintenanceRequest request) {
     }
 
     /** Describes the tasks that the run waits for. Only a reboot ends those of a Backup Server. */
-    List<String> tasks(MaintainedNode node) throws NodeException {
+    List<String> tasks(MaintainedNode node) throws NodeException, InterruptedException {
         List<String> tasks = new ArrayList<>(operations.tasks(node));
         if (request.mayReboot()) {
             tasks.addAll(operations.backupServerTasks(node.name()));

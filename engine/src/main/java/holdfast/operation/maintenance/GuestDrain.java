@@ -113,11 +113,12 @@ final class GuestDrain {
         if (!running().contains(move.guest())) {
             return;
         }
-        if (!(move.course() instanceof GuestMove.Moves(var target, var disks))) {
+        if (move.target().isEmpty()) {
             shutDown(move);
             return;
         }
-        if (!disks.isEmpty()) {
+        String target = move.target().orElseThrow();
+        if (!move.disks().isEmpty()) {
             List<GuestMove> sameTarget = all.stream()
                     .filter(other -> other.target().equals(move.target()))
                     .toList();
@@ -131,7 +132,7 @@ final class GuestDrain {
                 .orElse("");
         tracker.announce("%s %s to %s%s"
                 .formatted(move.interrupts() ? "restart and move" : "migrate", move.guest(), target, planned));
-        jobs.finish(node.name(), move.migration(target, request));
+        jobs.migrate(node.name(), move.migration(target, request));
         if (running().contains(move.guest())) {
             throw new StopException(
                     "%s still runs on this node after its migration; migrate it manually".formatted(move.guest()));
@@ -168,12 +169,13 @@ final class GuestDrain {
         if (moves.stream().anyMatch(move -> !move.disks().isEmpty())) {
             requireHaTargets(moves);
         }
+        List<String> guests = moves.stream().map(GuestMove::guest).toList();
+        jobs.awaitReplications(List.of(node.name()), guests);
         Instant since = tracker.now();
         ha.enable();
         if (moves.isEmpty()) {
             return;
         }
-        List<String> guests = moves.stream().map(GuestMove::guest).toList();
         List<String> failed = new ArrayList<>();
         tracker.await(() -> {
             Set<String> left =

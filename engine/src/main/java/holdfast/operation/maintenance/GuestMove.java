@@ -24,8 +24,13 @@ public record GuestMove(String guest, boolean managed, StartupOrder startup, Cou
     /** Whether the guest leaves its node. */
     public sealed interface Course {}
 
-    /** It moves to a member. {@code disks} has the bytes that each migration copies, by local storage. */
-    public record Moves(String member, Map<String, Long> disks) implements Course {}
+    /**
+     * It moves to a member.
+     *
+     * @param disks the bytes that each migration copies, by local storage
+     * @param returns false for an HA guest whose failback is disabled
+     */
+    public record Moves(String member, Map<String, Long> disks, boolean returns) implements Course {}
 
     /** It cannot move, and is shut down. */
     public record Stays(MoveObstacle obstacle) implements Course {}
@@ -36,6 +41,7 @@ public record GuestMove(String guest, boolean managed, StartupOrder startup, Cou
             .thenComparingLong(move -> Job.id(move.guest));
 
     private static final String COPIES = "copies:";
+    private static final String STAYS_AWAY = "stays-away";
 
     /** How a guest leaves its node. */
     public enum Action {
@@ -46,7 +52,18 @@ public record GuestMove(String guest, boolean managed, StartupOrder startup, Cou
     }
 
     GuestMove to(String member, Map<String, Long> copied) {
-        return new GuestMove(guest, managed, startup, new Moves(member, copied));
+        return new GuestMove(guest, managed, startup, new Moves(member, copied, true));
+    }
+
+    GuestMove stayingAway() {
+        return course instanceof Moves moves
+                ? new GuestMove(guest, managed, startup, new Moves(moves.member(), moves.disks(), false))
+                : this;
+    }
+
+    /** Whether the guest is to run on its node again after the maintenance. */
+    public boolean returns() {
+        return !(course instanceof Moves moves) || moves.returns();
     }
 
     GuestMove staying(MoveObstacle obstacle) {
@@ -79,7 +96,7 @@ public record GuestMove(String guest, boolean managed, StartupOrder startup, Cou
         return managed && action() != Action.SHUTDOWN;
     }
 
-    Job migration(String member, MaintenanceRequest request) {
+    Job.Migrate migration(String member, MaintenanceRequest request) {
         return new Job.Migrate(guest, member, interrupts() ? shutdownLimit(request) : Duration.ZERO);
     }
 
@@ -154,6 +171,9 @@ public record GuestMove(String guest, boolean managed, StartupOrder startup, Cou
     String text() {
         List<String> options = new ArrayList<>(List.of(managed ? "ha" : "-", startup.text()));
         new TreeMap<>(disks()).forEach((storage, bytes) -> options.add(COPIES + storage + ":" + bytes));
+        if (!returns()) {
+            options.add(STAYS_AWAY);
+        }
         String detail = switch (course) {
             case Moves moves -> moves.member();
             case Stays(var obstacle) -> obstacle.text();
@@ -170,7 +190,9 @@ public record GuestMove(String guest, boolean managed, StartupOrder startup, Cou
                 .map(option -> option.split(":"))
                 .collect(Collectors.toMap(parts -> parts[1], parts -> Long.parseLong(parts[2])));
         boolean stays = MaintenanceRequest.constant(Action.class, words[1]) == Action.SHUTDOWN;
-        Course course = stays ? new Stays(new MoveObstacle.Stated(words[3])) : new Moves(words[3], disks);
+        Course course = stays
+                ? new Stays(new MoveObstacle.Stated(words[3]))
+                : new Moves(words[3], disks, !options.contains(STAYS_AWAY));
         return new GuestMove(words[0], options.contains("ha"), StartupOrder.parse(words[2]), course);
     }
 }

@@ -1,5 +1,6 @@
 package holdfast.operation.maintenance;
 
+import holdfast.model.proxmox.GuestPlacement;
 import holdfast.model.proxmox.GuestStarts;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +22,9 @@ public record GuestPlan(
         List<String> startedAtBoot,
         Map<String, Set<String>> needs,
         GuestStarts starts,
-        Map<String, GuestStarts> startsElsewhere) {
+        Map<String, GuestStarts> startsElsewhere,
+        GuestPlacement placement) {
 
-    static final GuestPlan NONE = new GuestPlan(List.of(), Map.of(), List.of(), Map.of(), GuestStarts.NONE, Map.of());
+    static final GuestPlan NONE =
+            new GuestPlan(List.of(), Map.of(), List.of(), Map.of(), GuestStarts.NONE, Map.of(), GuestPlacement.NONE);
 }

@@ -5,6 +5,7 @@ import holdfast.audit.poll.QuorumRun;
 import holdfast.audit.poll.StartPoll;
 import holdfast.base.text.Shell;
 import holdfast.model.proxmox.GuestConfig;
+import holdfast.model.proxmox.GuestPlacement;
 import holdfast.model.proxmox.GuestStarts;
 import holdfast.model.proxmox.HighAvailability;
 import holdfast.model.proxmox.MemberLoad;
@@ -56,7 +57,7 @@ record GuestPlanner(ClusterQueries clusters, NodeShell shell) {
                 .map(guest -> new GuestMove(guest, managed.contains(guest), facts.startup(guest), ALONE))
                 .toList();
         GuestStarts starts = starts(node.name(), running);
-        Map<String, GuestStarts> elsewhere = Map.of();
+        Map<String, GuestStarts> elsewhere = new TreeMap<>();
         if (!node.peers().isEmpty() && !moves.isEmpty()) {
             // Proxmox VE does not evaluate a locked VM. A task ends its lock, and the gate refuses any other.
             List<String> vms = running.stream()
@@ -64,11 +65,10 @@ record GuestPlanner(ClusterQueries clusters, NodeShell shell) {
                     .toList();
             Map<String, MigrationPrecondition> preconditions = preconditions(node.name(), vms, request.localDisks());
             QuorumPoll.Polled cluster = clusters.complete(node);
-            List<String> examined = running.stream()
-                    .filter(guest -> !request.assumesStart(guest))
-                    .toList();
             Set<Integer> lost = Set.of(cluster.state().idOf(node.member()).orElse(-1));
-            elsewhere = clusters.startPoll(node).onOthers(cluster, lost, examined, starts.machines());
+            clusters.startPoll(node)
+                    .onOthers(cluster, lost, running, starts.machines())
+                    .forEach((member, found) -> elsewhere.put(member, found.assuming(request::assumesStart)));
             Migration migration = new Migration(preconditions, storagesByMember(node, cluster), request.localDisks());
             moves = place(
                     node, load, moves, migration, QuorumRun.headroom(cluster, lost, Optional.of(migration), elsewhere));
@@ -85,7 +85,8 @@ record GuestPlanner(ClusterQueries clusters, NodeShell shell) {
                                 guest -> Stream.concat(guest.storages().stream(), guest.bridges().stream())
                                         .collect(Collectors.toSet()))),
                 starts,
-                elsewhere);
+                elsewhere,
+                ClusterQueries.known(node.name(), load.placement()));
     }
 
     GuestStarts starts(String host, List<String> guests) throws NodeException {
@@ -125,11 +126,9 @@ record GuestPlanner(ClusterQueries clusters, NodeShell shell) {
             GuestConfig guest = guests.get(move.guest());
             MoveObstacle obstacle = headroom.stranded().get(move.guest());
             if (target != null && guest != null) {
-                moves.add(returning(
-                        move,
-                        target,
-                        migration.copied(guest, target, load.placement().orThrow()),
-                        home));
+                GuestPlacement placement = load.placement().orThrow();
+                GuestMove placed = returning(move, target, migration.copied(guest, target, placement), home);
+                moves.add(move.managed() && !placement.failsBack(move.guest()) ? placed.stayingAway() : placed);
             } else if (obstacle != null) {
                 moves.add(move.staying(obstacle));
             } else {

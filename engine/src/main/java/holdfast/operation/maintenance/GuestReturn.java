@@ -1,21 +1,16 @@
 package holdfast.operation.maintenance;
 
-import holdfast.base.text.Plural;
+import holdfast.model.proxmox.StartObstacle;
 import holdfast.remote.node.NodeException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 
 /** Returns a node's guests in their start order, and reports those that are not where and as they were. */
 final class GuestReturn {
 
-    private static final String ADVICE = "--resume and --abort try again, or with --accept-changes leave %s there";
+    static final String ADVICE = "--resume and --abort try again, or with --accept-changes leave %s there";
 
     private final MaintainedNode node;
     private final MaintenanceRequest request;
@@ -41,16 +36,18 @@ final class GuestReturn {
                 .toList();
     }
 
-    /** HA returns its guests as soon as its maintenance mode ends, so their disks must fit before that. */
+    /** HA begins to return its guests as soon as its maintenance mode ends, so their disks must fit before that. */
     void requireSpaceForHa(Duration atMost) throws StopException, InterruptedException {
         List<GuestMove> copied = moves().stream()
-                .filter(move -> move.isMovedByHa() && !move.disks().isEmpty())
+                .filter(move ->
+                        move.isMovedByHa() && move.returns() && !move.disks().isEmpty())
                 .toList();
         try {
             tracker.await(atMost, () -> {
                 StopException.throwIfAny(new DiskSpace(node, operations).lacking(copied, node.member()));
                 return List.of();
             });
+            requireWritablePools(copied);
         } catch (StopException e) {
             tracker.add(
                     Checkpoint.Key.NOT_RETURNED,
@@ -61,6 +58,28 @@ final class GuestReturn {
         }
     }
 
+    /** Waits for the replications of the guests that HA is about to return. */
+    void awaitReplications() throws StopException, InterruptedException {
+        jobs.awaitReplications(
+                node.peers(),
+                moves().stream()
+                        .filter(move -> move.isMovedByHa() && move.returns())
+                        .map(GuestMove::guest)
+                        .toList());
+    }
+
+    private void requireWritablePools(List<GuestMove> copied) throws StopException, InterruptedException {
+        if (copied.isEmpty()) {
+            return;
+        }
+        List<String> guests = copied.stream().map(GuestMove::guest).toList();
+        StopException.throwIfAny(tracker.retry(() -> operations.starts(node.name(), guests)).obstacles().stream()
+                .filter(obstacle -> obstacle.kind() == StartObstacle.Kind.THIN_POOL && obstacle.isCertain())
+                .map(obstacle -> obstacle.describe("return"))
+                .distinct()
+                .toList());
+    }
+
     /** Returns the guests. An abort starts no further node, so it only reports a guest that has stopped. */
     void moveBack(boolean isAbort) throws StopException, InterruptedException, NodeException {
         // A guest that waits for a mount must not keep the guest that serves it from starting.
@@ -68,7 +87,8 @@ final class GuestReturn {
                 .sorted(Comparator.comparing(this::waitsForMount))
                 .toList();
         if (!ha.isOwn()) {
-            awaitHa(moves.stream().filter(GuestMove::isMovedByHa).toList());
+            new HaReturn(node, request, operations, tracker)
+                    .bringBack(moves.stream().filter(GuestMove::isMovedByHa).toList());
         }
         Instant nextStart = tracker.now();
         for (GuestMove move : moves) {
@@ -94,13 +114,24 @@ final class GuestReturn {
             } else {
                 migrateBack(move, host);
             }
-            tracker.await(
-                    () -> node.name().equals(operations.cluster(node).running().get(move.guest()))
-                            ? List.of()
-                            : List.of(move.guest() + " is not running on this node yet"));
+            awaitRunning(move);
             nextStart = move.interrupts() ? tracker.now().plus(move.startup().up()) : nextStart;
         }
         ha.refuseErrors(moves);
+    }
+
+    /** HA may start a guest on any member, for example with {@code ha-rebalance-on-start}. */
+    private void awaitRunning(GuestMove move) throws StopException, InterruptedException {
+        tracker.await(() -> {
+            if (move.managed()) {
+                return operations.cluster(node).running().containsKey(move.guest())
+                        ? List.of()
+                        : List.of("HA has not started %s yet".formatted(move.guest()));
+            }
+            return operations.status(node.name()).guests().contains(move.guest())
+                    ? List.of()
+                    : List.of(move.guest() + " is not running on this node yet");
+        });
     }
 
     private boolean waitsForMount(GuestMove move) {
@@ -139,10 +170,11 @@ final class GuestReturn {
             if (!move.disks().isEmpty()) {
                 StopException.throwIfAny(
                         tracker.retry(() -> new DiskSpace(node, operations).lacking(moves(), node.member())));
+                requireWritablePools(List.of(move));
             }
             tracker.announce("%s %s back from %s"
                     .formatted(move.interrupts() ? "restart and move" : "migrate", move.guest(), host));
-            jobs.finish(host, move.migration(node.member(), request));
+            jobs.migrate(host, move.migration(node.member(), request));
         } catch (StopException e) {
             tracker.add(Checkpoint.Key.NOT_RETURNED, List.of(move.guest()));
             throw new StopException(
@@ -168,103 +200,10 @@ final class GuestReturn {
         return tracker.retry(() -> operations.cluster(node)).running().getOrDefault(guest, "");
     }
 
-    /** HA returns its guests unless its rules prefer another member, which shows only in that it does nothing. */
-    private void awaitHa(List<GuestMove> managed) throws StopException, InterruptedException, NodeException {
-        if (managed.isEmpty()) {
-            return;
-        }
-        repeatFailed(managed);
-        Instant giveUp = tracker.now().plus(HaMaintenance.REACTION);
-        Optional<Instant> cleared =
-                tracker.state().first(Checkpoint.Key.CLEARED_AT).map(Instant::parse);
-        tracker.await(() -> {
-            ClusterStatus cluster = operations.cluster(node);
-            List<String> away = managed.stream()
-                    .map(GuestMove::guest)
-                    .filter(guest -> !node.name().equals(cluster.running().get(guest)))
-                    .toList();
-            List<String> failed = cleared.isEmpty() ? List.of() : ha.failed(away, cleared.get());
-            if (!failed.isEmpty()) {
-                tracker.add(Checkpoint.Key.NOT_RETURNED, failed);
-                throw new StopException(
-                        "HA could not move %s back to this node; see the cause in the log of its migration or start task"
-                                .formatted(Plural.list(failed, 8)),
-                        ADVICE.formatted(Plural.of(failed.size(), "it", "them")));
-            }
-            List<String> unmet = new ArrayList<>(cluster.haActivity());
-            boolean mayReturn = tracker.now().isBefore(giveUp) && !cluster.ha().inMaintenance(node.member());
-            for (String guest : away) {
-                boolean starting = !cluster.running().containsKey(guest)
-                        && cluster.ha().services().stream()
-                                .anyMatch(service -> service.id().equals(guest)
-                                        && service.state().equals("started"));
-                if (starting || mayReturn) {
-                    unmet.add("HA has not returned %s yet".formatted(guest));
-                }
-            }
-            return unmet;
-        });
-    }
-
-    /** HA tries the return only once (pve-ha-manager, Manager.pm). The migration command hands it a new request. */
-    private void repeatFailed(List<GuestMove> managed) throws StopException, InterruptedException, NodeException {
-        if (managed.stream()
-                .noneMatch(
-                        move -> tracker.state().get(Checkpoint.Key.NOT_RETURNED).contains(move.guest()))) {
-            return;
-        }
-        tracker.await(() -> operations.cluster(node).haActivity());
-        Instant cleared = tracker.state()
-                .first(Checkpoint.Key.CLEARED_AT)
-                .map(Instant::parse)
-                .orElse(tracker.now());
-        // Others may have failed after the run had stopped.
-        List<String> all = tracker.retry(
-                () -> ha.failed(managed.stream().map(GuestMove::guest).toList(), cleared));
-        tracker.add(Checkpoint.Key.NOT_RETURNED, all);
-        ha.markReturn();
-        for (GuestMove move : managed) {
-            if (tracker.state().get(Checkpoint.Key.NOT_RETURNED).contains(move.guest())) {
-                String host = locate(move.guest());
-                if (!host.isEmpty() && !host.equals(node.name())) {
-                    migrateBack(move, host);
-                }
-            }
-        }
-    }
-
     /** Records each guest that is not where and as it was. */
     void report() throws StopException, InterruptedException {
-        Set<String> here = tracker.retry(() -> operations.status(node.name())).guests();
-        Set<String> before = new TreeSet<>();
-        tracker.state().guests().forEach(move -> before.add(move.guest()));
-        Map<String, String> hosts = here.containsAll(before)
-                ? Map.of()
-                : tracker.retry(() -> operations.cluster(node)).running();
-        List<String> changes = new ArrayList<>();
-        before.stream()
-                .filter(guest -> !here.contains(guest))
-                .forEach(guest -> changes.add(
-                        hosts.containsKey(guest)
-                                ? "%s runs on %s instead of this node".formatted(guest, hosts.get(guest))
-                                : guest
-                                        + (node.isPartial()
-                                                ? " runs on no member that could be read"
-                                                : " is no longer running; to start it: "
-                                                        + new Job.Start(guest).command())));
-        here.stream()
-                .filter(guest -> !before.contains(guest))
-                .sorted()
-                .forEach(guest -> changes.add(guest + " runs on this node, and did not before"));
-        if (here.stream().anyMatch(guest -> guest.startsWith("vm:"))) {
-            Map<String, String> suspended = tracker.retry(() -> operations.suspended(node.name()));
-            List<String> wasSuspended = tracker.state().get(Checkpoint.Key.SUSPENDED);
-            here.stream()
-                    .filter(guest -> suspended.containsKey(guest) != wasSuspended.contains(guest))
-                    .sorted()
-                    .forEach(guest ->
-                            changes.add("%s is now %s".formatted(guest, suspended.getOrDefault(guest, "running"))));
-        }
-        tracker.save(Checkpoint.Key.GUEST_CHANGES, changes);
+        tracker.save(
+                Checkpoint.Key.GUEST_CHANGES,
+                tracker.retry(() -> DisplacedGuests.ofOneNode(node, tracker.state(), operations)));
     }
 }

@@ -2,6 +2,7 @@ package holdfast.operation.maintenance;
 
 import holdfast.base.text.Shell;
 import java.time.Duration;
+import java.util.regex.Pattern;
 
 /** A long command that runs detached from the SSH session, so that it survives the loss of the controller. */
 public sealed interface Job {
@@ -37,6 +38,14 @@ public sealed interface Job {
 
     /** Migrates a VM online, or a container by a restart. */
     record Migrate(String guest, String member, Duration shutdownLimit) implements Job {
+        private static final Pattern LOCK_TIMEOUT =
+                Pattern.compile("can't lock file '\\S*/pve-migrate-\\d+' - got timeout");
+
+        /** Whether Proxmox VE's error says that the migration never began, because it did not get the guest's lock. */
+        static boolean lackedLock(String error) {
+            return LOCK_TIMEOUT.matcher(error).find();
+        }
+
         @Override
         public String name() {
             return "migrate-" + id(guest);

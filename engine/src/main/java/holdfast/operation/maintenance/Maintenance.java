@@ -26,6 +26,7 @@ public final class Maintenance {
     private final int forks;
     private final Map<String, NodeOutcome> outcomes = new ConcurrentHashMap<>();
     private final Map<Set<String>, ClusterLock> locks = new ConcurrentHashMap<>();
+    private final Map<String, NodeTracker> trackers = new ConcurrentHashMap<>();
     private final Set<String> locksLeft = ConcurrentHashMap.newKeySet();
     private volatile boolean paused;
 
@@ -135,9 +136,53 @@ public final class Maintenance {
                                     : notStarted(node));
                 }
             }
+            compareGuests(lane);
             release(lane);
             return List.of();
         });
+    }
+
+    /** The maintenance of a later member can move a guest again, so what each node has reported may be outdated. */
+    private void compareGuests(List<MaintainedNode> lane) {
+        List<MaintainedNode> begun = lane.stream()
+                .filter(node -> reached(node).has(Checkpoint.Key.GUESTS)
+                        || reached(node).has(Checkpoint.Key.GUEST_CHANGES))
+                .toList();
+        if (begun.size() < 2 || begun.stream().noneMatch(node -> reached(node).has(Checkpoint.Key.GUEST_CHANGES))) {
+            return;
+        }
+        try {
+            for (int i = 0; i < begun.size(); i++) {
+                MaintainedNode node = begun.get(i);
+                if (!reached(node).step().holdsNode()) {
+                    pacing.checkInterrupt();
+                    List<String> changes = DisplacedGuests.ofRun(
+                            node,
+                            reached(node),
+                            guests(begun.subList(0, i)),
+                            guests(begun.subList(i + 1, begun.size())),
+                            operations);
+                    outcomes.put(node.name(), outcome(node).with(Remark.GUEST_CHANGES, changes));
+                }
+            }
+        } catch (NodeException | InterruptedException e) {
+            listener.progress(
+                    lane.getLast().name(),
+                    Step.DONE,
+                    "the guests could not be located again, so the summary shows where they were after each node");
+        }
+    }
+
+    private Checkpoint reached(MaintainedNode node) {
+        NodeTracker tracker = trackers.get(node.name());
+        return tracker == null ? state.checkpoint(node.name()) : tracker.state();
+    }
+
+    private List<String> guests(List<MaintainedNode> nodes) {
+        return nodes.stream()
+                .flatMap(node -> reached(node).guests().stream())
+                .map(GuestMove::guest)
+                .toList();
     }
 
     /** Maintains nodes alone until one has passed all steps. Returns false if one stopped. */
@@ -190,6 +235,7 @@ public final class Maintenance {
         NodeTracker tracker = new NodeTracker(
                 node, lock(node), state.checkpoint(node.name()), journal, listener, pacing, request.waitLimit());
 
+        trackers.put(node.name(), tracker);
         String reason;
         try {
             if (state.wasAborted() && state.step(node) != Step.DONE) {

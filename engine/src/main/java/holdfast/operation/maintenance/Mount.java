@@ -17,11 +17,12 @@ import java.util.TreeMap;
  * @param point its mount point
  * @param isMountedAtBoot whether anything is known to mount it at the next boot
  * @param responds false if an access hangs or fails
+ * @param outlivesServer whether it is the node's own NFS export, and a shutdown may stop the server first
  */
-public record Mount(String point, boolean isMountedAtBoot, boolean responds) {
+public record Mount(String point, boolean isMountedAtBoot, boolean responds, boolean outlivesServer) {
     static final String ROOT = "/";
 
-    /** Returns a probe for the directory storages, by their IDs, and for these absolute paths. */
+    /** Returns a probe for the directory storages, by their IDs, for these absolute paths, and for the node's own exports. */
     static Probe<Map<String, Mount>> probe(Collection<String> paths) {
         String script = ClusterFiles.COMMON
                 + SourceReader.code(SourceReader.UNITS)
@@ -36,8 +37,13 @@ public record Mount(String point, boolean isMountedAtBoot, boolean responds) {
     private static Map<String, Mount> parse(Sections sections) {
         Map<String, Mount> mounts = new TreeMap<>();
         sections.rows("mounts", "(?:[\\w.-]+|/[^\t]*)\t/[^\t]*\t(?:boot|manual)\t(?:responds|hangs)")
-                .forEach(
-                        row -> mounts.put(row[0], new Mount(row[1], row[2].equals("boot"), row[3].equals("responds"))));
+                .forEach(row ->
+                        mounts.put(row[0], new Mount(row[1], row[2].equals("boot"), row[3].equals("responds"), false)));
+        sections.rows("own-exports", "/[^\t]*")
+                .forEach(row -> mounts.merge(
+                        row[0],
+                        new Mount(row[0], true, true, true),
+                        (known, own) -> new Mount(known.point, known.isMountedAtBoot, known.responds, true)));
         return mounts;
     }
 }

@@ -14,9 +14,10 @@ import java.util.TreeSet;
  * The mounts that a node must have again after its reboot.
  *
  * @param manual those of their mount points that nothing is known to mount at boot
+ * @param ownExports the mount points of the node's own NFS exports that can delay its shutdown
  */
-record MountPlan(List<MountUse> uses, List<String> manual) {
-    static final MountPlan NONE = new MountPlan(List.of(), List.of());
+record MountPlan(List<MountUse> uses, List<String> manual, List<String> ownExports) {
+    static final MountPlan NONE = new MountPlan(List.of(), List.of(), List.of());
 
     static MountPlan read(Operations operations, MaintainedNode node, GuestPlan guests) throws NodeException {
         Set<String> needs = new TreeSet<>();
@@ -51,6 +52,10 @@ record MountPlan(List<MountUse> uses, List<String> manual) {
                         .filter(mount -> !mount.isMountedAtBoot())
                         .map(Mount::point)
                         .distinct()
+                        .toList(),
+                mounts.values().stream()
+                        .filter(Mount::outlivesServer)
+                        .map(Mount::point)
                         .toList());
     }
 
@@ -73,11 +78,24 @@ record MountPlan(List<MountUse> uses, List<String> manual) {
     }
 
     List<String> warnings(MaintenanceRequest request) {
-        return manual.stream()
-                .filter(point -> !request.assumedMounts().contains(point) && !isRefused(point, request))
-                .map(point -> describe(point)
-                        + "; after a reboot, the guests return first, and the run then waits until it is mounted again")
-                .toList();
+        List<String> warnings = new ArrayList<>();
+        for (String point : manual) {
+            if (!request.assumedMounts().contains(point) && !isRefused(point, request)) {
+                warnings.add(
+                        describe(point)
+                                + "; after a reboot, the guests return first, and the run then waits until it is mounted again");
+            }
+        }
+        for (String point : ownExports) {
+            String directory = "/etc/systemd/system/nfs-server.service.d";
+            String ordering =
+                    "mkdir -p %1$s && printf '[Unit]\\nBefore=%%s\\n' \"$(systemd-escape --path --suffix=mount %2$s)\" >> %1$s/own-mounts.conf && systemctl daemon-reload"
+                            .formatted(directory, Shell.word(point));
+            warnings.add(
+                    "the node mounts its own NFS export on %s, so its shutdown can hang for minutes if the NFS server stops first; to unmount it first, run on the node: %s"
+                            .formatted(point, ordering));
+        }
+        return warnings;
     }
 
     private boolean isRefused(String point, MaintenanceRequest request) {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -108,6 +109,7 @@ final class NodeMaintenance {
                 case CLEAR -> {
                     ceph.clearNoout();
                     guests.requireSpaceForHa(request.waitLimit());
+                    guests.awaitReplications();
                     ha.disable(true);
                 }
                 case MOVE_BACK -> {
@@ -147,7 +149,7 @@ final class NodeMaintenance {
         }
         tracker.announce("scan the node and its cluster, to compare them afterward");
         List<OpenFinding> before = findings.before();
-        NodePlan plan = awaitPlan(simulation);
+        NodePlan plan = awaitPlan(simulation, before);
         StopException.throwIfAny(plan.refusals());
         StopException.throwIfAny(upgrader.refusals(simulation));
         StopException.throwIfAny(unapproved(plan)
@@ -184,16 +186,24 @@ final class NodeMaintenance {
         return true;
     }
 
-    /** The reboot of the previous member can have failed a replication job, which is repeated after some minutes. */
-    private NodePlan awaitPlan(Simulation simulation) throws StopException, InterruptedException {
+    /**
+     * Plans the node once its cluster is ready. The reboot of the previous member can have failed a replication job, which
+     * is repeated after some minutes.
+     *
+     * @param scanned the findings of the scan just before, which are outdated after any wait
+     */
+    private NodePlan awaitPlan(Simulation simulation, List<OpenFinding> scanned)
+            throws StopException, InterruptedException {
         List<NodePlan> plans = new ArrayList<>();
+        AtomicBoolean isFirstAttempt = new AtomicBoolean(true);
         tracker.await(() -> {
+            boolean isScanCurrent = isFirstAttempt.getAndSet(false);
             List<String> tasks = gate.tasks(node);
             List<String> unready = tasks.isEmpty() ? gate.unready(node) : tasks;
             if (!unready.isEmpty()) {
                 return unready;
             }
-            plans.addFirst(gate.plan(node, simulation, activity -> {}));
+            plans.addFirst(gate.plan(node, simulation, isScanCurrent ? scanned : gate.readiness(node), activity -> {}));
             return unapproved(plans.getFirst())
                     .flatMap(move -> move
                             .obstacle()
@@ -217,7 +227,7 @@ final class NodeMaintenance {
     }
 
     private void awaitSafeUpgrade() throws StopException, InterruptedException, NodeException {
-        List<OpenFinding> readiness = tracker.retry(() -> gate.readiness(node));
+        List<OpenFinding> readiness = tracker.retry(() -> gate.beforeRestart(node));
         StopException.throwIfAny(Gate.upgradeObstacles(readiness));
         requireRejoin(readiness);
         awaitSafe();
@@ -229,7 +239,7 @@ final class NodeMaintenance {
         if (obstacles.stream().anyMatch(OpenFinding::failed)) {
             StopException.throwIfAny(describe(obstacles));
         } else if (!obstacles.isEmpty()) {
-            tracker.await(() -> describe(Gate.rejoinObstacles(node, gate.readiness(node))));
+            tracker.await(() -> describe(Gate.rejoinObstacles(node, gate.beforeRestart(node))));
         }
     }
 
@@ -290,7 +300,7 @@ final class NodeMaintenance {
         if (!before.isEmpty() && !before.contains(status.bootId())) {
             return;
         }
-        List<OpenFinding> readiness = tracker.retry(() -> gate.readiness(node));
+        List<OpenFinding> readiness = tracker.retry(() -> gate.beforeReboot(node));
         Optional<String> reason = gate.rebootReason(status, readiness);
         if (reason.isEmpty() && before.isEmpty()) {
             tracker.announce("no reboot is needed");

@@ -3,6 +3,7 @@ package holdfast.operation.maintenance;
 import holdfast.operation.journal.Entry;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -102,6 +103,12 @@ public record NodeOutcome(
                 remarks,
                 rebooted,
                 lostLock);
+    }
+
+    NodeOutcome with(Remark kind, List<String> texts) {
+        Map<Remark, List<String>> changed = new HashMap<>(remarks);
+        changed.put(kind, texts);
+        return new NodeOutcome(node, status, step, reasons, stillSet, packages, changed, rebooted, lostLock);
     }
 
     /** Whether a journal entry records that the maintenance stopped on its node. */

@@ -22,6 +22,9 @@ final class NodeTracker {
     /** An action that was found safe must not wait long for the lock to be read. */
     private static final Duration LOCK_QUERY = Duration.ofSeconds(15);
 
+    /** For this long, a wait polls more often. */
+    private static final Duration EAGER = Duration.ofSeconds(30);
+
     private final MaintainedNode node;
     private final ClusterLock lock;
     private final Recorder journal;
@@ -177,11 +180,12 @@ final class NodeTracker {
     @CanIgnoreReturnValue
     List<String> unmet(Duration atMost, Condition condition) throws StopException, InterruptedException {
         Instant deadline = now().plus(atMost);
+        Instant eagerUntil = now().plus(EAGER);
         awaited = List.of();
         try {
             while (true) {
                 pacing.checkInterrupt();
-                int pauses = 1;
+                int pauses = now().isBefore(eagerUntil) ? 0 : 1;
                 List<String> unmet;
                 try {
                     unmet = condition.unmet();
@@ -190,7 +194,8 @@ final class NodeTracker {
                         throw new StopException(e.why());
                     }
                     unmet = List.of(e.why());
-                    pauses += e.phase() == Phase.AUTHENTICATE || e.phase() == Phase.BECOME ? PAUSES_AFTER_REFUSAL : 0;
+                    pauses = 1
+                            + (e.phase() == Phase.AUTHENTICATE || e.phase() == Phase.BECOME ? PAUSES_AFTER_REFUSAL : 0);
                 }
                 if (unmet.isEmpty() || !now().isBefore(deadline)) {
                     awaited = List.of();
@@ -198,6 +203,9 @@ final class NodeTracker {
                 }
                 awaited = unmet.stream().flatMap(String::lines).toList();
                 listener.waiting(node.name(), state.step(), awaited, deadline);
+                if (pauses == 0) {
+                    pacing.pauseBriefly();
+                }
                 for (int i = 0; i < pauses; i++) {
                     pacing.pause();
                 }

@@ -53,8 +53,13 @@ public interface Operations {
     /** Returns the packages whose upgrade would interrupt a network that is in use. */
     Set<String> networkPackages(String node) throws NodeException;
 
-    /** Whether HA moves guests by itself to balance the load. */
-    boolean balancesLoad(String node) throws NodeException;
+    HaScheduling scheduling(String node) throws NodeException;
+
+    /** Returns the machine versions of the node's VMs. */
+    List<MachineVersion> machineVersions(String node) throws NodeException;
+
+    /** Returns the numbers of the node's guests that cannot migrate now, usually because a replication has their lock. */
+    Set<Long> migrationLocks(String node) throws NodeException;
 
     /** Returns the cluster's storages and HA rules. */
     GuestPlacement placement(String node) throws NodeException;
@@ -67,14 +72,14 @@ public interface Operations {
 
     Kernels kernels(String node) throws NodeException;
 
-    /** Returns the resources that HA has failed to move or to start within this time. */
+    /** Returns the resources that HA has failed to move or to start within this time, for another reason than their lock. */
     Set<String> haFailures(MaintainedNode node, Duration within) throws NodeException;
 
     /** Returns why quorum or Ceph would not survive without the node. Another absent member is also a reason. */
     List<String> obstacles(MaintainedNode node) throws NodeException, InterruptedException;
 
     /** Describes the fixes, backups and migrations on any member, and all other tasks on the node itself. */
-    List<String> tasks(MaintainedNode node) throws NodeException;
+    List<String> tasks(MaintainedNode node) throws NodeException, InterruptedException;
 
     /** Runs the selected checks on the node and its cluster. */
     List<OpenFinding> scan(MaintainedNode node, Predicate<String> checks) throws NodeException, InterruptedException;

@@ -14,6 +14,11 @@ public interface Pacing {
      */
     void pause() throws InterruptedException;
 
+    /** Like {@link #pause}, at the beginning of a wait, when most conditions are about to hold. */
+    default void pauseBriefly() throws InterruptedException {
+        pause();
+    }
+
     /** Throws if the run was interrupted. */
     void checkInterrupt() throws InterruptedException;
 }

@@ -23,7 +23,6 @@ import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
-import holdfast.remote.probe.SourceReader;
 import holdfast.remote.session.Controller;
 import holdfast.remote.session.RootSession;
 import holdfast.remote.session.Sessions;
@@ -33,7 +32,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -49,15 +47,6 @@ public final class SshOperations implements Operations {
 
     static final Probe<Set<String>> INTERFACES = rows("interfaces", "working");
     static final Probe<Set<String>> PORTS = rows("ports", "ports");
-
-    private static final Probe<String> SCHEDULING = Probe.command(
-            "maintenance.scheduling",
-            Perl.command(ClusterFiles.COMMON + SourceReader.code(SourceReader.DATACENTER) + """
-                    mounted();
-                    section("crs", datacenter_value(needed("/etc/pve/datacenter.cfg"), "crs"));
-                    """),
-            Duration.ofSeconds(20),
-            output -> Sections.parse(output.stdout()).required("crs"));
 
     private static final Duration APT_LIMIT = Duration.ofMinutes(10);
 
@@ -192,21 +181,28 @@ public final class SshOperations implements Operations {
     }
 
     @Override
-    public boolean balancesLoad(String node) throws NodeException {
-        return isBalancing(clusters.read(node, SCHEDULING));
+    public HaScheduling scheduling(String node) throws NodeException {
+        return clusters.read(node, HaScheduling.PROBE);
+    }
+
+    @Override
+    public List<MachineVersion> machineVersions(String node) throws NodeException {
+        return clusters.read(node, MachineVersion.PROBE);
+    }
+
+    @Override
+    public Set<Long> migrationLocks(String node) throws NodeException {
+        return shell.call(node, "migration_locks")
+                .lines()
+                .filter(line -> line.matches("\\d{1,9}"))
+                .map(Long::valueOf)
+                .collect(Collectors.toSet());
     }
 
     @Override
     public GuestPlacement placement(String node) throws NodeException {
         return ClusterQueries.known(
                 node, clusters.read(node, MemberLoad.WITH_MIGRATION).placement());
-    }
-
-    /** The basic scheduler does not balance (pve-ha-manager, Manager.pm). */
-    static boolean isBalancing(String crs) {
-        List<String> options = List.of(crs.strip().toLowerCase(Locale.ROOT).split("\\s*,\\s*"));
-        return options.stream().anyMatch(option -> option.matches("ha-auto-rebalance=(?:1|on|yes|true)"))
-                && options.stream().anyMatch(option -> option.matches("ha=(?:static|dynamic)"));
     }
 
     @Override
@@ -234,13 +230,31 @@ public final class SshOperations implements Operations {
 
     @Override
     public Set<String> haFailures(MaintainedNode node, Duration within) throws NodeException {
+        long seconds = Math.max(1, within.toSeconds() + 1);
         Set<String> failed = new TreeSet<>();
         for (String member : node.members()) {
-            failed.addAll(shell.call(member, "ha_failures " + Math.max(1, within.toSeconds() + 1))
-                    .lines()
-                    .toList());
+            failed.addAll(shell.call(member, "ha_failures " + seconds).lines().toList());
         }
+        if (failed.isEmpty()) {
+            return failed;
+        }
+        List<JsonNode> tasks = new ArrayList<>();
+        for (String member : node.members()) {
+            NodeShell.json(member, shell.call(member, "failed_tasks " + seconds))
+                    .forEach(tasks::add);
+        }
+        failed.removeIf(guest -> onlyLackedLock(guest, tasks));
         return failed;
+    }
+
+    /** Whether a guest has failed migration tasks, and each of them timed out on the guest's migration lock. */
+    static boolean onlyLackedLock(String guest, List<JsonNode> failedTasks) {
+        List<String> errors = failedTasks.stream()
+                .filter(task -> guest.endsWith(":" + task.path("id").asString("")))
+                .filter(task -> task.path("type").asString("").matches("(?:qm?|vz)(?:migrate|start)"))
+                .map(task -> task.path("status").asString(""))
+                .toList();
+        return !errors.isEmpty() && errors.stream().allMatch(Job.Migrate::lackedLock);
     }
 
     @Override
@@ -249,12 +263,9 @@ public final class SshOperations implements Operations {
     }
 
     @Override
-    public List<String> tasks(MaintainedNode node) throws NodeException {
-        List<String> tasks = new ArrayList<>();
-        for (String member : node.members()) {
-            tasks.addAll(tasks(member, member.equals(node.name()), shell.call(member, "tasks")));
-        }
-        return tasks;
+    public List<String> tasks(MaintainedNode node) throws NodeException, InterruptedException {
+        return NodeQueries.together(
+                node.members(), member -> tasks(member, member.equals(node.name()), shell.call(member, "tasks")));
     }
 
     static List<String> tasks(String member, boolean all, String output) throws NodeException {
@@ -287,27 +298,35 @@ public final class SshOperations implements Operations {
     @Override
     public List<OpenFinding> scan(MaintainedNode node, Predicate<String> selected)
             throws NodeException, InterruptedException {
+        Map<Boolean, List<Check<?>>> byScope = settings.checks().stream()
+                .filter(check -> selected.test(check.id()))
+                .collect(Collectors.groupingBy(
+                        check -> check instanceof Check.OfCluster<?>, TreeMap::new, Collectors.toList()));
+        return NodeQueries.together(
+                List.copyOf(byScope.entrySet()),
+                scope -> scan(
+                        node,
+                        scope.getValue(),
+                        scope.getKey() ? clusters.members(node) : List.of(clusters.assignment(node.name()))));
+    }
+
+    private List<OpenFinding> scan(MaintainedNode node, List<Check<?>> checks, List<Assignment> nodes)
+            throws NodeException, InterruptedException {
+        Scan.Result result = new Scan(sessions, checks, nodes.size(), Progress.NONE, settings.templates())
+                .forFix()
+                .run(nodes);
         List<Finding> findings = new ArrayList<>();
-        for (boolean ofCluster : List.of(false, true)) {
-            List<Check<?>> checks = settings.checks().stream()
-                    .filter(check -> selected.test(check.id()) && (check instanceof Check.OfCluster<?>) == ofCluster)
-                    .toList();
-            List<Assignment> nodes = ofCluster ? clusters.members(node) : List.of(clusters.assignment(node.name()));
-            Scan.Result result = new Scan(sessions, checks, nodes.size(), Progress.NONE, settings.templates())
-                    .forFix()
-                    .run(nodes);
-            for (NodeResult scanned : result.nodes()) {
-                if (scanned.error().isPresent()) {
-                    throw new NodeException(
-                            scanned.error().get().phase(),
-                            "%s: %s",
-                            scanned.name(),
-                            scanned.error().get().message());
-                }
-                findings.addAll(scanned.name().equals(node.name()) ? scanned.findings() : List.of());
+        for (NodeResult scanned : result.nodes()) {
+            if (scanned.error().isPresent()) {
+                throw new NodeException(
+                        scanned.error().get().phase(),
+                        "%s: %s",
+                        scanned.name(),
+                        scanned.error().get().message());
             }
-            result.clusters().forEach(cluster -> findings.addAll(cluster.findings()));
+            findings.addAll(scanned.name().equals(node.name()) ? scanned.findings() : List.of());
         }
+        result.clusters().forEach(cluster -> findings.addAll(cluster.findings()));
         return findings.stream().map(OpenFinding::of).flatMap(Optional::stream).toList();
     }
 

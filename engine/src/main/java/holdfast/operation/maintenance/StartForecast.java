@@ -7,9 +7,11 @@ import holdfast.model.proxmox.StartObstacle;
 import holdfast.model.quorum.GuestNeed;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Decides which of the things that a guest lacks for a planned start are refusals, and which are warnings. */
 final class StartForecast {
@@ -81,14 +83,23 @@ final class StartForecast {
         });
     }
 
-    /** The reason why a guest cannot move already names what the members lack. This adds the repair. */
+    /** The reason why a guest cannot move names one thing that each member lacks. This adds the repair of all of them. */
     private void adviseOnTargets(GuestMove move, Map<String, GuestStarts> elsewhere) {
         List<GuestNeed> lacking = move.obstacle().orElseThrow().lacking();
         Map<StartObstacle, List<String>> members = new LinkedHashMap<>();
-        elsewhere.forEach((member, starts) -> starts.againstMigration(move.guest())
-                .filter(obstacle -> lacking.contains(GuestNeed.against(obstacle)))
-                .ifPresent(obstacle -> members.computeIfAbsent(obstacle, first -> new ArrayList<>())
-                        .add(member)));
-        members.forEach((obstacle, names) -> warnings.add(obstacle.repairOn(Plural.list(names, 8))));
+        elsewhere.forEach((member, starts) -> {
+            boolean isTheReason = starts.againstMigration(move.guest())
+                    .filter(first -> lacking.contains(GuestNeed.against(first)))
+                    .isPresent();
+            for (StartObstacle obstacle : starts.of(move.guest(), StartObstacle.Mode.MIGRATION)) {
+                if (isTheReason && obstacle.isCertain()) {
+                    members.computeIfAbsent(obstacle, first -> new ArrayList<>())
+                            .add(member);
+                }
+            }
+        });
+        Set<String> repairs = new LinkedHashSet<>();
+        members.forEach((obstacle, names) -> repairs.add(obstacle.repairOn(Plural.list(names, 8))));
+        warnings.addAll(repairs);
     }
 }

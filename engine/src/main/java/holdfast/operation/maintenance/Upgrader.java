@@ -8,10 +8,25 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Upgrades a node. */
-record Upgrader(MaintainedNode node, MaintenanceRequest request, Operations operations, NodeTracker tracker) {
+final class Upgrader {
 
     /** An older simulation is repeated, because a timer may have updated the package lists. */
     private static final Duration SIMULATION_AGE = Duration.ofMinutes(2);
+
+    private final MaintainedNode node;
+    private final MaintenanceRequest request;
+    private final Operations operations;
+    private final NodeTracker tracker;
+
+    private Simulation latest = Simulation.NOTHING;
+    private Instant simulatedAt = Instant.MIN;
+
+    Upgrader(MaintainedNode node, MaintenanceRequest request, Operations operations, NodeTracker tracker) {
+        this.node = node;
+        this.request = request;
+        this.operations = operations;
+        this.tracker = tracker;
+    }
 
     /** Waits until the node may be changed. */
     interface Precondition {
@@ -20,7 +35,7 @@ record Upgrader(MaintainedNode node, MaintenanceRequest request, Operations oper
 
     /** Simulates the upgrade, once no other program holds a lock of apt. Any other error stops the run. */
     Simulation simulate() throws StopException, InterruptedException {
-        return tracker.retry(() -> {
+        latest = tracker.retry(() -> {
             try {
                 return operations.simulate(node.name(), false);
             } catch (NodeException e) {
@@ -32,6 +47,12 @@ record Upgrader(MaintainedNode node, MaintenanceRequest request, Operations oper
                         e, e.phase(), "apt is in use: %s", e.why().substring(lock));
             }
         });
+        simulatedAt = tracker.now();
+        return latest;
+    }
+
+    private boolean isOutdated() {
+        return tracker.now().isAfter(simulatedAt.plus(SIMULATION_AGE));
     }
 
     /** Returns why this upgrade is not permitted, or is not the one that the operator confirmed. */
@@ -49,14 +70,16 @@ record Upgrader(MaintainedNode node, MaintenanceRequest request, Operations oper
     void upgrade(Precondition safe) throws StopException, InterruptedException, NodeException {
         JobRunner jobs = new JobRunner(operations, tracker);
         jobs.awaitEarlier(List.of(node.name()));
-        Simulation simulation;
-        Instant simulated;
-        do {
-            simulation = simulate();
-            simulated = tracker.now();
+        // In place, the upgrade directly follows the gate and its simulation.
+        Simulation simulation = request.inPlace() && !isOutdated() ? latest : simulate();
+        while (true) {
             StopException.throwIfAny(refusals(simulation));
             safe.await();
-        } while (tracker.now().isAfter(simulated.plus(SIMULATION_AGE)) && !simulation.equals(simulate()));
+            if (!isOutdated() || simulation.equals(simulate())) {
+                break;
+            }
+            simulation = latest;
+        }
         tracker.save(Checkpoint.Key.KEPT_BACK, simulation.keptBack());
         if (request.inPlace()) {
             prepareInPlace(simulation);

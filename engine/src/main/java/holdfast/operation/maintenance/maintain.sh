@@ -175,6 +175,16 @@ ha_failures() {
     printf '%s\n' "$log" | sed -n "s/^service '\([^']*\)' - migration failed.*/\1/p; s/^starting service \([^ ]*\) on node .* failed.*/\1/p"
 }
 
+# failed_tasks SECONDS: prints the node's tasks that have begun and failed since then, as JSON.
+failed_tasks() { list /nodes/localhost/tasks --errors 1 --limit 1000 --since $(($(date +%s) - $1)); }
+
+# Prints the guests whose migration lock is held. A replication holds it while it runs, but is not a task
+# (pve-guest-common, Replication.pm). 5 asks for a shared lock without waiting.
+migration_locks() {
+    # shellcheck disable=SC2016 # Perl's variables
+    perl -e 'for (@ARGV) { open(my $lock, "<", $_) or next; flock($lock, 5) or print /(\d+)$/, "\n" }' /var/lock/pve-manager/pve-migrate-*
+}
+
 # require_space [APT_OPTION...]: apt's figures are net, so each file system also needs a reserve of 200 MB. dpkg unpacks
 # a package beside its old files, and the cluster file system must still be able to write.
 require_space() {

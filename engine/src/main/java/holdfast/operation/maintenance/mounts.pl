@@ -22,8 +22,8 @@ sub responds {
 sub mount_table {
     my @table;
     for (split /\n/, slurp("/proc/self/mountinfo") // give_up("/proc/self/mountinfo: $!")) {
-        my ($device, $point, $type) = /^\d+ \d+ (\S+) \S+ (\S+) .*? - (\S+)/ or give_up("/proc/self/mountinfo has an invalid line");
-        push @table, { device => $device, point => unescaped($point), type => $type };
+        my ($device, $point, $type, $options) = /^\d+ \d+ (\S+) \S+ (\S+) .*? - (\S+)(.*)/ or give_up("/proc/self/mountinfo has an invalid line");
+        push @table, { device => $device, point => unescaped($point), type => $type, options => $options };
     }
     return @table;
 }
@@ -86,6 +86,15 @@ sub returns {
     return $returns{ $mount->{point} } = is_mounted_at_boot($mount);
 }
 
+# At a shutdown, the unmounting of the node's own export hangs if the NFS server is stopped first.
+sub outlives_own_server {
+    my ($mount) = @_;
+    my ($server) = $mount->{type} =~ /^nfs4?$/ ? $mount->{options} =~ /,addr=([^,]+)/ : () or return 0;
+    return 0 if $server !~ /^127\./ && !grep { $_ eq $server } own_addresses();
+    my ($printed) = show_units("After", "--", $mount->{point});
+    return $printed !~ /\bnfs-server\.service\b/;
+}
+
 if (-d "/etc/pve") {
     mounted();
     my ($node) = needed("/proc/sys/kernel/hostname") =~ /^([^.\s]+)/;
@@ -106,4 +115,5 @@ for my $subject (sort keys %path_of) {
     push @rows, join "\t", $subject, $mount->{point} =~ tr/\t\n/  /r, returns($mount) ? "boot" : "manual", $responds ? "responds" : "hangs";
 }
 section("mounts", join "\n", @rows);
+section("own-exports", join "\n", map { $_->{point} =~ tr/\t\n/  /r } grep { outlives_own_server($_) } @mounts);
 section("finished");

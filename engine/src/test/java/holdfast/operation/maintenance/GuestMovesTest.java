@@ -86,17 +86,18 @@ class GuestMovesTest extends SimulatedRuns {
 
     @Test
     void summaryListsGuestsThatAreElsewhereOrPaused() throws InterruptedException {
-        SimulatedFleet.Guest placed = fleet.addGuest("vm:100", "a1", true);
+        fleet.addGuest("vm:100", "a1", true).failsBack = false;
         SimulatedFleet.Guest failed = fleet.addGuest("vm:101", "a1", false);
         fleet.addGuest("vm:102", "a1", false).paused = true;
         fleet.nodes.get("a1").afterBoot = () -> {
-            placed.wantsHome = false;
             failed.paused = true;
         };
         NodeOutcome outcome = start(with(plain(), Checkpoint.Key.PAUSE, "done")).getFirst();
         assertThat(outcome.status()).isEqualTo(NodeOutcome.Status.DONE);
         assertThat(outcome.remarks().get(Remark.GUEST_CHANGES))
-                .containsExactly("vm:100 runs on a2 instead of this node", "vm:101 is now paused");
+                .containsExactly(
+                        "vm:100 runs on a2 instead of this node; to return it, run on a2: ha-manager migrate vm:100 a1",
+                        "vm:101 is now paused");
     }
 
     @Test
@@ -169,7 +170,8 @@ class GuestMovesTest extends SimulatedRuns {
         NodeOutcome outcome = resume(repaired ? once : accepting(once), false).getFirst();
         assertThat(outcome.status()).isEqualTo(NodeOutcome.Status.DONE);
         assertThat(outcome.remarks().get(Remark.GUEST_CHANGES))
-                .isEqualTo(repaired ? List.of() : List.of("vm:100 runs on a2 instead of this node"));
+                .hasSize(repaired ? 0 : 1)
+                .allMatch(line -> line.startsWith("vm:100 runs on a2 instead of this node"));
     }
 
     @Test
@@ -223,5 +225,32 @@ class GuestMovesTest extends SimulatedRuns {
         assertThat(reasons(start(EVERYTHING))).contains("start-100 failed", "--accept-changes");
         assertThat(resume(accepting(EVERYTHING), true).getFirst().remarks().get(Remark.GUEST_CHANGES))
                 .containsExactly("vm:100 is no longer running; to start it: qm start 100");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "vm:100, false, a2 a1, true",
+        "vm:100, false, a1 a3, false",
+        "vm:100, true, a1 a3, true",
+        "vm:100, true, a2 a3, false",
+        "ct:200, false, a1 a2, false"
+    })
+    void brokenTunnelRefusesOnlyPlanThatMigratesVmThroughIt(
+            String guest, boolean isManaged, String pair, boolean isRefused) throws InterruptedException {
+        fleet.addGuest(guest, "a1", isManaged);
+        fleet.nodes
+                .get("a1")
+                .findings
+                .add(SimulatedFleet.finding(
+                        Gate.MEMBER_LOGIN,
+                        true,
+                        true,
+                        "a live migration would fail",
+                        List.of("migration-tunnel-failed=" + pair)));
+        assertThat(plan(EVERYTHING).getFirst().refusals()).hasSize(isRefused ? 1 : 0);
+        assertThat(plan(with(plain(), Checkpoint.Key.IN_PLACE, "true"))
+                        .getFirst()
+                        .refusals())
+                .isEmpty();
     }
 }

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 /** A storage that was mounted by hand, from the plan to the return of the guests. */
 @NullUnmarked
 final class MountComparisonTest extends SimulatedRuns {
-    private static final Mount BY_HAND = new Mount("/mnt/nas", false, true);
+    private static final Mount BY_HAND = new Mount("/mnt/nas", false, true, false);
     private static final MaintenanceRequest ASSUMING = with(EVERYTHING, Checkpoint.Key.ASSUMED_MOUNTS, "/mnt/nas");
     private final SimulatedFleet.Node node = fleet.nodes.get("a1");
     private final SimulatedFleet.Guest guest = fleet.addGuest("vm:100", "a1", false);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.remote.probe.Probe;
 import holdfast.testkit.FakeSource;
+import holdfast.testkit.ScriptNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -74,10 +75,31 @@ final class MountTest {
                         .orThrow())
                 .isEqualTo(Map.of(
                         "data",
-                        new Mount(disk.toString(), atBoot, true),
+                        new Mount(disk.toString(), atBoot, true, false),
                         "local",
-                        new Mount("/", true, true),
+                        new Mount("/", true, true, false),
                         "/mnt/pve/nas/images",
-                        new Mount("/mnt/pve/nas", true, true)));
+                        new Mount("/mnt/pve/nas", true, true, false)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "127.0.0.1, network.target, true",
+        "127.0.0.1, nfs-server.service, false",
+        "192.0.2.9, network.target, false"
+    })
+    void ownExportIsReportedUnlessItIsUnmountedBeforeItsServerStops(
+            String server, String after, boolean isReported, @TempDir Path root) {
+        ScriptNode node = new ScriptNode(root)
+                .moving("proc")
+                .file(
+                        "/proc/self/mountinfo",
+                        "1 0 8:1 / / rw - ext4 a rw\n2 1 0:3 / /mnt/pve/nas rw - nfs4 host:/srv rw,clientaddr=127.0.0.1,addr=%s\n"
+                                .formatted(server))
+                .program("systemctl", "echo After=" + after);
+        Probe<Map<String, Mount>> probe = Mount.probe(List.of());
+        assertThat(probe.read(node.read(probe)).orThrow().values())
+                .hasSize(isReported ? 1 : 0)
+                .allMatch(mount -> mount.outlivesServer() && mount.point().equals("/mnt/pve/nas"));
     }
 }

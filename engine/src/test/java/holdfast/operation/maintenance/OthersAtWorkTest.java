@@ -97,7 +97,7 @@ class OthersAtWorkTest extends SimulatedRuns {
             ha=static,ha-rebalance-on-start=1    | false
             """)
     void loadBalancerNeedsItsScheduler(String crs, boolean isOn) {
-        assertThat(SshOperations.isBalancing(crs + "\n")).isEqualTo(isOn);
+        assertThat(HaScheduling.parse(crs + "\n").balancesLoad()).isEqualTo(isOn);
     }
 
     @Test

@@ -99,10 +99,11 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
         boolean rejectsGuests;
 
         /** The mount behind the storage "nas"; null while it is not mounted. */
-        Mount nasMount = new Mount("/mnt/nas", true, true);
+        Mount nasMount = new Mount("/mnt/nas", true, true, false);
 
         boolean mountsAreUnreadable;
         final List<StartObstacle> startObstacles = new ArrayList<>();
+        final List<MachineVersion> machines = new ArrayList<>();
 
         Instant aptLockedUntil = Instant.EPOCH;
         final Set<String> interfaces = new HashSet<>(Set.of("up vmbr1", "up eth1", "port eth1 vmbr1", "carrier eth1"));
@@ -147,6 +148,14 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
         /** HA returns a guest only once. */
         boolean wantsHome;
 
+        /** HA does not return a guest that a rule keeps together with another. */
+        boolean isKeptTogether;
+
+        boolean failsBack = true;
+        Instant replicatesUntil = Instant.MIN;
+        /** How many migrations will find that a replication has just taken the lock. */
+        int lockFailures;
+
         Instant haFailedAt = Instant.MIN;
 
         Guest(String id, String home, boolean managed) {
@@ -175,6 +184,7 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
     int operations;
     boolean inPlace;
     boolean balancesLoad;
+    boolean rebalancesOnStart;
     final List<GuestPlacement.NodeAffinity> nodeAffinities = new ArrayList<>();
     boolean cephIsInactive;
     boolean isDiskFull;
@@ -251,18 +261,27 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
                 node.haMaintenance ? peers(node) : Stream.of(home).filter(other -> other != node && guest.wantsHome);
         wanted.filter(other -> other.available() && !other.haMaintenance)
                 .findFirst()
-                .ifPresent(target -> {
-                    guest.moving = true;
-                    guest.wantsHome = target != home;
-                    after(20, () -> {
-                        guest.moving = false;
-                        if (target.rejectsGuests) {
-                            guest.haFailedAt = now;
-                        } else {
-                            move(guest, target.name);
-                        }
-                    });
-                });
+                .ifPresent(target -> moveByHa(guest, target));
+    }
+
+    private void moveByHa(Guest guest, Node target) {
+        guest.moving = true;
+        guest.wantsHome = !target.name.equals(guest.home) && guest.failsBack && !guest.isKeptTogether;
+        requireLock(guest);
+        after(20, () -> {
+            guest.moving = false;
+            if (target.rejectsGuests) {
+                guest.haFailedAt = now;
+            } else {
+                move(guest, target.name);
+            }
+        });
+    }
+
+    private void requireLock(Guest guest) {
+        if (now.isBefore(guest.replicatesUntil)) {
+            violations.add("migration of %s during its replication".formatted(guest.id));
+        }
     }
 
     private void move(Guest guest, String target) {
@@ -429,12 +448,26 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
 
     @Override
     public GuestPlacement placement(String node) {
-        return new GuestPlacement(Map.of(), Map.of(), Map.of(), Map.of(), Set.of(), nodeAffinities, List.of());
+        return new GuestPlacement(
+                Map.of(), Map.of(), Map.of(), Map.of(), Set.of(), Set.of(), nodeAffinities, List.of());
     }
 
     @Override
-    public boolean balancesLoad(String node) throws NodeException {
-        return operation(() -> balancesLoad);
+    public HaScheduling scheduling(String node) throws NodeException {
+        return operation(() -> new HaScheduling(balancesLoad, rebalancesOnStart));
+    }
+
+    @Override
+    public List<MachineVersion> machineVersions(String node) throws NodeException {
+        return operation(() -> List.copyOf(reach(node).machines));
+    }
+
+    @Override
+    public Set<Long> migrationLocks(String node) throws NodeException {
+        return operation(() -> runningOn(reach(node).name)
+                .filter(guest -> now.isBefore(guest.replicatesUntil))
+                .map(guest -> Job.id(guest.id))
+                .collect(Collectors.toSet()));
     }
 
     @Override
@@ -490,13 +523,14 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
                         .map(guest -> {
                             GuestMove move = new GuestMove(
                                     guest.id, guest.managed, guest.startup, new GuestMove.Stays(guest.obstacle));
-                            return guest.movable
-                                    ? move.to(
-                                            prefersLastPeer
-                                                    ? node.peers().getLast()
-                                                    : node.peers().getFirst(),
-                                            guest.disks)
-                                    : move;
+                            if (guest.movable) {
+                                move = move.to(
+                                        prefersLastPeer
+                                                ? node.peers().getLast()
+                                                : node.peers().getFirst(),
+                                        guest.disks);
+                            }
+                            return guest.failsBack ? move : move.stayingAway();
                         })
                         .sorted(GuestMove.START_ORDER)
                         .toList(),
@@ -507,7 +541,8 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
                 runningOn(node.name())
                         .collect(Collectors.toMap(guest -> guest.id, guest -> Set.of(guest.storage, guest.bridge))),
                 new GuestStarts(List.copyOf(reach(node.name()).startObstacles), Map.of(), Map.of()),
-                Map.of()));
+                Map.of(),
+                placement(node.name())));
     }
 
     @Override
@@ -521,7 +556,7 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
             if (reach(node).mountsAreUnreadable) {
                 throw new NodeException(Phase.PROBE, "timed out");
             }
-            Mount root = new Mount("/", true, true);
+            Mount root = new Mount("/", true, true, false);
             Mount nas = reach(node).nasMount;
             boolean isServed =
                     guests.values().stream().noneMatch(guest -> !guest.running && "nas".equals(guest.serves));
@@ -735,6 +770,17 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
             if (jobsHang) {
                 return null;
             }
+            if (job instanceof Job.Migrate migrate) {
+                Guest guest = guests.get(migrate.guest());
+                requireLock(guest);
+                if (guest.lockFailures > 0) {
+                    guest.lockFailures--;
+                    String error = "can't lock file '/var/lock/pve-manager/pve-migrate-%d' - got timeout"
+                            .formatted(Job.id(guest.id));
+                    after(10, () -> node.jobs.put(job.name(), Optional.of(new JobResult(false, error))));
+                    return null;
+                }
+            }
             if (job instanceof Job.Migrate migrate && migrate.guest().startsWith("ct:")) {
                 Guest container = guests.get(migrate.guest());
                 container.running = false;
@@ -764,10 +810,19 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
                 if (node.rejectsGuests) {
                     return false;
                 }
-                guests.get(start.guest()).running = true;
+                Guest guest = guests.get(start.guest());
+                guest.running = true;
+                if (guest.managed && rebalancesOnStart) {
+                    guest.node = peers(node).toList().getLast().name;
+                }
             }
             case Job.Migrate migrate -> {
                 Guest guest = guests.get(migrate.guest());
+                if (guest.managed && guest.node.equals(node.name)) {
+                    // The command only hands a request to HA.
+                    after(10, () -> moveByHa(guest, nodes.get(migrate.member())));
+                    return true;
+                }
                 if (!guest.node.equals(node.name)
                         || nodes.get(migrate.member()).rejectsGuests
                         || !nodes.get(migrate.member()).system.equals("running")) {
