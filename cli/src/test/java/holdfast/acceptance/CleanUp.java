@@ -122,6 +122,17 @@ public final class CleanUp {
         restore(cluster.first(), "", paths.toArray(String[]::new));
     }
 
+    /** A maintenance that stops leaves its lock, and Ceph's flag on the member's OSDs. */
+    public void endMaintenance(Node member) {
+        restore(member, "", "/etc/pve/priv/holdfast-maintenance");
+        String osds = "ceph osd ls-tree " + Shell.quote(member.name());
+        boolean hasOsdsWithoutFlag = member.succeeds(
+                "[ -e /etc/pve/ceph.conf ] && %s | grep . && ! ceph osd dump | grep noout".formatted(osds));
+        if (hasOsdsWithoutFlag) {
+            run(member, "ceph osd rm-noout $(%s)".formatted(osds));
+        }
+    }
+
     /** Records a VMID as the suite's, so that a later run does not take its guest for a foreign one. */
     void claim(int vmid) {
         cluster.onEveryNode(node -> node.sh("echo %d >>%s/guests; sync -f %2$s".formatted(vmid, RECORD)));

@@ -55,6 +55,14 @@ public final class Guests {
         return storages;
     }
 
+    /** The first shared storage of the marker. Without one, the scenario is not run. */
+    public Storage shared() {
+        return storages().stream()
+                .filter(Storage::shared)
+                .findFirst()
+                .orElseGet(() -> Assumptions.abort("the marker names no shared storage"));
+    }
+
     /** What the cluster lacks for one more guest of this kind on this storage. */
     public Optional<String> obstacle(Guest.Kind kind, Storage storage) {
         if (!storage.content().contains(kind.content())) {
@@ -77,18 +85,28 @@ public final class Guests {
     public Guest start(Guest.Kind kind, Storage storage, Node node) {
         assertThat(cluster.marker().storages()).contains(storage.name());
         obstacle(kind, storage).ifPresent(Assumptions::abort);
+        return create(kind, storage.name(), node);
+    }
+
+    /** Like {@link #start}, on a storage that the scenario itself has added. */
+    public Guest startOnOwnStorage(Guest.Kind kind, String storage, Node node) {
+        assumeTrue(cluster.marker().covers(nextVmid()), "the marker has too few VMIDs");
+        return create(kind, storage, node);
+    }
+
+    private Guest create(Guest.Kind kind, String storage, Node node) {
         int vmid = nextVmid();
         created++;
         // Another cluster may have used a shared storage since the run was admitted.
-        String volumes = node.sh("pvesm list %s --vmid %d".formatted(Shell.quote(storage.name()), vmid));
+        String volumes = node.sh("pvesm list %s --vmid %d".formatted(Shell.quote(storage), vmid));
         assertThat(volumes).as("foreign volumes of the VMID %d", vmid).hasLineCount(1);
 
         cleanUp.claim(vmid);
         String removal = "await_migrations %1$d; remove %1$d".formatted(vmid);
         cleanUp.run(cluster.nodes(), ScriptFile.beside(Guests.class, SCRIPT) + removal);
         String function = kind == Guest.Kind.VM ? "create_vm" : "create_container";
-        node.call(SCRIPT, function, Integer.toString(vmid), storage.name());
-        return new Guest(kind, vmid, storage.name());
+        node.call(SCRIPT, function, Integer.toString(vmid), storage);
+        return new Guest(kind, vmid, storage);
     }
 
     /** Removes a guest before the clean-up does. */
@@ -102,7 +120,12 @@ public final class Guests {
         // The clean-up runs these steps from the last to the first. Without a resource, the services start idle.
         cleanUp.run(cluster.nodes(), "systemctl start pve-ha-crm pve-ha-lrm");
         cleanUp.restore(
-                node, "", "/etc/pve/ha/resources.cfg", "/etc/pve/ha/manager_status", "/etc/pve/ha/crm_commands");
+                node,
+                "",
+                "/etc/pve/ha/resources.cfg",
+                "/etc/pve/ha/rules.cfg",
+                "/etc/pve/ha/manager_status",
+                "/etc/pve/ha/crm_commands");
         cleanUp.run(cluster.nodes(), "systemctl stop pve-ha-crm");
         cleanUp.run(cluster.nodes(), "systemctl stop pve-ha-lrm");
 

@@ -165,6 +165,11 @@ public final class Holdfast implements AutoCloseable {
             return process.isAlive();
         }
 
+        /** Whether its progress has had this text so far. */
+        public boolean hasPrinted(String text) {
+            return home.read(name + ".err").contains(text);
+        }
+
         /** Ends the process with SIGKILL, so that it cannot react. */
         public Invocation kill() {
             process.destroyForcibly();

@@ -10,7 +10,6 @@ import holdfast.acceptance.Guest.Kind;
 import holdfast.acceptance.Guests.Storage;
 import holdfast.acceptance.Node;
 import holdfast.acceptance.Scenario;
-import holdfast.base.text.Shell;
 import holdfast.cli.Invocation;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -38,7 +37,7 @@ final class PatchNightScenarioTest extends Scenario {
         Node member = cluster.last();
         startGuests(member);
         assumeFalse(running.isEmpty(), "no storage of the marker can hold a guest");
-        recordMaintenance(member);
+        cleanUp.endMaintenance(member);
         long start = Long.parseLong(member.sh("touch " + SINCE_LAST_BOOT + "; date +%s"));
 
         Invocation night = holdfast.start(
@@ -104,17 +103,6 @@ final class PatchNightScenarioTest extends Scenario {
     private String name(String subject, Storage storage) {
         int position = cluster.marker().storages().indexOf(storage.name()) + 1;
         return "… %s on storage %d (%s)".formatted(subject, position, storage.type());
-    }
-
-    /** A maintenance that stops leaves its lock, and Ceph's flag on the member's OSDs. */
-    private void recordMaintenance(Node member) {
-        cleanUp.restore(member, "", "/etc/pve/priv/holdfast-maintenance");
-        String osds = "ceph osd ls-tree " + Shell.quote(member.name());
-        boolean hasOsdsWithoutFlag = member.succeeds(
-                "[ -e /etc/pve/ceph.conf ] && %s | grep . && ! ceph osd dump | grep noout".formatted(osds));
-        if (hasOsdsWithoutFlag) {
-            cleanUp.run(member, "ceph osd rm-noout $(%s)".formatted(osds));
-        }
     }
 
     private void assertReturned(Guest guest, Node member, long start) {
