@@ -35,6 +35,8 @@ final class ManualTest {
 
     /** Phrases in the excerpts that the program puts together from single words. */
     private static final Set<String> COMPOSED = Set.of(
+            "migrate to a member that HA chooses",
+            "and STAY there",
             "but pve-firewall is inactive",
             "so no rules are active",
             "sshd will also load earlier changes to",
