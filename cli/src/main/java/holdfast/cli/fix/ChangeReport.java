@@ -191,9 +191,9 @@ final class ChangeReport {
         }
     }
 
-    /** With {@code hasPassword}, the undo can have restored a login that needs {@code -k}. */
-    void afterUndo(ChangeOperation.Result done, Run run, String undone, boolean hasPassword) {
-        Optional<String> scan = Optional.of(hasPassword ? "scan -k" : "scan");
+    /** The scan's options are those that reach the same nodes again. */
+    void afterUndo(ChangeOperation.Result done, Run run, String undone, Arguments scanOptions) {
+        Optional<String> scan = Optional.of("scan" + scanOptions.quoted());
         outcomes(new FixView(screen, screen.out(), done.plan().aliases(), scan), done, run, List.of());
         if (journaled.isInterrupted() && !done.isAllApplied()) {
             // The run ID is explicit, because 'last' may now refer to this undo.

@@ -7,6 +7,7 @@ import holdfast.audit.result.Run;
 import holdfast.audit.result.Series;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
+import holdfast.cli.arguments.Arguments;
 import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.arguments.Repeated.Journal;
 import holdfast.cli.console.Environment;
@@ -265,7 +266,22 @@ public final class UndoCommand implements Callable<Integer> {
                 code,
                 archive,
                 in.files(),
-                () -> report.afterUndo(done, result, undone, ssh.options.askPassword));
+                () -> report.afterUndo(done, result, undone, scanOptions(in.recorded())));
+    }
+
+    /** In a project, a scan needs no options, except for {@code -k} if the undo may have restored a password login. */
+    private Arguments scanOptions(Optional<RecordedRun> recorded) {
+        List<String> earlier = recorded.map(run -> run.started().arguments()).orElse(List.of());
+        boolean namesInventory =
+                Arguments.typed(spec).plus(Arguments.parse(spec, earlier)).has("--inventory");
+        Arguments login = Arguments.of(ssh).targets();
+        return namesInventory
+                ? Arguments.of(inventory)
+                        .targets()
+                        .without("--limit")
+                        .plus(login)
+                        .absolute()
+                : login.only("--ask-pass");
     }
 
     /** Returns the nodes that a plan changes, with their present logins. */

@@ -450,6 +450,35 @@ final class FixTest extends OwnState {
     }
 
     @Test
+    void onlyAdminNetworksOfEnabledFirewallChangeWhileMemberIsOffline() throws IOException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3).withoutTcpDelays()) {
+            String file = "/etc/pve/firewall/cluster.fw";
+            Path policy = Files.writeString(
+                    directory.resolve("policy.yml"),
+                    "firewall: { admin_networks: [127.0.0.0/8, 192.0.2.0/24, 198.51.100.0/24] }\n");
+            String[] options = {
+                "--policy", policy.toString(), "--checks", "firewall.enabled,firewall.admin-networks", "-l", "pve1,pve2"
+            };
+            assertThat(fix(cluster, options).out())
+                    .as("pve3 is online, but not selected")
+                    .contains("select all cluster members");
+
+            cluster.stopCorosync(cluster.node(3));
+            assertThat(fix(cluster, options).out().replaceAll("\\s+", " "))
+                    .contains("stays offline", "--ignore-quorum practice");
+            assertThat(cluster.node(1).read(file)).doesNotContain("198.51.100.0/24");
+            Invocation changed = fix(cluster, all(options, "--ignore-quorum", "practice"));
+            assertThat(changed.out()).contains("unverified on pve3");
+            assertThat(cluster.node(1).read(file)).as(changed.out()).contains("198.51.100.0/24");
+
+            cluster.share(Map.of(file, "[OPTIONS]\nenable: 0\n"));
+            assertThat(fix(cluster, all(options, "--ignore-quorum", "practice")).out())
+                    .contains("pvecm delnode");
+            assertThat(cluster.node(1).read(file)).contains("enable: 0");
+        }
+    }
+
+    @Test
     @Tag("exhaustive")
     void memberIsNotChangedWhileAnotherIsShuttingDown() throws IOException, JournalException {
         try (SimulatedCluster cluster =
