@@ -22,12 +22,9 @@ final class TunnelFaults {
 
     private static final String DROP_IN = "/etc/ssh/sshd_config.d/00-live-migration.conf";
 
-    /** The line that permits the forwarding, for each keyword of sshd that can forbid it. */
-    private static final Map<String, String> PERMITTING = Map.of(
-            "allowtcpforwarding", "AllowTcpForwarding local",
-            "allowstreamlocalforwarding", "AllowStreamLocalForwarding local",
-            "disableforwarding", "DisableForwarding no",
-            "permitopen", "PermitOpen any");
+    /** Overrides each keyword of sshd that can forbid the forwarding. */
+    private static final List<String> PERMITTING = List.of(
+            "DisableForwarding no", "AllowTcpForwarding local", "AllowStreamLocalForwarding local", "PermitOpen any");
 
     /** By source and target. */
     private final Map<String, MigrationTunnel> tunnels = new TreeMap<>();
@@ -36,7 +33,7 @@ final class TunnelFaults {
 
     /** Both members of a pair test its tunnel. Only a success can come from the cache, so any other result takes precedence. */
     void add(MemberLogins member) {
-        sources.addAll(member.tunnelSources());
+        member.tunnelSources().forEach(source -> sources.add(source.shortest()));
         for (MigrationTunnel tunnel : member.tunnels()) {
             tunnels.merge(
                     tunnel.from() + " " + tunnel.to(),
@@ -56,7 +53,7 @@ final class TunnelFaults {
     List<String> unknown() {
         return tunnels.values().stream()
                 .filter(tunnel -> !tunnel.isKnown())
-                .map(tunnel -> "the test of the migration tunnel from %s to %s timed out"
+                .map(tunnel -> "the test of the migration tunnel from %s to %s timed out or lost its connection"
                         .formatted(name(tunnel.from()), name(tunnel.to())))
                 .toList();
     }
@@ -109,23 +106,19 @@ final class TunnelFaults {
 
     /** The drop-in's Match block is read before those of other files, and so takes precedence over them. */
     private Advice permitForwarding(MigrationTunnel tunnel) {
-        List<String> lines = new ArrayList<>();
-        for (String setting : tunnel.settings()) {
-            String permitting = PERMITTING.get(setting.replaceFirst(" .*", ""));
-            if (permitting != null) {
-                lines.add(permitting);
-            }
-        }
-        if (lines.isEmpty()) {
+        if (tunnel.settings().isEmpty()) {
             return Advice.of(
                     "in /etc/pve/priv/authorized_keys, remove the options no-port-forwarding, permitopen and restrict from the key of root on "
                             + name(tunnel.from()));
         }
+        List<String> lines = new ArrayList<>(PERMITTING);
         lines.addFirst("Match User root Address " + String.join(",", sources));
         String words = lines.stream().map(Shell::quote).collect(Collectors.joining(" "));
+        // A file that sshd rejects must not stay, because sshd would not start with it.
         return Advice.onNode(
                         "on %s, permit forwarding for root from the cluster's members".formatted(name(tunnel.to())),
-                        "printf '%%s\\n' %s >> %s && sshd -t && systemctl reload ssh".formatted(words, DROP_IN))
+                        "printf '%%s\\n' %1$s > %2$s && { sshd -t || rm %2$s; } && systemctl reload ssh"
+                                .formatted(words, DROP_IN))
                 .loading(Service.SSHD.reload());
     }
 

@@ -164,7 +164,7 @@ final class MemberLoginTest {
     private static FakeSource withTunnel(String rows, int status) {
         return pve3(section("login pve1", "")
                 + section("tunnel pve3 pve1", rows, status)
-                + section("sources", "192.0.2.11\n192.0.2.13"));
+                + section("sources", "192.0.2.11\n10.10.10.1/24"));
     }
 
     @Test
@@ -185,7 +185,7 @@ final class MemberLoginTest {
                 .fails("(allowtcpforwarding no)")
                 .withSubjects("migration-tunnel-failed pve3 pve1")
                 .advising("/root/.bashrc")
-                .advising("'Match User root Address 192.0.2.11,192.0.2.13' 'AllowTcpForwarding local'");
+                .advising("'Match User root Address 10.10.10.0/24,192.0.2.11' 'DisableForwarding no'");
         bench(new MemberLogin(), withTunnel("tunnel refused", 9)).advising("no-port-forwarding");
         bench(new MemberLogin(), withTunnel("tunnel not-requested", 9)).advising("on pve3, remove ClearAllForwardings");
     }

@@ -160,7 +160,13 @@ final class MaintainView {
                                                                 Headroom.gibibytes(disks.getValue()), disks.getKey()))
                                                 .collect(Collectors.joining()));
             case RESTART ->
-                "RESTART on %s, and %s%s".formatted(where, move.returns() ? "restart again to return" : stays, startup);
+                "RESTART on %s, and %s%s"
+                        .formatted(
+                                where,
+                                move.returns()
+                                        ? "restart again to return"
+                                        : stays + "; it restarts again if that member is maintained later",
+                                startup);
             case SHUTDOWN ->
                 "SHUT DOWN%s, and start afterward%s: %s"
                         .formatted(

@@ -124,7 +124,7 @@ public final class FixObstacles {
     }
 
     /** Like {@link #unreadMembers(List)}, for a fix that the operator can apply without the members that are offline. */
-    public static Optional<Remedy.Refused> unreadOnlineMembers(List<Membership> read) {
+    public static Optional<Remedy.Refused> unreadMembersWithOverride(List<Membership> read) {
         Set<String> offline = offlineMembers(read);
         if (offline.isEmpty()) {
             return unreadMembers(read);

@@ -121,7 +121,7 @@ final class RefusalForecast {
         if (fix.needs().contains(Remedy.Need.EVERY_MEMBER)) {
             unread = FixObstacles.unreadMembers(read);
         } else if (fix.needs().contains(Remedy.Need.EVERY_ONLINE_MEMBER)) {
-            unread = FixObstacles.unreadOnlineMembers(read);
+            unread = FixObstacles.unreadMembersWithOverride(read);
         }
         return unread.or(() -> home.findings().entrySet().stream()
                 .filter(member -> fix.isShared()

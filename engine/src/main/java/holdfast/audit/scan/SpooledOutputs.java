@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 
 /** A node's probe outputs, spooled until its cluster is evaluated and they are stored in the history. */
 final class SpooledOutputs {
@@ -26,6 +27,7 @@ final class SpooledOutputs {
     private final Map<String, Reading<Output>> shared;
 
     private final Reading<ClockOffset> clock;
+    private final Set<String> timedOut;
     private final Instant now;
     private final LoginUsed login;
     private final Optional<HostKey> hostKey;
@@ -48,6 +50,7 @@ final class SpooledOutputs {
         this.shared = interner.intern(Map.copyOf(same));
         this.packed = spool.put(PackedOutputs.pack(own));
         this.clock = readings.clock();
+        this.timedOut = readings.timedOut();
         this.now = readings.now();
         this.login = interner.intern(readings.login());
         this.hostKey = data.hostKey();
@@ -58,7 +61,7 @@ final class SpooledOutputs {
 
     Reading<Readings> readings() {
         try {
-            return Reading.known(new Readings(outputs(), clock, now, login));
+            return Reading.known(new Readings(outputs(), clock, now, login).withTimeouts(timedOut));
         } catch (IOException e) {
             return Reading.unknown(
                     "cannot read the collected data back from a temporary file on this machine: %s", Reasons.of(e));

@@ -1,5 +1,6 @@
 package holdfast.model.proxmox;
 
+import holdfast.base.text.Cidr;
 import holdfast.base.text.Shell;
 import holdfast.remote.probe.CacheMode;
 import holdfast.remote.probe.Perl;
@@ -32,7 +33,7 @@ public record MemberLogins(
         boolean isLinked,
         List<Login> logins,
         List<MigrationTunnel> tunnels,
-        List<String> tunnelSources) {
+        List<Cidr> tunnelSources) {
 
     /**
      * One login, by the members' names in the cluster.
@@ -106,9 +107,12 @@ public record MemberLogins(
                 tunnels.add(MigrationTunnel.of(words[1], words[2], section));
             }
         });
-        List<String> sources = sections.section("sources").isEmpty()
+        // The web interface stores a migration network with the address of a node, as in 10.0.0.1/24.
+        List<Cidr> sources = sections.section("sources").isEmpty()
                 ? List.of()
-                : sections.rows("sources", "[0-9a-fA-F.:/]+").map(row -> row[0]).toList();
+                : sections.rows("sources", "[0-9a-fA-F.:/]+")
+                        .flatMap(row -> Cidr.enclosing(row[0]).stream())
+                        .toList();
         return new MemberLogins(
                 name,
                 isOk(sections, "root-key"),

@@ -49,15 +49,22 @@ for my $in (@running) {
 }
 # A change on this node breaks logins to it, which the others have cached, or which a member outside the inventory never tries.
 # One at a time, to stay below MaxStartups.
-my %returns;
-for my $network ($own ? ("", @networks) : ()) {
-    my $command = $network ? "single_address_ssh $me $own $network" : "peer_ssh $me $own true -oLogLevel=VERBOSE";
-    for my $peer (grep { !$network || $returns{$_}{""} } @reached) {
-        $returns{$peer}{$network} = login_from($peer, join(" ", "return", $peer->[0], $network || ()), $command);
+sub test_returns {
+    my (@peers) = @_;
+    my %works;
+    for my $network ("", @networks) {
+        my $command = $network ? "single_address_ssh $me $own $network" : "peer_ssh $me $own true -oLogLevel=VERBOSE";
+        for my $peer (grep { !$network || $works{$_}{""} } @peers) {
+            $works{$peer}{$network} = login_from($peer, join(" ", "return", $peer->[0], $network || ()), $command);
+        }
     }
+    login_from($_, "tunnel $_->[0] $me", "tunnel_ssh $me $own @tunnel") for grep { $tunnel_type && $works{$_}{$migration_network} } @peers;
+    return;
 }
-for my $peer (grep { $tunnel_type && $returns{$_}{$migration_network} } @reached) {
-    login_from($peer, "tunnel $peer->[0] $me", "tunnel_ssh $me $own @tunnel");
+# The time may not suffice for all tests, so each kind first runs once.
+if ($own && @reached) {
+    test_returns(shift @reached);
+    test_returns(@reached);
 }
 # The addresses from which tunnels come, for the advice.
 section("sources", $migration_network || join "\n", $members =~ /"ip":\s*"([0-9a-fA-F.:]+)"/g) if $tunnel_type;

@@ -9,13 +9,19 @@ umask 077;
 socket(my $listener, 1, 1, 0) or exit 1;
 bind($listener, pack "S Z*", 1, $path) and listen($listener, 1) or exit 1;
 print "tunnel online\n";
-vec(my $ready = "", fileno $listener, 1) = 1;
-if (select($ready, undef, undef, $seconds) > 0 && accept(my $client, $listener)) {
+
+sub serve {
+    my ($limit) = @_;
+    vec(my $ready = "", fileno $listener, 1) = 1;
+    select($ready, undef, undef, $limit) > 0 and accept(my $client, $listener) or return;
     syswrite $client, "forwarded\n";
     exit 0;
 }
+serve($seconds);
 my ($from, undef, $to, $port) = split " ", $ENV{SSH_CONNECTION} // "";
 open(my $sshd, "-|", "/usr/sbin/sshd", "-T", "-C", "user=root,host=$from,addr=$from,laddr=$to,lport=$port") or exit 1;
 my @settings = readline $sshd;
+# A slow source may have connected in the meantime.
+serve(0);
 close $sshd or exit 1;
 print map { "setting $_" } grep { /^allow(?:tcp|streamlocal)forwarding (?:no|remote)$/i || /^(?:disableforwarding yes$|permitopen (?!any$))/i } @settings;

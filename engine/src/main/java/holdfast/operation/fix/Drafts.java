@@ -206,7 +206,7 @@ final class Drafts {
                 .filter(change -> !local.contains(change))
                 .toList();
         Set<Remedy.Need> localNeeds = new HashSet<>(steps.needs());
-        localNeeds.remove(Remedy.Need.EVERY_MEMBER);
+        localNeeds.removeAll(Set.of(Remedy.Need.EVERY_MEMBER, Remedy.Need.EVERY_ONLINE_MEMBER));
         return List.of(
                 new Proposal(
                         proposal.seen(),

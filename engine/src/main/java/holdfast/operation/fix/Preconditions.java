@@ -174,7 +174,8 @@ final class Preconditions {
             case EVERY_MEMBER -> FixObstacles.unreadMembers(memberships(draft)).map(RefusalReason::of);
             case EVERY_ONLINE_MEMBER ->
                 excused(draft).isEmpty()
-                        ? FixObstacles.unreadOnlineMembers(memberships(draft)).map(RefusalReason::of)
+                        ? FixObstacles.unreadMembersWithOverride(memberships(draft))
+                                .map(RefusalReason::of)
                         : Optional.empty();
         };
     }

@@ -144,10 +144,16 @@ record Blockers(
     private List<String> memberLogins() {
         return findings.stream()
                 .filter(finding -> finding.check().equals(Gate.MEMBER_LOGIN))
-                .filter(finding ->
-                        finding.faults().isEmpty() || finding.faults().stream().anyMatch(this::preventsPlan))
+                .filter(finding -> finding.faults().isEmpty()
+                        ? movesGuests()
+                        : finding.faults().stream().anyMatch(this::preventsPlan))
                 .map(OpenFinding::withRepair)
                 .toList();
+    }
+
+    /** An unknown result does not say which connection is affected. */
+    private boolean movesGuests() {
+        return guests.moves().stream().anyMatch(move -> move.target().isPresent());
     }
 
     /** A login through a migration network is needed only to move a guest, and a tunnel only to move a VM. */
@@ -156,15 +162,14 @@ record Blockers(
         if (!isTunnel && !fault.key().equals(MemberLogins.NETWORK_FAULT)) {
             return true;
         }
-        List<String> pair = fault.words();
+        String from = fault.words().get(0);
+        String to = fault.words().get(1);
         for (GuestMove move : guests.moves()) {
             boolean needsIt = !isTunnel || move.action() == GuestMove.Action.MIGRATE;
-            for (String target : targets(move)) {
-                boolean isWayThere = pair.indexOf(node.member()) == 0 && pair.indexOf(target) == 1;
-                boolean isWayBack = pair.indexOf(target) == 0 && pair.indexOf(node.member()) == 1;
-                if (needsIt && (isWayThere || (isWayBack && move.returns()))) {
-                    return true;
-                }
+            boolean isWayThere = from.equals(node.member()) && targets(move).contains(to);
+            boolean isWayBack = to.equals(node.member()) && targets(move).contains(from) && move.returns();
+            if (needsIt && (isWayThere || isWayBack)) {
+                return true;
             }
         }
         return false;

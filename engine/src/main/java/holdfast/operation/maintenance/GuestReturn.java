@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Returns a node's guests in their start order, and reports those that are not where and as they were. */
 final class GuestReturn {
@@ -47,7 +48,6 @@ final class GuestReturn {
                 StopException.throwIfAny(new DiskSpace(node, operations).lacking(copied, node.member()));
                 return List.of();
             });
-            requireWritablePools(copied);
         } catch (StopException e) {
             tracker.add(
                     Checkpoint.Key.NOT_RETURNED,
@@ -56,16 +56,16 @@ final class GuestReturn {
                     String.valueOf(e.getMessage()),
                     "free the space, or add --accept-changes to let HA return its guests regardless");
         }
+        requireWritablePools(copied);
     }
 
-    /** Waits for the replications of the guests that HA is about to return. */
-    void awaitReplications() throws StopException, InterruptedException {
-        jobs.awaitReplications(
-                node.peers(),
-                moves().stream()
-                        .filter(move -> move.isMovedByHa() && move.returns())
-                        .map(GuestMove::guest)
-                        .toList());
+    /** Waits for the replications of the guests that HA is about to return. One that outlasts this is awaited again later. */
+    void awaitReplications(Duration atMost) throws StopException, InterruptedException {
+        List<String> guests = moves().stream()
+                .filter(move -> move.isMovedByHa() && move.returns())
+                .map(GuestMove::guest)
+                .toList();
+        tracker.unmet(atMost, jobs.replicationsEnded(node.peers(), guests));
     }
 
     private void requireWritablePools(List<GuestMove> copied) throws StopException, InterruptedException {
@@ -75,7 +75,8 @@ final class GuestReturn {
         List<String> guests = copied.stream().map(GuestMove::guest).toList();
         StopException.throwIfAny(tracker.retry(() -> operations.starts(node.name(), guests)).obstacles().stream()
                 .filter(obstacle -> obstacle.kind() == StartObstacle.Kind.THIN_POOL && obstacle.isCertain())
-                .map(obstacle -> obstacle.describe("return"))
+                .flatMap(obstacle ->
+                        Stream.of(obstacle.describe("return"), "on %s, %s".formatted(node.name(), obstacle.repair())))
                 .distinct()
                 .toList());
     }
@@ -168,8 +169,8 @@ final class GuestReturn {
     private void migrateBack(GuestMove move, String host) throws StopException, InterruptedException, NodeException {
         try {
             if (!move.disks().isEmpty()) {
-                StopException.throwIfAny(
-                        tracker.retry(() -> new DiskSpace(node, operations).lacking(moves(), node.member())));
+                StopException.throwIfAny(tracker.retry(() -> new DiskSpace(node, operations)
+                        .lacking(moves().stream().filter(GuestMove::returns).toList(), node.member())));
                 requireWritablePools(List.of(move));
             }
             tracker.announce("%s %s back from %s"

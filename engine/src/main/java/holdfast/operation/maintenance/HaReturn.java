@@ -1,10 +1,13 @@
 package holdfast.operation.maintenance;
 
 import holdfast.base.text.Plural;
+import holdfast.model.proxmox.HighAvailability;
 import holdfast.remote.node.NodeException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Returns the guests that HA has moved away, after its maintenance mode has ended. HA tries that only once, and not at all
@@ -37,18 +40,27 @@ final class HaReturn {
             ha.markReturn();
         }
         // HA decides on its own returns in the round in which it ends the maintenance mode.
-        ClusterStatus cluster = awaitHa(guests, List.of());
+        ClusterStatus cluster = awaitHa(guests, new HashSet<>());
         if (cluster.ha().inMaintenance(node.member())) {
             // The operator has set this mode.
             return;
         }
         for (GuestMove move : moves) {
-            String host = cluster.running().getOrDefault(move.guest(), node.name());
-            if (move.returns()
-                    && !host.equals(node.name())
-                    && rulesPreferNode(move.guest(), cluster)
-                    && requestReturn(move, host)) {
-                cluster = awaitHa(guests, List.of(move.guest()));
+            for (int attempt = 0; attempt < JobRunner.LOCK_ATTEMPTS; attempt++) {
+                String host = cluster.running().getOrDefault(move.guest(), node.name());
+                if (!move.returns()
+                        || host.equals(node.name())
+                        || !rulesPreferNode(move.guest(), cluster)
+                        || !requestReturn(move, host)) {
+                    break;
+                }
+                Set<String> unread = new HashSet<>(Set.of(move.guest()));
+                cluster = awaitHa(guests, unread);
+                // If HA has tried without success, only the guest's lock was missing. Any other failure has stopped the
+                // run.
+                if (!unread.isEmpty()) {
+                    break;
+                }
             }
         }
     }
@@ -79,15 +91,18 @@ final class HaReturn {
     /**
      * Waits until HA has no work left, and stops if it has failed to move one of these guests.
      *
-     * @param requested the guests for which HA may not have read the request yet
+     * @param requested the guests for which HA may not have read the request yet; those that it begins to move are removed
      */
-    private ClusterStatus awaitHa(List<String> guests, List<String> requested)
+    private ClusterStatus awaitHa(List<String> guests, Set<String> requested)
             throws StopException, InterruptedException {
         Instant giveUp = tracker.now().plus(HaMaintenance.REACTION);
         List<ClusterStatus> seen = new ArrayList<>();
         tracker.await(() -> {
             ClusterStatus cluster = operations.cluster(node);
             seen.addFirst(cluster);
+            cluster.ha().services().stream()
+                    .filter(HighAvailability.Service::moving)
+                    .forEach(service -> requested.remove(service.id()));
             List<String> away = guests.stream()
                     .filter(guest -> !node.name().equals(cluster.running().get(guest)))
                     .toList();

@@ -9,7 +9,7 @@ import java.util.Set;
 /** Starts jobs on nodes, and waits for them. */
 record JobRunner(Operations operations, NodeTracker tracker) {
 
-    private static final int LOCK_ATTEMPTS = 5;
+    static final int LOCK_ATTEMPTS = 5;
 
     /** Waits for the jobs that an interrupted run has left running. */
     void awaitEarlier(List<String> members) throws StopException, InterruptedException {
@@ -40,9 +40,13 @@ record JobRunner(Operations operations, NodeTracker tracker) {
 
     /** Waits until none of these guests is being replicated on these members. A migration would wait only for 10 s. */
     void awaitReplications(List<String> hosts, List<String> guests) throws StopException, InterruptedException {
-        // With many jobs, there may be no moment without one, so each guest is awaited only once.
+        tracker.await(replicationsEnded(hosts, guests));
+    }
+
+    /** With many jobs, there may be no moment without one, so the condition requires only that each guest was free once. */
+    NodeTracker.Condition replicationsEnded(List<String> hosts, List<String> guests) {
         List<String> pending = new ArrayList<>(guests);
-        tracker.await(() -> {
+        return () -> {
             Set<Long> locked = new HashSet<>();
             for (String host : pending.isEmpty() ? List.<String>of() : hosts) {
                 locked.addAll(operations.migrationLocks(host));
@@ -51,7 +55,7 @@ record JobRunner(Operations operations, NodeTracker tracker) {
             return pending.stream()
                     .map("a replication or another operation has the migration lock of %s; see pvesr status"::formatted)
                     .toList();
-        });
+        };
     }
 
     private static void require(String host, Job job, Operations.JobResult result) throws StopException {

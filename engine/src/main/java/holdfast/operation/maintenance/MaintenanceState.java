@@ -8,6 +8,7 @@ import holdfast.operation.journal.RecordedRun;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,13 +35,20 @@ public final class MaintenanceState {
     public static MaintenanceState of(String run, MaintenanceRequest request, List<NodePlan> plans) {
         Map<String, Checkpoint> checkpoints = new LinkedHashMap<>();
         checkpoints.put(RUN, request.addTo(Checkpoint.EMPTY.with(Checkpoint.Key.ORIGIN, List.of(run))));
+        // A container that does not return is restarted again by the maintenance of the member that has received it.
+        Map<Set<String>, List<String>> passedOn = new HashMap<>();
         for (NodePlan plan : plans) {
+            List<String> ofEarlierMembers = passedOn.computeIfAbsent(plan.node().lane(), lane -> new ArrayList<>());
             checkpoints.put(
                     plan.node().name(),
                     naming(plan.node(), Checkpoint.EMPTY)
                             .with(Checkpoint.Key.QUORUM_SERVER, plan.servesQuorum())
                             .with(Checkpoint.Key.PLANNED, plan.destinations())
-                            .with(Checkpoint.Key.APPROVED, plan.approvals()));
+                            .with(Checkpoint.Key.APPROVED, plan.approvals())
+                            .adding(Checkpoint.Key.APPROVED, ofEarlierMembers));
+            plan.guests().stream()
+                    .filter(move -> move.interrupts() && !move.returns())
+                    .forEach(move -> ofEarlierMembers.add(move.approval()));
         }
         return new MaintenanceState(checkpoints);
     }

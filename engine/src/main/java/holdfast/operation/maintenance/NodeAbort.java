@@ -193,6 +193,7 @@ final class NodeAbort {
         }
         endsHaMaintenance = endsHaMaintenance && hasSpaceForHa(guests);
         if (endsHaMaintenance) {
+            guests.awaitReplications(request.briefly());
             ha.disable(false);
         }
         tracker.save(tracker.state().at(Step.MOVE_BACK));

@@ -109,7 +109,7 @@ final class NodeMaintenance {
                 case CLEAR -> {
                     ceph.clearNoout();
                     guests.requireSpaceForHa(request.waitLimit());
-                    guests.awaitReplications();
+                    guests.awaitReplications(request.waitLimit());
                     ha.disable(true);
                 }
                 case MOVE_BACK -> {

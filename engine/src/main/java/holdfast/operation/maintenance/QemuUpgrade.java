@@ -98,7 +98,8 @@ final class QemuUpgrade {
                 .add(machine));
         Map<String, List<String>> deprecated = new LinkedHashMap<>();
         byGuest.forEach((guest, used) -> {
-            boolean migrates = moves.stream().anyMatch(move -> move.guest().equals(guest) && !move.interrupts());
+            boolean migrates =
+                    moves.stream().anyMatch(move -> move.guest().equals(guest) && !move.interrupts() && move.returns());
             List<MachineVersion> needed = used.stream()
                     .filter(machine -> migrates || machine.use() != MachineVersion.Use.RUNNING)
                     .toList();

@@ -251,7 +251,8 @@ public final class SshOperations implements Operations {
     static boolean onlyLackedLock(String guest, List<JsonNode> failedTasks) {
         List<String> errors = failedTasks.stream()
                 .filter(task -> guest.endsWith(":" + task.path("id").asString("")))
-                .filter(task -> task.path("type").asString("").matches("(?:qm?|vz)(?:migrate|start)"))
+                .filter(task -> Set.of("qmigrate", "vzmigrate", "qmstart", "vzstart")
+                        .contains(task.path("type").asString("")))
                 .map(task -> task.path("status").asString(""))
                 .toList();
         return !errors.isEmpty() && errors.stream().allMatch(Job.Migrate::lackedLock);

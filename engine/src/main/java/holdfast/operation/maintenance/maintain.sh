@@ -176,7 +176,7 @@ ha_failures() {
 }
 
 # failed_tasks SECONDS: prints the node's tasks that have begun and failed since then, as JSON.
-failed_tasks() { list /nodes/localhost/tasks --errors 1 --limit 1000 --since $(($(date +%s) - $1)); }
+failed_tasks() { list /nodes/localhost/tasks --statusfilter error,unknown --limit 1000 --since $(($(date +%s) - $1)); }
 
 # Prints the guests whose migration lock is held. A replication holds it while it runs, but is not a task
 # (pve-guest-common, Replication.pm). 5 asks for a shared lock without waiting.

@@ -83,4 +83,12 @@ final class HaReturnTest extends SimulatedRuns {
         assertThat(move.returns()).isTrue();
         assertThat(GuestMove.parse(move.stayingAway().text())).isEqualTo(move.stayingAway());
     }
+
+    @Test
+    void containerWithoutFailbackMayRestartAgainOnLaterMember() throws InterruptedException {
+        fleet.addGuest("ct:200", "a1", true).failsBack = false;
+        assertThat(statuses(start(request(Reboot.ALWAYS, null, true, Unmovable.REFUSE))))
+                .containsOnly("DONE");
+        assertThat(fleet.guests.get("ct:200").stops).isEqualTo(2);
+    }
 }

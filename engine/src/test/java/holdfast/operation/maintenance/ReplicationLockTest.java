@@ -53,4 +53,11 @@ final class ReplicationLockTest extends SimulatedRuns {
                 .put("id", Integer.toString(id))
                 .put("status", status);
     }
+
+    @Test
+    void returnByHaThatLackedItsLockIsRequestedAgain() throws InterruptedException {
+        fleet.addGuest("vm:100", "a1", true).haLockFailures = 3;
+        assertThat(statuses(start(with(plain(), Checkpoint.Key.PAUSE, "done")))).startsWith("DONE");
+        assertThat(fleet.guests.get("vm:100").node).isEqualTo("a1");
+    }
 }

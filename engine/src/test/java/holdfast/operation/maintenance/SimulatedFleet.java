@@ -155,6 +155,8 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
         Instant replicatesUntil = Instant.MIN;
         /** How many migrations will find that a replication has just taken the lock. */
         int lockFailures;
+        /** The same for the returns by HA. */
+        int haLockFailures;
 
         Instant haFailedAt = Instant.MIN;
 
@@ -270,7 +272,9 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
         requireLock(guest);
         after(20, () -> {
             guest.moving = false;
-            if (target.rejectsGuests) {
+            if (guest.haLockFailures > 0 && target.name.equals(guest.home)) {
+                guest.haLockFailures--;
+            } else if (target.rejectsGuests) {
                 guest.haFailedAt = now;
             } else {
                 move(guest, target.name);
