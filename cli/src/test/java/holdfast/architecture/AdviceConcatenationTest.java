@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import holdfast.remote.remedy.Advice;
 import java.io.IOException;
 import java.io.InputStream;
@@ -23,7 +22,7 @@ final class AdviceConcatenationTest {
     void adviceNeverBecomesTextImplicitly() throws IOException {
         List<String> places = new ArrayList<>();
         for (JavaClass type : new ClassFileImporter()
-                .withImportOption(new ImportOption.DoNotIncludeTests())
+                .withImportOption(new ArchitectureTest.MainClassesOnly())
                 .importPackages("holdfast")) {
             places.addAll(conversionsIn(type.getName()));
         }

@@ -39,6 +39,8 @@ final class GuestStartTest extends SimulatedRuns {
         rbd-missing | vm:100 | ceph:vm-100-disk-1    | keep the guest running
         pve8        | ct:200 | /mnt/media            | correct mp0
         pve8        | ct:200 | vm-200-disk-0.raw     | keep the guest running
+        thin-full   | ct:100 | thin pool pve/data    | extend the pool
+        id-range    | ct:101 | ID range root:1005:1  | echo root:1005:1 >> /etc/subuid
         """)
     void shutdownIsRefusedWithRepairUnlessOperatorOverridesIt(String state, String guest, String missing, String repair)
             throws InterruptedException {
