@@ -182,7 +182,7 @@ public final class MemberLogin implements Check.OfCluster<MemberLogins> {
         if (!failed.isEmpty()) {
             failed.forEach(tunnel -> faults.add(TunnelFaults.id(tunnel)));
             failed.forEach(tunnel -> evidence.add(TunnelFaults.describe(tunnel)));
-            summaries.add(TunnelFaults.describe(failed.getFirst()) + Plural.moreClauses(failed.size(), 1));
+            summaries.add(tunnels.summary());
             counts.add("%d of %d tunnels for live migrations fail".formatted(failed.size(), tunnels.tested()));
         }
         Verdict.Fail fail = FaultId.addTo(fail("%s", String.join("; ", summaries)), faults.stream())

@@ -2,6 +2,7 @@ package holdfast.checks.cluster;
 
 import holdfast.audit.check.FaultId;
 import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
 import holdfast.model.proxmox.MemberLogins;
 import holdfast.model.proxmox.MigrationTunnel;
@@ -63,10 +64,31 @@ final class TunnelFaults {
     }
 
     static String describe(MigrationTunnel tunnel) {
-        String causes =
-                tunnel.faults().stream().map(fault -> cause(fault, tunnel)).collect(Collectors.joining(", and "));
+        return describe(name(tunnel.from()), tunnel);
+    }
+
+    private static String describe(String sources, MigrationTunnel tunnel) {
         return "a live migration from %s to %s would fail, because %s"
-                .formatted(name(tunnel.from()), name(tunnel.to()), causes);
+                .formatted(sources, name(tunnel.to()), causes(tunnel));
+    }
+
+    /** Describes the first failed tunnel, together with those that fail for the same causes on the same target. */
+    String summary() {
+        List<MigrationTunnel> failed = failed();
+        MigrationTunnel first = failed.getFirst();
+        List<String> alike = new ArrayList<>();
+        for (MigrationTunnel tunnel : failed) {
+            if (tunnel.to().equals(first.to()) && causes(tunnel).equals(causes(first))) {
+                alike.add(name(tunnel.from()));
+            }
+        }
+        String summary = describe(Plural.list(alike, 4), first);
+        int others = failed.size() - alike.size();
+        return others == 0 ? summary : "%s; so would %s".formatted(summary, Plural.count(others, "other migration"));
+    }
+
+    private static String causes(MigrationTunnel tunnel) {
+        return tunnel.faults().stream().map(fault -> cause(fault, tunnel)).collect(Collectors.joining(", and "));
     }
 
     private static String cause(Fault fault, MigrationTunnel tunnel) {

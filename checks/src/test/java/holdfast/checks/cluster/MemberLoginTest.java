@@ -191,6 +191,18 @@ final class MemberLoginTest {
     }
 
     @Test
+    void tunnelsThatFailForOneCauseShareASentence() {
+        FakeSource node = pve3(section("login pve1", "")
+                + section("tunnel pve1 pve3", "tunnel refused", 9)
+                + section("tunnel pve2 pve3", "tunnel refused", 9)
+                + section("tunnel pve3 pve1", "tunnel output", 9)
+                + section("sources", "192.0.2.11"));
+        bench(new MemberLogin(), node)
+                .fails("from pve1, pve2 to pve3 would fail")
+                .fails("so would 1 other migration");
+    }
+
+    @Test
     void secondAddressInMigrationNetworkFails() {
         String error = "pve1 has several addresses in that network (10.0.0.1 10.0.0.9)";
         bench(new MemberLogin(), pve3(section("login pve1", "") + section("login pve1 10.0.0.0/24", error, 8)))
