@@ -117,7 +117,10 @@ public final class Served implements Check.OfNode<Served.Facts> {
     /** The fix reloads only pveproxy. */
     @Override
     public Verdict evaluateFixed(Facts facts, Policy policy) {
-        Verdict result = compare(facts, policy);
+        boolean lacksCustomKey =
+                facts.files().custom().isPresent() && !facts.files().customKey();
+        boolean isServing = !facts.endpoint().chain().isEmpty();
+        Verdict result = lacksCustomKey && isServing ? missingCustomKey() : compare(facts, policy);
         CertificateKeys.Key key = facts.disk().keys().served();
         if (key.fault().isEmpty()
                 || !facts.files().served().isKnown()
@@ -138,6 +141,24 @@ public final class Served implements Check.OfNode<Served.Facts> {
             return id.recordIn(Faults.merged(List.of(wrongKey, other))).remedy(repair(facts, policy));
         }
         return wrongKey.comparedOn(id.key(), id.value());
+    }
+
+    /** There is no fix, because a reload would discard a custom certificate that pveproxy still has in memory. */
+    private static Verdict missingCustomKey() {
+        return fail("pveproxy-ssl.pem has no key, so pveproxy uses pve-ssl.pem instead from its next start or reload")
+                .comparedOn("custom-key-missing")
+                .expected("pveproxy-ssl.key beside pveproxy-ssl.pem")
+                .actual("pveproxy-ssl.key does not exist")
+                .evidence(List.of("/etc/pve/local/pveproxy-ssl.key does not exist"))
+                .remedy(Remedy.refused(
+                        "holdfast does not have the key of the custom certificate",
+                        Advice.onNode(
+                                        "install the certificate again, with its key",
+                                        "pvenode cert set CERT.pem KEY.pem --force 1 --restart 1")
+                                .loading(Service.PVEPROXY.reload()),
+                        Advice.or(Advice.onNode(
+                                        "if you no longer need the certificate, remove it", "pvenode cert delete 1")
+                                .loading(Service.PVEPROXY.reload()))));
     }
 
     private static Verdict compare(Facts facts, Policy policy) {

@@ -42,8 +42,11 @@ final class ServedTest {
     }
 
     @Test
-    void customCertificateWithoutKeyIsNotExpected() {
-        on(node().customWithoutKey(TRUSTED)).passes("port 8006 serves pve-ssl.pem");
+    void customCertificateWithoutKeyFailsBeforeAndAfterARestart() {
+        on(node().customWithoutKey(TRUSTED))
+                .fails("pveproxy-ssl.pem has no key")
+                .advising("pvenode cert set");
+        on(node().customWithoutKey(TRUSTED).serves(TRUSTED)).fails("pveproxy-ssl.pem has no key");
     }
 
     @Test
