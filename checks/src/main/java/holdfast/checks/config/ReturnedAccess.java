@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,15 +34,23 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the tokens, users, Linux accounts and SSH keys that a run has ended and that are back, as after the restore of an
- * older backup. The approved run plays no part, so an automatic approval cannot hide them.
+ * older backup, and the Linux accounts that an offboarding has missed on a member. The approved run plays no part, so an
+ * automatic approval cannot hide them.
  */
 final class ReturnedAccess {
 
     /** The day on which a Linux account expires, counted from 1970. */
     private static final Pattern EXPIRY = Pattern.compile("(?m)^expires (\\d{1,9})$");
 
-    /** An access that is back, with the members that have it; none for a user or a token. */
-    private record Returned(AccessEvent ending, List<String> nodes) {}
+    private static final String PAM_REALM = "@pam";
+
+    /**
+     * An access that is back.
+     *
+     * @param nodes the members that have it; none for a user or a token
+     * @param wasMissed whether the run did not end it on that member, for example because the member was down
+     */
+    private record Returned(AccessEvent ending, List<String> nodes, boolean wasMissed) {}
 
     private final List<ConfigDrift.Facts> members;
     private final AccessLedger ledger;
@@ -73,9 +82,45 @@ final class ReturnedAccess {
                 case KEY -> !nodes.isEmpty();
             };
             if (isBack && !ledger.settled().contains(id(ending))) {
-                returned.add(new Returned(ending, nodes));
+                returned.add(new Returned(ending, nodes, false));
             }
         }
+        addMissedAccounts(endings, items);
+    }
+
+    /** A member that has any record of the account was reached, or got the account from a later run. */
+    private void addMissedAccounts(Collection<AccessEvent> endings, Map<String, String> items) {
+        for (AccessEvent offboarded : offboardedAccounts(endings)) {
+            for (ConfigDrift.Facts member : members) {
+                String node = member.files().node();
+                AccessEvent missed = offboarded.on(node);
+                boolean hasRecord = events.stream()
+                        .anyMatch(event -> event.access().equals(missed.access())
+                                && event.node().equals(node));
+                String account = items.get(
+                        node + ":" + ConfigSnapshot.ACCOUNT + missed.access().name());
+                if (!hasRecord && isActive(account) && !ledger.settled().contains(id(missed))) {
+                    returned.add(new Returned(missed, List.of(node), true));
+                }
+            }
+        }
+    }
+
+    /** The account of a pam user counts even if the run found it on none of the members that it reached. */
+    private static Collection<AccessEvent> offboardedAccounts(Collection<AccessEvent> endings) {
+        Map<Access, AccessEvent> accounts = new LinkedHashMap<>();
+        for (AccessEvent ending : endings) {
+            String name = ending.access().name();
+            boolean isPamUser = ending.access().type() == AccessEvent.Type.USER && name.endsWith(PAM_REALM);
+            boolean isAccount = ending.access().type() == AccessEvent.Type.ACCOUNT;
+            if (ending.cause() == ConfigChange.Kind.ACCESS && (isPamUser || isAccount)) {
+                Access account = new Access(
+                        AccessEvent.Type.ACCOUNT,
+                        isPamUser ? name.substring(0, name.length() - PAM_REALM.length()) : name);
+                accounts.putIfAbsent(account, new AccessEvent(ending.run(), ending.cause(), account, "", true));
+            }
+        }
+        return accounts.values();
     }
 
     private boolean isActive(@Nullable String account) {
@@ -138,10 +183,11 @@ final class ReturnedAccess {
                 .map(one -> new ConfigNotes.Change(
                         id(one.ending()),
                         describe(one),
-                        "ended by holdfast run " + one.ending().run()))
+                        (one.wasMissed() ? "not reached by holdfast run " : "ended by holdfast run ")
+                                + one.ending().run()))
                 .toList();
-        List<CharSequence> advice = new ArrayList<>(
-                returned.stream().map(one -> endAgain(one.ending())).distinct().toList());
+        List<CharSequence> advice =
+                new ArrayList<>(returned.stream().map(this::endAgain).distinct().toList());
         if (drift instanceof Verdict.Fail) {
             advice.add("end this access before you approve a scan, because an approval also accepts it");
         } else {
@@ -177,6 +223,9 @@ final class ReturnedAccess {
     private static String describe(Returned one) {
         Access access = one.ending().access();
         String nodes = Plural.list(one.nodes(), 3);
+        if (one.wasMissed()) {
+            return Clean.line("the offboarded Linux account %s is still active on %s".formatted(access.name(), nodes));
+        }
         return Clean.line(
                 switch (access.type()) {
                     case TOKEN -> "the revoked token %s is back".formatted(access.name());
@@ -188,7 +237,8 @@ final class ReturnedAccess {
                 });
     }
 
-    private Advice endAgain(AccessEvent ending) {
+    private Advice endAgain(Returned one) {
+        AccessEvent ending = one.ending();
         String name = Shell.word(ending.access().name());
         Optional<String> offboarding = events.stream()
                 .filter(event -> event.run().equals(ending.run()) && event.cause() == ConfigChange.Kind.ACCESS)
@@ -204,7 +254,7 @@ final class ReturnedAccess {
                                 "disable the user again", "pveum user modify %s --enable 0".formatted(name)));
             case ACCOUNT ->
                 Advice.holdfast(
-                        "let the account expire again",
+                        one.wasMissed() ? "complete the offboarding" : "let the account expire again",
                         offboarding.orElse("access offboard "
                                         + Shell.word(ending.access().name() + "@pam")) + " --linux-user " + name);
             case KEY -> removeAgain(ending, offboarding);

@@ -84,6 +84,24 @@ final class ReturnedAccessTest {
     }
 
     @Test
+    void accountOnAMemberThatMissedTheOffboardingFailsUntilItExpires() {
+        Access account = new Access(AccessEvent.Type.ACCOUNT, "ann");
+        AccessEvent elsewhere = ended(FIRST, Kind.ACCESS, account).on("pve2");
+
+        Verdict verdict = after(elsewhere);
+        assertThat(verdict.because()).contains("the offboarded Linux account ann is still active on pve1", FIRST);
+        assertThat(advice(verdict).getFirst()).endsWith("access offboard ann@pam --linux-user ann");
+        assertThat(after(ended(FIRST, Kind.ACCESS, new Access(AccessEvent.Type.USER, "ann@pam"))))
+                .isEqualTo(verdict);
+
+        assertThat(after(elsewhere, granted(LATER, Kind.FIX, account))).isInstanceOf(Verdict.Pass.class);
+        assertThat(after(ended(FIRST, Kind.FIX, account).on("pve2"))).isInstanceOf(Verdict.Pass.class);
+        node.approved.put("pve1:/etc/passwd/ann", "expires 1\n");
+        node.now.putAll(node.approved);
+        assertThat(after(elsewhere)).isInstanceOf(Verdict.Pass.class);
+    }
+
+    @Test
     void keyOfARejoinedMemberAndAnAccountThatExpiredOtherwiseAreNoFailure() {
         Access root = new Access(AccessEvent.Type.KEY, "root", "SHA256:member");
         node.keys = Set.of(root, new Access(AccessEvent.Type.KEY, ConfigFiles.OWN_KEY, root.fingerprint()));

@@ -3,6 +3,7 @@ package holdfast.acceptance.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.acceptance.Scenario;
+import holdfast.cli.Invocation;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
@@ -32,14 +33,47 @@ final class OffboardingScenarioTest extends Scenario {
         assertThat(sshLogins(key)).containsOnly(0);
         // An open session would remain as a manual step.
         cluster.onEveryNode(node -> node.await("the logins have ended", "! pgrep -u " + ACCOUNT));
-        // The lab's stand-ins cannot issue the session with which holdfast verifies its work, so that is unknown there.
-        int code = cluster.first().hasProgram("qm") ? 0 : 3;
-
-        holdfast.expect(code, "access", "offboard", USER, "--linux-user", ACCOUNT, "--ssh-key", key + ".pub", "--yes");
+        holdfast.expect(
+                codeOfCompleteOffboarding(),
+                "access",
+                "offboard",
+                USER,
+                "--linux-user",
+                ACCOUNT,
+                "--ssh-key",
+                key + ".pub",
+                "--yes");
 
         assertThat(apiLogins(password)).containsOnly(401);
         assertThat(sshLogins(key)).doesNotContain(0);
         assertThat(cluster.fromEveryNode(node -> client.logsIn(node, "root"))).containsOnly(true);
+    }
+
+    /** A member that is not selected is left out in the same way as one that is down. */
+    @Test
+    void memberThatMissedAnOffboardingFailsUntilItIsCompleted() {
+        cluster.assumeMembers(2);
+        Path key = holdfast.files().directory().resolve("key");
+        cluster.workspace().run("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", ACCOUNT, "-f", key.toString());
+        cleanUp.restoreAccess();
+        cleanUp.removeAccount(cluster.nodes(), ACCOUNT);
+        cluster.first().sh("pveum user add " + USER);
+        cluster.onEveryNode(node -> node.sh(ADD_ACCOUNT, holdfast.files().read("key.pub")));
+        String others = "!" + cluster.last().name();
+        holdfast.expect(3, "access", "offboard", USER, "--linux-user", ACCOUNT, "--limit", others, "--yes");
+
+        Invocation scan = holdfast.scan("config.drift");
+        assertThat(scan.with("fail")).as(scan.problems()).hasSize(1);
+        assertThat(scan.out()).contains("access offboard %s --linux-user %s".formatted(USER, ACCOUNT));
+
+        holdfast.expect(codeOfCompleteOffboarding(), "access", "offboard", USER, "--linux-user", ACCOUNT, "--yes");
+        assertThat(sshLogins(key)).doesNotContain(0);
+        assertThat(holdfast.scan("config.drift").with("fail")).isEmpty();
+    }
+
+    /** The lab's stand-ins cannot issue the session with which holdfast verifies its work, so that is unknown there. */
+    private int codeOfCompleteOffboarding() {
+        return cluster.first().hasProgram("qm") ? 0 : 3;
     }
 
     private List<Integer> apiLogins(String password) {
