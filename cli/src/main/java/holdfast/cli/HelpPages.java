@@ -74,7 +74,6 @@ final class HelpPages {
             "inventory discover",
             "inventory graph",
             "report merge",
-            "schedule print",
             "token drill",
             "token trace",
             "token verify");

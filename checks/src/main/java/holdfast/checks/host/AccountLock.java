@@ -52,9 +52,12 @@ record AccountLock(String user, Optional<Duration> remaining, String directory) 
                 .orElse(user + " until the lock is reset");
     }
 
-    String resetCommand() {
+    String listCommand() {
         boolean isDefault = directory.matches("(/var)?/run/faillock/?");
-        return "faillock %s--user %s --reset"
-                .formatted(isDefault ? "" : "--dir " + Shell.word(directory) + " ", Shell.word(user));
+        return isDefault ? "faillock" : "faillock --dir " + Shell.word(directory);
+    }
+
+    String resetCommand() {
+        return "%s --user %s --reset".formatted(listCommand(), Shell.word(user));
     }
 }

@@ -60,7 +60,8 @@ public final class RootPassword implements Check.OfNode<RootPassword.Facts> {
         String message = "after failed logins, pam_faillock refuses the password of "
                 + locks.stream().map(AccountLock::describe).collect(Collectors.joining(", and of "));
         List<CharSequence> advice = new ArrayList<>();
-        advice.add("find the source of the failed logins, and stop it: faillock");
+        advice.add("find the source of the failed logins, and stop it: "
+                + locks.getFirst().listCommand());
         locks.forEach(lock -> advice.add("unlock %s: %s".formatted(lock.user(), lock.resetCommand())));
         Verdict.Fail failure = Verdict.fail("%s", message).severity(Severity.HIGH);
         if (password instanceof Verdict.Fail other) {

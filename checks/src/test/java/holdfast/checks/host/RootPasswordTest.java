@@ -38,6 +38,9 @@ final class RootPasswordTest {
                             "faillock --dir /var/lib/faillock --user anna --reset",
                             "passwd root");
         });
+        assertThat(((Verdict.Fail) enhanced("set", 1, anna)).advice().getFirst())
+                .asString()
+                .endsWith(": faillock --dir /var/lib/faillock");
     }
 
     @Test

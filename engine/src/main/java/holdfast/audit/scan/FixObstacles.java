@@ -91,10 +91,9 @@ public final class FixObstacles {
                 : policy.get(PolicyKeys.SSHD_BREAK_GLASS);
     }
 
-    public static Remedy.Refused onlyRoot(String node) {
+    public static Remedy.Refused onlyRoot() {
         return Remedy.refused(
-                "%s needs a second administrator login first, because root's SSH keys are unavailable when pve-cluster stops"
-                        .formatted(node),
+                "the node needs a second administrator login first, because root's SSH keys are unavailable when pve-cluster stops",
                 Lockout.ADD_ACCOUNT,
                 PolicyEntry.add(PolicyKeys.SSHD_BREAK_GLASS, PolicyEntry.Placeholder.USER)
                         .alternative(

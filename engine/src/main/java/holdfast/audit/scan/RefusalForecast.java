@@ -103,7 +103,7 @@ final class RefusalForecast {
         }
         return FixObstacles.breakGlassUsers(policy, login).stream().allMatch("root"::equals)
                         && policy.adminAccountOf(login).isEmpty()
-                ? Optional.of(FixObstacles.onlyRoot(NODE))
+                ? Optional.of(FixObstacles.onlyRoot())
                 : Optional.empty();
     }
 

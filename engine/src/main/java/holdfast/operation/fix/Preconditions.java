@@ -239,7 +239,7 @@ final class Preconditions {
                                 .formatted(target.name(), admin),
                         obstacle.instead())));
         if (verified.isEmpty() && users.stream().allMatch("root"::equals)) {
-            return unready.or(() -> Optional.of(RefusalReason.of(FixObstacles.onlyRoot(target.name()))));
+            return unready.or(() -> Optional.of(RefusalReason.of(FixObstacles.onlyRoot())));
         }
         for (String user : users) {
             if (user.equals("root") || verified.equals(Optional.of(user)) || Logins.isBreakGlass(login(seen), user)) {
