@@ -124,6 +124,16 @@ final class GuestStartTest extends SimulatedRuns {
     }
 
     @Test
+    void unusedVolumesAndSnapshotsKeepAContainerFromMoving() {
+        GuestStarts target = recorded("copies");
+        assertThat(target.againstMigration("ct:150")).isPresent();
+        assertThat(target.of("ct:150", StartObstacle.Mode.MIGRATION))
+                .extracting(obstacle -> obstacle.repair().replaceFirst(".*: ", ""))
+                .containsExactly(
+                        "pct set 150 --delete unused0", "pct set 150 --delete unused1", "pct delsnapshot 150 before");
+    }
+
+    @Test
     void failedMigrationCostsNoDowntimeAndLaterLossStopsBeforeShutdownButNotAbort() throws InterruptedException {
         stage("vm:105", GuestStarts.NONE);
         fleet.addGuest("vm:101", "a1", false);
