@@ -39,7 +39,7 @@ final class MigrationScenarioTest extends Scenario {
         home.sh("echo 'AllowTcpForwarding no' >/etc/ssh/sshd_config.d/01-acceptance.conf; systemctl reload ssh");
         home.sh("echo 'echo Welcome' >>/root/.bashrc");
 
-        // Only the way back is broken, so the VM can leave.
+        // Only the migration to this member fails, so the VM can leave it.
         home.sh(migration(vm, cluster.first()));
         assertThat(cluster.first().succeeds(migration(vm, home)))
                 .as("Proxmox VE migrates the VM")

@@ -166,9 +166,9 @@ record Blockers(
         String to = fault.words().get(1);
         for (GuestMove move : guests.moves()) {
             boolean needsIt = !isTunnel || move.action() == GuestMove.Action.MIGRATE;
-            boolean isWayThere = from.equals(node.member()) && targets(move).contains(to);
-            boolean isWayBack = to.equals(node.member()) && targets(move).contains(from) && move.returns();
-            if (needsIt && (isWayThere || isWayBack)) {
+            boolean isDeparture = from.equals(node.member()) && targets(move).contains(to);
+            boolean isReturn = to.equals(node.member()) && targets(move).contains(from) && move.returns();
+            if (needsIt && (isDeparture || isReturn)) {
                 return true;
             }
         }
