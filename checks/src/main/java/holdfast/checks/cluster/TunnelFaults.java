@@ -138,7 +138,8 @@ final class TunnelFaults {
         String words = lines.stream().map(Shell::quote).collect(Collectors.joining(" "));
         // A file that sshd rejects must not stay, because sshd would not start with it.
         return Advice.onNode(
-                        "on %s, permit forwarding for root from the cluster's members".formatted(name(tunnel.to())),
+                        "on %s, permit forwarding for root from the cluster's present members"
+                                .formatted(name(tunnel.to())),
                         "printf '%%s\\n' %1$s > %2$s && { sshd -t || rm %2$s; } && systemctl reload ssh"
                                 .formatted(words, DROP_IN))
                 .loading(Service.SSHD.reload());

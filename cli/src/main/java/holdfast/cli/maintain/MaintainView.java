@@ -1,5 +1,6 @@
 package holdfast.cli.maintain;
 
+import holdfast.base.text.AdviceLayout;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.cli.console.Terminal;
@@ -63,7 +64,7 @@ final class MaintainView {
                             : !plan.hasWork()
                                     ? "nothing to do"
                                     : possible.contains(plan) ? "" : "not started, because another member is refused");
-            plan.refusals().forEach(reason -> lines("refused", reason.lines().toList()));
+            plan.refusals().forEach(this::refusal);
             if (plan.hasWork() && (!refused || verbose)) {
                 steps(plan);
             }
@@ -274,6 +275,21 @@ final class MaintainView {
     void lines(String label, List<String> texts) {
         for (int i = 0; i < texts.size(); i++) {
             line(i == 0 ? label : "", texts.get(i));
+        }
+    }
+
+    /** The lines after the first are advice. Each of their commands gets a line of its own, so that it can be pasted. */
+    private void refusal(String reason) {
+        List<String> parts = reason.lines().toList();
+        line("refused", parts.getFirst());
+        for (String step : parts.subList(1, parts.size())) {
+            AdviceLayout layout = AdviceLayout.of(step);
+            if (layout.instruction().isEmpty() || layout.command().isEmpty()) {
+                line("", step);
+            } else {
+                line("", layout.instruction() + ":");
+                line("", "  " + layout.command());
+            }
         }
     }
 

@@ -123,7 +123,8 @@ public record StartObstacle(
             case CPU -> "reduce the number of cores under the VM's Hardware > Processors";
             case ID_RANGE -> "grant root that range: echo %s >> %s".formatted(Shell.word(subject), Shell.word(option));
             case THIN_POOL ->
-                "extend the pool, or free space in it; to see the commands: holdfast scan --checks storage.redundancy";
+                "repair the pool as the check storage.redundancy advises; if it is full, delete unused disks, or extend the pool: lvextend -L +SIZE "
+                        + Shell.word(subject);
             case UNUSED_VOLUME ->
                 "delete its unused volume %s, if you no longer need the data: %s".formatted(subject, delete);
             case SNAPSHOT_VOLUME ->

@@ -98,7 +98,7 @@ sub test_thin_pool {
     my ($state) = $listing =~ /^\Q$device\E(?:-tpool)?: \d+ \d+ thin-pool (.*)/m or return;
     die "it is full\n" if $state =~ m{^\d+ \S+ (\d+)/\1 | out_of_data_space };
     die "it has failed or is read-only\n" if $state =~ /^(?:Fail|Error)| (?:ro|needs_check)\b/;
-    return;
+    return $state =~ m{^\d+ \d+/\d+ \d+/\d+ \S+ rw } ? () : "dmsetup reports the unrecognized state $state";
 }
 
 sub need_volume {

@@ -1,6 +1,7 @@
 package holdfast.operation.maintenance;
 
 import holdfast.audit.check.FaultEntry;
+import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
 import holdfast.model.proxmox.HighAvailability;
 import holdfast.model.proxmox.MemberLogins;
@@ -56,8 +57,7 @@ record Blockers(
         List<String> reasons =
                 new ArrayList<>(request.mayReboot() ? Gate.bootObstacles(findings) : Gate.upgradeObstacles(findings));
         for (OpenFinding finding : Gate.rejoinObstacles(node, findings)) {
-            reasons.add(
-                    "%s; to see the repair: holdfast scan --checks %s".formatted(finding.describe(), finding.check()));
+            reasons.add(finding.withRepair());
         }
         return reasons;
     }
@@ -142,37 +142,44 @@ record Blockers(
     }
 
     private List<String> memberLogins() {
-        return findings.stream()
-                .filter(finding -> finding.check().equals(Gate.MEMBER_LOGIN))
-                .filter(finding -> finding.faults().isEmpty()
-                        ? movesGuests()
-                        : finding.faults().stream().anyMatch(this::preventsPlan))
-                .map(OpenFinding::withRepair)
-                .toList();
-    }
-
-    /** An unknown result does not say which connection is affected. */
-    private boolean movesGuests() {
-        return guests.moves().stream().anyMatch(move -> move.target().isPresent());
-    }
-
-    /** A login through a migration network is needed only to move a guest, and a tunnel only to move a VM. */
-    private boolean preventsPlan(FaultEntry fault) {
-        boolean isTunnel = fault.key().equals(MigrationTunnel.FAULT);
-        if (!isTunnel && !fault.key().equals(MemberLogins.NETWORK_FAULT)) {
-            return true;
-        }
-        String from = fault.words().get(0);
-        String to = fault.words().get(1);
-        for (GuestMove move : guests.moves()) {
-            boolean needsIt = !isTunnel || move.action() == GuestMove.Action.MIGRATE;
-            boolean isDeparture = from.equals(node.member()) && targets(move).contains(to);
-            boolean isReturn = to.equals(node.member()) && targets(move).contains(from) && move.returns();
-            if (needsIt && (isDeparture || isReturn)) {
-                return true;
+        List<String> reasons = new ArrayList<>();
+        for (OpenFinding finding : findings) {
+            if (!finding.check().equals(Gate.MEMBER_LOGIN)) {
+                continue;
+            }
+            List<String> affected = guests.moves().stream()
+                    .filter(move -> isAffected(move, finding))
+                    .map(GuestMove::guest)
+                    .toList();
+            if (finding.faults().stream().anyMatch(fault -> !concernsOnlyMoves(fault))) {
+                reasons.add(finding.withRepair());
+            } else if (!affected.isEmpty()) {
+                reasons.add("the plan moves %s, but %s".formatted(Plural.list(affected, 8), finding.withRepair()));
             }
         }
-        return false;
+        return reasons;
+    }
+
+    /** An unknown result has no faults, and does not say which connection is affected. */
+    private boolean isAffected(GuestMove move, OpenFinding finding) {
+        if (finding.faults().isEmpty()) {
+            return move.target().isPresent();
+        }
+        return finding.faults().stream().anyMatch(fault -> concernsOnlyMoves(fault) && prevents(fault, move));
+    }
+
+    private static boolean concernsOnlyMoves(FaultEntry fault) {
+        return fault.key().equals(MigrationTunnel.FAULT) || fault.key().equals(MemberLogins.NETWORK_FAULT);
+    }
+
+    /** A login through a migration network is needed to move any guest, and a tunnel only to move a VM. */
+    private boolean prevents(FaultEntry fault, GuestMove move) {
+        String from = fault.words().get(0);
+        String to = fault.words().get(1);
+        boolean needsIt = !fault.key().equals(MigrationTunnel.FAULT) || move.action() == GuestMove.Action.MIGRATE;
+        boolean isDeparture = from.equals(node.member()) && targets(move).contains(to);
+        boolean isReturn = to.equals(node.member()) && targets(move).contains(from) && move.returns();
+        return needsIt && (isDeparture || isReturn);
     }
 
     /** Returns the members to which a guest may move. */

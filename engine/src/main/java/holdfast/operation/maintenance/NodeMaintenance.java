@@ -336,26 +336,30 @@ final class NodeMaintenance {
         }
     }
 
-    /** A node refuses logins while it shuts down or boots. The advice for a refused login applies only if that lasts. */
+    /** A node refuses logins and closes connections while it reboots. The details matter only if that lasts. */
     private void awaitNewBoot(String oldBootId, Kernels kernels) throws StopException, InterruptedException {
-        List<String> loginAdvice = new ArrayList<>();
+        List<String> lastCause = new ArrayList<>();
         try {
             tracker.await(() -> {
-                loginAdvice.clear();
+                lastCause.clear();
                 try {
                     boolean isOldBoot = operations.status(node.name()).bootId().equals(oldBootId);
                     return isOldBoot ? List.of("the node is shutting down") : List.of();
                 } catch (NodeException e) {
+                    if (e.phase() == Phase.PROBE) {
+                        lastCause.add("\n" + e.why());
+                        throw new NodeException(e, e.phase(), "%s could not be read", node.name());
+                    }
                     if (e.phase() != Phase.AUTHENTICATE || !(e.getCause() instanceof NodeException login)) {
                         throw e;
                     }
-                    loginAdvice.add("\n" + login.why());
+                    lastCause.add("\n" + login.why());
                     throw new NodeException(e, e.phase(), "%s %s", node.name(), ClusterQueries.REFUSES_LOGIN);
                 }
             });
         } catch (StopException e) {
             throw new StopException(
-                    "the node did not return from its reboot: " + e.getMessage() + String.join("", loginAdvice),
+                    "the node did not return from its reboot: " + e.getMessage() + String.join("", lastCause),
                     kernels.bootAdvice());
         }
     }

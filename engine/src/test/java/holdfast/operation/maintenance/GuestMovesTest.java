@@ -247,7 +247,9 @@ class GuestMovesTest extends SimulatedRuns {
                         true,
                         "a live migration would fail",
                         List.of("migration-tunnel-failed=" + pair)));
-        assertThat(plan(EVERYTHING).getFirst().refusals()).hasSize(isRefused ? 1 : 0);
+        assertThat(plan(EVERYTHING).getFirst().refusals())
+                .hasSize(isRefused ? 1 : 0)
+                .allMatch(refusal -> refusal.contains(guest));
         assertThat(plan(with(plain(), Checkpoint.Key.IN_PLACE, "true"))
                         .getFirst()
                         .refusals())
