@@ -1,5 +1,6 @@
 package holdfast.acceptance;
 
+import holdfast.base.text.Cidr;
 import holdfast.base.text.Shell;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
@@ -77,7 +78,16 @@ final class ClusterOpener {
             session.close();
             return Optional.empty();
         }
-        return Optional.of(new Node(session, new Survey(survey.out()), workspace));
+        return Optional.of(new Node(session, new Survey(forwardedAddress(target) + survey.out()), workspace));
+    }
+
+    /** Behind a forwarded port, the address that the node reports is not the one at which this machine reaches it. */
+    private static String forwardedAddress(Target target) {
+        boolean isExplicit =
+                Cidr.address(target.host()).isPresent() && target.port().isPresent();
+        return isExplicit
+                ? "address %s\nport %d\n".formatted(target.host(), target.port().getAsInt())
+                : "";
     }
 
     private static boolean hasRootLoginWithKey(Target target) {

@@ -62,6 +62,11 @@ public final class Holdfast implements AutoCloseable {
         home.write("policy.yml", TOLERANCES + yaml + "\n");
     }
 
+    /** Lets the following commands plan a maintenance in a cluster that has no spare vote. */
+    public void requireNoSpareVote() {
+        home.write("policy.yml", TOLERANCES.replace("cluster: {", "cluster: { min_margin: 0,"));
+    }
+
     /** Runs {@code init}. The following commands use the inventory and the policy that it has written. */
     public Invocation init(String... options) {
         usesProject = true;

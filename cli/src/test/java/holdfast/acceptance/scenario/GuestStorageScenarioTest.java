@@ -124,6 +124,7 @@ final class GuestStorageScenarioTest extends Scenario {
 
     /** The exit code is not examined, because a cluster of two is always refused for its quorum. */
     private JsonNode plan(Node node, String... options) {
+        holdfast.requireNoSpareVote();
         List<String> words =
                 new ArrayList<>(List.of("maintain", "--check", "-l", node.name(), "--run", "true", "--format", "json"));
         words.addAll(List.of(options));
