@@ -407,7 +407,7 @@ sub answer {
             refusal() if $said->{status} == 401;
         }
     } else {
-        ($type, $body) = ('text/html; charset=UTF-8', "<html><title>simulated node</title></html>\n");
+        ($type, $body) = ('text/html; charset=UTF-8', "<html><title>simulated node</title><script src='/pve2/js/pvemanagerlib.js'></script></html>\n");
     }
     respond($to, $status, $type, $body);
     if (open(my $log, '>>', at('/var/log/pveproxy/access.log'))) {

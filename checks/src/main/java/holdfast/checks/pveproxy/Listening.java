@@ -35,12 +35,12 @@ import java.util.stream.Stream;
 
 /**
  * Checks that only pveproxy listens on port 8006, that its services are running, and that it responds to a request over
- * TLS.
+ * TLS. {@link WebLogin} then tests what the web interface needs.
  */
 @CheckInfo(
         id = "pveproxy.listening",
-        title = "The API responds on its port",
-        problem = "The API is down or listens on the wrong address",
+        title = "The API and the web interface respond on their port",
+        problem = "The API or the web interface is down, or listens on the wrong address",
         severity = Severity.HIGH,
         tags = {"api"},
         references = {
@@ -77,11 +77,23 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
             Reading<ApiDaemon> daemon,
             Reading<NodeCertificates> disk,
             boolean standalone,
-            Optional<Pmxcfs> pmxcfs) {
+            Optional<Pmxcfs> pmxcfs,
+            Reading<WebLogin> login) {
 
         /** Returns why pveproxy cannot load its certificate. */
         Optional<String> certificateFault() {
             return disk.toOptional().flatMap(NodeCertificates::servedFault);
+        }
+
+        /** Whether pveproxy tries to run, and does not respond for a reason that only its log can show. */
+        boolean isProxyFailing() {
+            ServiceState proxy = services.get("pveproxy.service");
+            boolean isStarted = proxy != null && !proxy.active().equals("inactive");
+            return isStarted
+                    && pmxcfs.isEmpty()
+                    && certificateFault().isEmpty()
+                    && endpoint.foreign().isEmpty()
+                    && endpoint.status().isEmpty();
         }
 
         /** Returns a remark about quorum, or nothing on a standalone node. */
@@ -90,7 +102,7 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
         }
     }
 
-    private record Api(ApiEndpoint endpoint, Map<String, ServiceState> services) {}
+    private record Api(ApiEndpoint endpoint, Map<String, ServiceState> services, Reading<WebLogin> login) {}
 
     private record Node(Reading<NodeCertificates> disk, Reading<Membership> membership) {}
 
@@ -98,8 +110,11 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
 
     @Override
     public Probe<Facts> probe(Policy policy) {
-        Probe<Api> api =
-                Probe.both(ApiEndpoint.probe(policy.get(PolicyKeys.PVEPROXY_PORT)), ServiceState.PROBE, Api::new);
+        int port = policy.get(PolicyKeys.PVEPROXY_PORT);
+        Probe<Api> api = Probe.both(
+                Probe.both(ApiEndpoint.probe(port), ServiceState.PROBE, Map::entry),
+                Probe.attempt(WebLogin.probe(port)),
+                (running, login) -> new Api(running.getKey(), running.getValue(), login));
         Probe<Node> node =
                 Probe.both(Probe.attempt(NodeCertificates.PROBE), Probe.attempt(Membership.PROBE), Node::new);
         return Probe.both(
@@ -116,11 +131,29 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
                 daemon,
                 node.disk(),
                 standalone,
-                pmxcfs.toOptional().filter(Pmxcfs::isDown));
+                pmxcfs.toOptional().filter(Pmxcfs::isDown),
+                api.login());
     }
 
     @Override
     public Verdict evaluate(Facts facts, Policy policy) {
+        Verdict api = evaluateFixed(facts, policy);
+        if (api instanceof Verdict.Fail failure && facts.isProxyFailing()) {
+            return facts.login().<Verdict>map(login -> login.explain(failure)).orElse(api);
+        }
+        if (!(api instanceof Verdict.Pass pass)) {
+            return api;
+        }
+        String pageUrl = "https://%s:%d/".formatted(facts.endpoint().host(), policy.get(PolicyKeys.PVEPROXY_PORT));
+        return switch (facts.login()) {
+            case Reading.Known<WebLogin>(var login) -> login.evaluate(pass, pageUrl);
+            case Reading.Unknown<WebLogin>(var why) -> unknown("the login page could not be tested: %s", why);
+        };
+    }
+
+    /** Evaluates the API alone. A fix that has started it must not be rolled back because the login page is damaged. */
+    @Override
+    public Verdict evaluateFixed(Facts facts, Policy policy) {
         Verdict result = examine(facts, policy);
         if (facts.pmxcfs().isPresent() && result instanceof Verdict.Fail symptom) {
             Pmxcfs pmxcfs = facts.pmxcfs().get();

@@ -44,6 +44,7 @@ final class ProbeSubjects {
             Map.entry("notify", "the notification settings"),
             Map.entry("proxmox.api-daemon", "the response of pvedaemon"),
             Map.entry("proxmox.api-endpoint", "the API port"),
+            Map.entry("proxmox.web-login", "the login page"),
             Map.entry("proxmox.certificate-keys", "the keys of certificates"),
             Map.entry("proxmox.certificates", "certificates"),
             Map.entry("proxmox.reverse-proxies", "the certificates of reverse proxies"),

@@ -1,0 +1,169 @@
+package holdfast.checks.pveproxy;
+
+import holdfast.audit.check.FaultId;
+import holdfast.audit.check.Verdict;
+import holdfast.base.text.Clean;
+import holdfast.base.text.Shell;
+import holdfast.checks.time.Synchronized;
+import holdfast.model.proxmox.ApiEndpoint;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.probe.Sections;
+import holdfast.remote.remedy.Advice;
+import holdfast.remote.remedy.Remedy;
+import holdfast.remote.remedy.Service;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * What a login to the web interface needs besides a responding API. No login is attempted.
+ *
+ * @param pageFault why the login page does not work; empty if it does
+ * @param futureKeyDate the date of the key that signs tickets, if that is more than five minutes ahead. Proxmox VE
+ *     accepts a ticket only for the key's age plus five minutes (pve-access-control, AccessControl.pm).
+ * @param lastError from the journal of a pveproxy that does not respond; may be empty
+ */
+record WebLogin(
+        Reading<Optional<String>> pageFault,
+        Reading<Optional<String>> futureKeyDate,
+        boolean isClockSynchronized,
+        String lastError) {
+
+    private static final String KEY = "/etc/pve/authkey.pub";
+
+    private static final Pattern PAGE = Pattern.compile("HTTP/1\\.[01] (\\d{3}[^\\n]*)\\n(with|without) script");
+
+    private static final Pattern MODULE = Pattern.compile(" at (/usr/share/perl5/[\\w/]+\\.pm) line ");
+
+    private static final Pattern AHEAD = Pattern.compile("ahead (\\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d)");
+
+    static Probe<WebLogin> probe(int port) {
+        Probe<Sections> login = Probe.command(
+                "proxmox.web-login",
+                Sections.SHELL + ApiEndpoint.address(port) + ScriptFile.beside(WebLogin.class, "web-login.sh"),
+                Duration.ofSeconds(20),
+                output -> Sections.parse(output.stdout()));
+        return Probe.both(
+                login,
+                Probe.attempt(Synchronized.HAS_SOURCE),
+                (sections, clock) -> new WebLogin(
+                        sections.text("page").then(WebLogin::pageFault),
+                        sections.text("ticket-key").then(WebLogin::futureKeyDate),
+                        clock.orElse(false),
+                        Clean.line(sections.text("last-error").orElse(""), 300)));
+    }
+
+    private static Reading<Optional<String>> pageFault(String response) {
+        Matcher page = PAGE.matcher(response);
+        if (!page.matches()) {
+            return Reading.unknown("%s", Clean.line(response, 200));
+        }
+        String status = Clean.line(page.group(1), 300);
+        if (status.startsWith("5")) {
+            return Reading.known(Optional.of("the login page returns HTTP " + status));
+        }
+        if (!status.equals("200 OK")) {
+            return Reading.unknown("unexpected HTTP status %s", status);
+        }
+        boolean hasScript = page.group(2).equals("with");
+        return Reading.known(
+                hasScript
+                        ? Optional.empty()
+                        : Optional.of("the login page does not load pvemanagerlib.js, and therefore stays blank"));
+    }
+
+    private static Reading<Optional<String>> futureKeyDate(String state) {
+        Matcher ahead = AHEAD.matcher(state);
+        if (ahead.matches()) {
+            return Reading.known(Optional.of(ahead.group(1)));
+        }
+        boolean isUsable = state.equals("current") || state.equals("missing");
+        return isUsable
+                ? Reading.known(Optional.empty())
+                : Reading.unknown("unrecognized input: %s", Clean.line(state, 200));
+    }
+
+    /** Adds pveproxy's own error to a failure whose cause is not known. */
+    Verdict.Fail explain(Verdict.Fail failure) {
+        if (lastError.isEmpty()) {
+            return failure;
+        }
+        Verdict.Fail quoted = failure.and("; its last error is: " + lastError);
+        if (lastError.matches("unable to open log file '/var/log/pveproxy/.*Permission denied")) {
+            return quoted.remedy(Remedy.refused(
+                    "pveproxy's workers exit because they cannot write their log",
+                    Advice.onNode(
+                                    "make pveproxy's user the owner of the log",
+                                    "chown -R www-data:www-data /var/log/pveproxy && systemctl restart pveproxy")
+                            .loading(Service.PVEPROXY.restart())));
+        }
+        Matcher module = MODULE.matcher(lastError);
+        if (!module.find()) {
+            return quoted;
+        }
+        String reinstall = "apt install --reinstall $(dpkg -S %s | cut -d: -f1) && systemctl restart pveproxy"
+                .formatted(Shell.word(module.group(1)));
+        return quoted.remedy(Remedy.refused(
+                "starting pveproxy again does not help while one of its modules is damaged",
+                Advice.onNode("restore the module, which an add-on may have edited", reinstall)
+                        .loading(Service.PVEPROXY.restart())));
+    }
+
+    /** Returns the result for a node whose API has passed. */
+    Verdict evaluate(Verdict.Pass api, String pageUrl) {
+        List<String> messages = new ArrayList<>();
+        List<FaultId> faults = new ArrayList<>();
+        List<CharSequence> advice = new ArrayList<>();
+        pageFault.orElse(Optional.empty()).ifPresent(fault -> {
+            messages.add(fault);
+            faults.add(FaultId.of("login-page"));
+            advice.addAll(restorePage());
+        });
+        futureKeyDate.orElse(Optional.empty()).ifPresent(date -> {
+            messages.add(
+                    "every web session ends after five minutes, because the ticket key %s is dated %s, which is in the future"
+                            .formatted(KEY, date));
+            faults.add(FaultId.of("ticket-key-in-future"));
+            advice.add(correctKeyDate());
+        });
+        if (!faults.isEmpty()) {
+            String message = String.join("; ", messages);
+            return FaultId.addTo(Verdict.fail("%s", message), faults.stream())
+                    .expected("a login page, and sessions that last")
+                    .actual(message)
+                    .advice(advice.toArray(CharSequence[]::new));
+        }
+        if (pageFault instanceof Reading.Unknown<Optional<String>>(var why)) {
+            return Verdict.unknown("the login page could not be tested: %s", why);
+        }
+        if (futureKeyDate instanceof Reading.Unknown<Optional<String>>(var why)) {
+            return Verdict.unknown("the date of %s could not be read: %s", KEY, why);
+        }
+        return api.evidence("the login page is served", "curl -ki " + pageUrl)
+                .evidence("the ticket key is not dated in the future", "stat " + KEY);
+    }
+
+    /** The package's installation script reloads pveproxy. */
+    private static List<CharSequence> restorePage() {
+        return List.of(Advice.onNode(
+                        "restore the page's template, which a theme may have edited",
+                        "apt install --reinstall pve-manager")
+                .loading(Service.PVEPROXY.reload()));
+    }
+
+    /** If it is the clock that is wrong, touch would date the key back, and the other members would reject its tickets. */
+    private Advice correctKeyDate() {
+        return isClockSynchronized
+                ? Advice.onNode(
+                        "the clock is synchronized, so date the keys to now, on one node",
+                        "touch -c %1$s %1$s.old".formatted(KEY))
+                : Advice.holdfast(
+                        "the clock may be wrong, so synchronize it first, and then scan again",
+                        "fix --checks time.synchronized");
+    }
+}

@@ -1,0 +1,32 @@
+# Tests what a login to the web interface needs, without logging in. Given: PORT, address, listeners, bind, section.
+# Prints the status line of the login page, and whether the page loads the web interface's script.
+page() {
+    # shellcheck disable=SC2154 # given
+    printf 'GET / HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n' |
+        timeout -k 1 9 openssl s_client -quiet -no-CAfile -no-CApath ${bind:+"$bind"} -connect "$address:$PORT" 2>&1 |
+        awk '
+            { sub(/\r$/, "") }
+            !status && /^HTTP\// { status = 1; print substr($0, 1, 300) }
+            /pvemanagerlib[.]js/ { script = 1 }
+            NR > 5000 { exit }
+            END { print (!status ? "no response" : script ? "with script" : "without script") }'
+}
+# Proxmox VE creates a missing key at the next login.
+ticket_key() {
+    if [ -e /etc/pve/authkey.pub ]; then
+        find /etc/pve/authkey.pub -newermt '5 minutes' -printf 'ahead %TY-%Tm-%Td %TH:%TM\n' -o -printf 'current\n'
+    else
+        echo missing
+    fi
+}
+# Other messages can name users and clients.
+last_error() {
+    journalctl -q -b -t pveproxy -n 30 -o cat | grep -E '^(unable|failed) to | at /usr/share/perl5/.* line ' |
+        grep -Ev '^(Compilation|BEGIN) failed' | tail -n 1 | cut -c 1-300
+}
+response='no response'
+# shellcheck disable=SC2154 # given
+[ -z "$listeners" ] || response=$(page)
+section page printf '%s' "$response"
+[ "$response" != 'no response' ] || section last-error last_error
+section ticket-key ticket_key
