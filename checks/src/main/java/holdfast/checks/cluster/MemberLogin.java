@@ -243,7 +243,37 @@ public final class MemberLogin implements Check.OfCluster<MemberLogins> {
                         .because();
     }
 
+    /** Returns the repairs for the causes that ssh or PAM has named. */
+    private static List<Advice> namedRepairs(List<FailedLogin> refusals) {
+        Set<Advice> steps = new LinkedHashSet<>();
+        for (FailedLogin login : refusals) {
+            if (login.why().matches("(?i).*(?:password change required|(?:password|account) has expired).*")) {
+                steps.add(Advice.onNode(
+                        "on %s, root's password or account has expired, which blocks keys too; remove the expiry"
+                                .formatted(Clean.line(login.to(), 64)),
+                        "chage -M -1 -E -1 -d $(date +%F) root"));
+            } else if (login.why().startsWith(MemberLogins.UNUSABLE_KEY)
+                    && login.why().contains("bad permissions")) {
+                steps.add(Advice.onNode(
+                        "on %s, make root's key private".formatted(Clean.line(login.from(), 64)),
+                        "chmod 600 /root/.ssh/id_rsa"));
+            } else if (login.why().startsWith(MemberLogins.UNUSABLE_KEY)) {
+                steps.add(
+                        Advice.onNode(
+                                "on %s, restore root's key from a backup, or let Proxmox VE create and publish a new one"
+                                        .formatted(Clean.line(login.from(), 64)),
+                                "mv /root/.ssh/id_rsa /root/.ssh/id_rsa.damaged && rm /root/.ssh/id_rsa.pub && pvecm updatecerts"));
+            }
+        }
+        return List.copyOf(steps);
+    }
+
     private static Remedy remedy(List<FailedLogin> refusals, List<UnknownKeyMember> suspects) {
+        List<Advice> named = namedRepairs(refusals);
+        if (!named.isEmpty()) {
+            return refused(
+                    "holdfast changes neither root's password nor root's key", named.toArray(CharSequence[]::new));
+        }
         List<UnknownKeyMember> causes = suspects.stream()
                 .filter(suspect -> refusals.stream().anyMatch(refusal -> explains(suspect.logins(), refusal)))
                 .toList();

@@ -134,7 +134,7 @@ public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts
                 .toList();
         if (!unread.isEmpty()) {
             return unknown(
-                    "the sudo rules of %s are unknown: 'sudo -l -U' failed, timed out or printed an unrecognized rule",
+                    "the sudo rules of %s are unknown: 'sudo -l -U' failed, timed out or printed an unrecognized rule; it fails if root's password has expired",
                     Plural.list(unread, 5));
         }
         if (!accounts.isComplete()) {

@@ -2,6 +2,7 @@ package holdfast.checks.host;
 
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
+import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
@@ -15,6 +16,7 @@ import holdfast.remote.probe.Reading;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 
 /** Checks that root's password is not empty and not too old, and that no administrator is locked out. */
@@ -31,14 +33,17 @@ public final class RootPassword implements Check.OfNode<RootPassword.Facts> {
 
     private static final String NEW_PASSWORD = "set a new password on the node: passwd root";
 
-    record Facts(Reading<List<Observation>> users, Reading<List<AccountLock>> locks) {}
+    record Facts(
+            Reading<List<Observation>> users,
+            Reading<List<AccountLock>> locks,
+            Reading<List<ExpiredPassword>> expired) {}
 
     @Override
     public Probe<Facts> probe(Policy policy) {
         return Probe.both(
                 new AccountsFact().observations(Query.of("users", "password", "password_age"), policy),
-                Probe.attempt(AccountLock.PROBE),
-                Facts::new);
+                Probe.both(Probe.attempt(AccountLock.PROBE), Probe.attempt(ExpiredPassword.PROBE), Map::entry),
+                (users, refused) -> new Facts(users, refused.getKey(), refused.getValue()));
     }
 
     @Override
@@ -48,32 +53,53 @@ public final class RootPassword implements Check.OfNode<RootPassword.Facts> {
                 .findFirst()
                 .map(root -> evaluate(root, policy.get(PolicyKeys.HOST_ROOT_PASSWORD_DAYS)))
                 .orElseGet(() -> Verdict.unknown("/etc/passwd has no user root"));
-        return switch (facts.locks()) {
-            case Reading.Unknown<List<AccountLock>>(var why) ->
-                password instanceof Verdict.Pass ? new Verdict.Unknown(why) : password;
-            case Reading.Known<List<AccountLock>>(var locks) -> locks.isEmpty() ? password : lockedOut(locks, password);
-        };
+        List<AccountLock> locks = facts.locks().orElse(List.of());
+        List<ExpiredPassword> expired = facts.expired().orElse(List.of());
+        if (!locks.isEmpty() || !expired.isEmpty()) {
+            return lockedOut(locks, expired, password);
+        }
+        for (Reading<?> reading : List.of(facts.locks(), facts.expired())) {
+            if (password instanceof Verdict.Pass && reading instanceof Reading.Unknown<?>(var why)) {
+                return new Verdict.Unknown(why);
+            }
+        }
+        return password;
     }
 
-    /** Returns the failure for the locks, which includes a failure of the password. */
-    private static Verdict lockedOut(List<AccountLock> locks, Verdict password) {
-        String message = "after failed logins, pam_faillock refuses the password of "
-                + locks.stream().map(AccountLock::describe).collect(Collectors.joining(", and of "));
+    /** Returns the failure for the administrators who cannot log in, which includes a failure of root's password. */
+    private static Verdict lockedOut(List<AccountLock> locks, List<ExpiredPassword> expired, Verdict password) {
+        List<String> messages = new ArrayList<>();
         List<CharSequence> advice = new ArrayList<>();
-        advice.add("find the source of the failed logins, and stop it: "
-                + locks.getFirst().listCommand());
-        locks.forEach(lock -> advice.add("unlock %s: %s".formatted(lock.user(), lock.resetCommand())));
-        Verdict.Fail failure = Verdict.fail("%s", message).severity(Severity.HIGH);
+        List<FaultId> faults = new ArrayList<>();
+        if (!locks.isEmpty()) {
+            messages.add("after failed logins, pam_faillock refuses the password of "
+                    + locks.stream().map(AccountLock::describe).collect(Collectors.joining(", and of ")));
+            advice.add("find the source of the failed logins, and stop it: "
+                    + locks.getFirst().listCommand());
+        }
+        for (AccountLock lock : locks) {
+            advice.add("unlock %s: %s".formatted(lock.user(), lock.resetCommand()));
+            faults.add(FaultId.of("locked-out", lock.user()));
+        }
+        if (!expired.isEmpty()) {
+            messages.add(expired.stream().map(ExpiredPassword::describe).collect(Collectors.joining(", and "))
+                    + ", so the web interface refuses the login");
+        }
+        for (ExpiredPassword account : expired) {
+            advice.addAll(account.repair());
+            faults.add(FaultId.of("expired", account.user()));
+        }
+        Verdict.Fail failure = Verdict.fail("%s", String.join("; ", messages)).severity(Severity.HIGH);
         if (password instanceof Verdict.Fail other) {
             advice.add(NEW_PASSWORD);
-            failure = Verdict.fail("%s; %s", message, other.because())
+            failure = failure.and("; " + other.because())
                     .comparedOn("password")
                     .severity(other.severity().orElse(Severity.HIGH));
         }
-        return failure.comparedOn(
-                        "locked-out", locks.stream().map(AccountLock::user).toList())
+        return FaultId.addTo(failure, faults.stream())
                 .expected("no administrator is locked out")
-                .actual(Plural.count(locks.size(), "locked account"))
+                .actual(Plural.count(
+                        faults.stream().map(FaultId::value).distinct().count(), "locked account"))
                 .advice(advice.toArray(CharSequence[]::new));
     }
 

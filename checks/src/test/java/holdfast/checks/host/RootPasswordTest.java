@@ -20,7 +20,8 @@ final class RootPasswordTest {
                 Observation.of("user root", Map.of("password", state, "password_age", Long.toString(days * 86_400L)));
         return new RootPassword()
                 .evaluate(
-                        new RootPassword.Facts(Reading.known(List.of(root)), Reading.known(List.of(locks))),
+                        new RootPassword.Facts(
+                                Reading.known(List.of(root)), Reading.known(List.of(locks)), Reading.known(List.of())),
                         Policies.builtIn("enhanced").base());
     }
 

@@ -45,7 +45,7 @@ for my $user (sort keys %rows) {
     my @same = $kind eq "set" ? grep { $_ ne $user } @{$hashes{$password} // []} : ();
     # In days since 1970 (shadow(5)). PAM checks these for key logins too.
     my $over = ($expires // "") =~ /^\d+$/ && $expires <= $today ? 1 : 0;
-    my $old = ($changed // "") eq "0" || (($changed // "") =~ /^\d+$/ && ($lasts // "") =~ /^\d+$/ && $today - $changed > $lasts) ? 1 : 0;
+    my $old = ($changed // "") eq "0" || (($changed // "") =~ /^\d+$/ && ($lasts // "") =~ /^\d+$/ && $today - $changed >= $lasts) ? 1 : 0;
     # Warnings precede the groups.
     my $member = $queried{$user} ? (split /\n/, (output("id", "-Gn", "--", $user))[0])[-1] // "" : "";
     my $system = !$opens || $uid < $first_uid || $uid > $last_uid ? 1 : 0;

@@ -49,6 +49,9 @@ public record MemberLogins(
     /** The fingerprint key of a login that fails only in a network. Its values are the two members and the network. */
     public static final String NETWORK_FAULT = "network-login-failed";
 
+    /** How ssh begins its message about root's own private key. */
+    public static final String UNUSABLE_KEY = "Load key \"/root/.ssh/id_rsa\"";
+
     /** The exit status of timeout(1). */
     private static final int TIMED_OUT = 124;
 
@@ -123,13 +126,21 @@ public record MemberLogins(
                 sources);
     }
 
-    /** Returns the last line, after any banners and warnings. ssh prints nothing when it is killed by the timeout. */
+    /**
+     * Returns the last line, after any banners and warnings, or an earlier line that says why the key was not offered.
+     * ssh prints nothing when it is killed by the timeout.
+     */
     private static String reason(String output) {
-        return output.lines()
+        List<String> lines = output.lines()
                 .map(String::strip)
                 .filter(line -> !line.isEmpty())
-                .reduce((first, last) -> last)
-                .orElse("no response");
+                .toList();
+        String last = lines.isEmpty() ? "no response" : lines.getLast();
+        return lines.stream()
+                .filter(line -> line.startsWith(UNUSABLE_KEY))
+                .findFirst()
+                .map(cause -> cause + "; " + last)
+                .orElse(last);
     }
 
     private static boolean isOk(Sections sections, String name) {

@@ -90,11 +90,12 @@ sub login {
 }
 # Report only whether the cluster knows this node's keys.
 sub known {
-    my ($name, $own, $list) = @_;
+    my ($name, $own, $list, $line_start) = @_;
     my ($key) = (slurp($own) // "") =~ /^ssh-rsa (\S+)/m;
-    section($name, "", !defined $key || index(slurp($list) // "", $key) >= 0 ? 0 : 1);
+    section($name, "", !defined $key || (slurp($list) // "") =~ /^$line_start.*\Q$key\E/m ? 0 : 1);
 }
-known("root-key", "/root/.ssh/id_rsa.pub", "/etc/pve/priv/authorized_keys");
-known("host-key", "/etc/ssh/ssh_host_rsa_key.pub", "/etc/pve/nodes/$me/ssh_known_hosts");
+known("root-key", "/root/.ssh/id_rsa.pub", "/etc/pve/priv/authorized_keys", qr/(?!#)/);
+# The others look the host key up by this member's name.
+known("host-key", "/etc/ssh/ssh_host_rsa_key.pub", "/etc/pve/nodes/$me/ssh_known_hosts", qr/(?:\S+,)?\Q$me\E[ ,]/i);
 section("linked", "", -l "/root/.ssh/authorized_keys" || !-e _ ? 0 : 1);
 section("finished");

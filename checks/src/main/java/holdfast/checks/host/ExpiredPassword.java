@@ -1,0 +1,73 @@
+package holdfast.checks.host;
+
+import holdfast.base.text.Shell;
+import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.probe.Sections;
+import holdfast.remote.probe.SourceReader;
+import holdfast.remote.remedy.Advice;
+import java.time.Duration;
+import java.time.LocalDate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Root or an administrator of the realm {@code pam}, whom PAM refuses although the password is correct. */
+record ExpiredPassword(String user, Kind kind, LocalDate day) {
+
+    /** Why PAM refuses the login. */
+    enum Kind {
+        PASSWORD,
+        /** The password is marked for a change, which the web interface cannot prompt for. */
+        CHANGE,
+        /** Reported only for root, because an expiry is the usual method to disable another account. */
+        ACCOUNT
+    }
+
+    private static final Pattern ROW = Pattern.compile("([\\w.@-]+)\t(password|change|account)\t(\\d{1,7})");
+
+    static final Probe<List<ExpiredPassword>> PROBE = Probe.command(
+            "host.expired-passwords",
+            Perl.command(SourceReader.code(SourceReader.ACCOUNT_FILES)
+                    + ScriptFile.beside(ExpiredPassword.class, "expired-passwords.pl")),
+            Duration.ofSeconds(40),
+            output -> parse(output.stdout()));
+
+    private static List<ExpiredPassword> parse(String output) {
+        List<ExpiredPassword> found = new ArrayList<>();
+        for (String line :
+                Sections.parse(output).finished().required("expired").lines().toList()) {
+            Matcher row = ROW.matcher(line);
+            if (!row.matches()) {
+                throw new IllegalArgumentException("unrecognized password expiry: " + line);
+            }
+            Kind kind = Kind.valueOf(row.group(2).toUpperCase(Locale.ROOT));
+            found.add(new ExpiredPassword(row.group(1), kind, LocalDate.ofEpochDay(Long.parseLong(row.group(3)))));
+        }
+        return found;
+    }
+
+    String describe() {
+        return switch (kind) {
+            case PASSWORD -> "the password of %s expired on %s".formatted(user, day);
+            case CHANGE -> "the password of %s must be changed".formatted(user);
+            case ACCOUNT -> "the account %s expired on %s".formatted(user, day);
+        };
+    }
+
+    List<Advice> repair() {
+        String name = Shell.word(user);
+        Advice newPassword = Advice.onNode("set a new password for " + user, "passwd " + name);
+        return switch (kind) {
+            case PASSWORD ->
+                List.of(
+                        newPassword,
+                        Advice.or(Advice.onNode("keep the password, and remove its expiry", "chage -M -1 " + name)));
+            case CHANGE -> List.of(newPassword);
+            case ACCOUNT -> List.of(Advice.onNode("remove the expiry of the account", "chage -E -1 " + name));
+        };
+    }
+}

@@ -1,0 +1,35 @@
+# Lists root and the enabled pam administrators whose password PAM would reject as expired (shadow(5)). Requires
+# sections.pl and the reader account-files.pl. No password hash leaves the node.
+$time_limit = 15;
+my $today = int(time / 86_400);
+my %shadow = by_account(account_entries("/etc/shadow"));
+my @rows;
+for my $user (sort { $a cmp $b } keys %shadow) {
+    my ($kind, $day) = expiry($shadow{$user}) or next;
+    next if $user ne "root" && ($kind eq "account" || !is_web_administrator($user));
+    push @rows, "$user\t$kind\t$day";
+    last if @rows == 10;
+}
+section("expired", join "\n", @rows);
+section("finished");
+
+# Returns what has expired, and on which day. A locked or absent password is not used, and so cannot be rejected.
+sub expiry {
+    my ($entry) = @_;
+    my ($hash, $changed, $lasts, $ends) = map { $_ // "" } @$entry[2, 3, 5, 8];
+    return if $hash !~ /^[^!*]/;
+    return ("account", $ends) if $ends =~ /^\d+\z/ && $ends <= $today;
+    return ("change", 0) if $changed eq "0";
+    return if "$changed $lasts" !~ /^\d+ \d+\z/ || $changed + $lasts > $today;
+    return ("password", $changed + $lasts);
+}
+
+# Whether the user is enabled in Proxmox VE, and may change a node or the permissions.
+sub is_web_administrator {
+    my ($user) = @_;
+    my ($ends) = needed("/etc/pve/user.cfg") =~ /^\s*user:\Q$user\E\@pam:1:(\d*):/m or return 0;
+    return 0 if $ends && $ends < time;
+    my ($permissions, $failed) = output("pveum", "user", "permissions", "$user\@pam", "--output-format", "json");
+    give_up("the permissions of $user\@pam, whose password has expired, could not be read: $permissions") if $failed;
+    return $permissions =~ /"(?:Sys|Permissions)\.Modify"/;
+}
