@@ -1,8 +1,10 @@
 package holdfast.checks.updates;
 
 import holdfast.remote.probe.CacheMode;
+import holdfast.remote.probe.Output;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import holdfast.remote.probe.SourceReader;
@@ -11,6 +13,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -52,13 +55,23 @@ record Apt(
 
     private static final Pattern UPDATE = Pattern.compile("(\\S+) (\\S+)\t(\\S+)");
 
-    static final Probe<Apt> PROBE = Probe.recalling(
-            Probe.command(
-                    "updates.apt",
-                    Perl.command(SourceReader.code(SourceReader.APT) + ScriptFile.beside(Apt.class, "apt.pl")),
-                    Duration.ofSeconds(60),
-                    output -> parse(output.stdout())),
-            new CacheMode.Daily(output -> true, CacheMode.Daily.Dating.FIRST_SCAN_WITH_IT));
+    private static final CacheMode DAILY =
+            new CacheMode.Daily(output -> true, CacheMode.Daily.Dating.FIRST_SCAN_WITH_IT);
+
+    static final Probe<Apt> PROBE = probe(output -> output.ok()
+            ? Reading.known(parse(output.stdout()))
+            : Reading.unknown("updates.apt: %s", output.errorMessage()));
+
+    /** Returns a probe that shares its command with {@link #PROBE}. */
+    static <T> Probe<T> probe(Function<Output, Reading<T>> parser) {
+        return Probe.recalling(
+                Probe.any(
+                        "updates.apt",
+                        Perl.command(SourceReader.code(SourceReader.APT) + ScriptFile.beside(Apt.class, "apt.pl")),
+                        Duration.ofSeconds(60),
+                        parser),
+                DAILY);
+    }
 
     static Apt parse(String output) {
         Sections sections = Sections.parse(output).finished();

@@ -15,6 +15,7 @@ import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyKeys;
 import holdfast.model.proxmox.NodeFacts;
 import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.Reading;
 import holdfast.remote.remedy.Remedy;
 import java.time.Duration;
 import java.time.Instant;
@@ -40,7 +41,10 @@ import java.util.stream.Stream;
             "Proxmox VE Administration Guide, FAQ",
             "pve-manager bin/pveupdate"
         })
-public final class Possible implements Check.OfNode<Possible.Facts> {
+public final class Possible implements Check.OfNode<Possible.State> {
+
+    /** The facts are unknown if apt rejects its sources. */
+    record State(Optional<RejectedSources> rejected, Reading<Facts> facts) {}
 
     record Facts(Apt apt, NodeFacts node, LocalDate today) {
         String version() {
@@ -53,17 +57,28 @@ public final class Possible implements Check.OfNode<Possible.Facts> {
     private static final String UPDATE = "show apt's errors and update its lists: apt-get update";
 
     @Override
-    public Probe<Facts> probe(Policy policy) {
-        return Probe.both(
+    public Probe<State> probe(Policy policy) {
+        Probe<Facts> facts = Probe.both(
                 Apt.PROBE,
                 Probe.both(NodeFacts.PROBE, new Probe.Now(), Dated::new),
                 (apt, dated) -> new Facts(apt, dated.node(), LocalDate.ofInstant(dated.now(), ZoneOffset.UTC)));
+        return Probe.both(RejectedSources.PROBE, Probe.attempt(facts), State::new);
     }
 
     private record Dated(NodeFacts node, Instant now) {}
 
     @Override
-    public Verdict evaluate(Facts facts, Policy policy) {
+    public Verdict evaluate(State state, Policy policy) {
+        if (state.rejected().isPresent()) {
+            return state.rejected().get().failure();
+        }
+        return switch (state.facts()) {
+            case Reading.Known<Facts>(var facts) -> examine(facts, policy);
+            case Reading.Unknown<Facts>(var why) -> new Verdict.Unknown(why);
+        };
+    }
+
+    private static Verdict examine(Facts facts, Policy policy) {
         Optional<Release> release = Release.of(facts.version());
         Optional<LocalDate> extended = policy.get(PolicyKeys.UPDATES_SUPPORTED_UNTIL)
                 .filter(day -> !facts.today().isAfter(day));
@@ -133,7 +148,10 @@ public final class Possible implements Check.OfNode<Possible.Facts> {
 
     /** The fix is responsible only for the repositories of Proxmox VE and Ceph. */
     @Override
-    public Verdict evaluateFixed(Facts facts, Policy policy) {
+    public Verdict evaluateFixed(State state, Policy policy) {
+        if (!(state.facts() instanceof Reading.Known<Facts>(var facts))) {
+            return evaluate(state, policy);
+        }
         List<Fault> faults = ofProxmox(facts, policy);
         return faults.isEmpty()
                 ? pass("apt fetched the Proxmox repositories").evidence("current lists", "/var/lib/apt/lists")

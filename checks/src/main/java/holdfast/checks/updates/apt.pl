@@ -13,13 +13,40 @@ sub is_updating {
     return $known && unpack("s", $query) != 2;
 }
 
-# An error can quote a line with credentials.
+# An error can quote a line with credentials. Of a URL, only the host and a known path are kept.
+sub without_secrets {
+    my ($error) = @_;
+    $error =~ s{[\w+]+://[^\s']*\@[^\s']*}{(a URL with credentials)}g;
+    $error =~ s{([\w+]+://[\w.-]+)([^\s']*)}{my ($host, $path) = ($1, $2); $host . ($path =~ m{^(?:/debian[\w-]*(?:/pve|/pbs|/ceph-[a-z]+)?)?/?\z} ? $path : "/...")}ge;
+    $error =~ s{'(?![a-z-]{1,12}')[^']*'(?= is not known)}{'...'};
+    return substr $error, 0, 300;
+}
+
+# The files that have an enabled entry for this repository.
+sub files_of_repository {
+    my ($uri, $suite) = @_;
+    my $place = $uri =~ s{^[\w+]+://(?:.*\@)?}{}r =~ s{/+\z}{}r;
+    my @files;
+    for my $file ("/etc/apt/sources.list", grep { /\.(?:list|sources)\z/ } entries("/etc/apt/sources.list.d")) {
+        my $text = (slurp($file) // "") =~ tr/\r//dr =~ s/^\s*?#.*\n?//mgr;
+        my @entries = $file =~ /\.sources\z/ ? split(/\n\n+/, $text) : split(/\n/, $text);
+        push @files, $file if grep { m{\Q$place\E/*\s} && /\s\Q$suite\E(?:\s|\z)/ && !/^Enabled:\s*(?:no|false)/mi } @entries;
+    }
+    return @files;
+}
+
+# Returns the output of an apt program. If apt rejects its configuration, this prints apt's first error and the files
+# concerned, and ends the script.
 sub apt {
     my ($program, @arguments) = @_;
     my ($text, $status) = apt_query($program, @arguments);
     return $text if !$status;
-    my ($file) = $text =~ m{^E: .*?\s(/etc/apt/[\w./-]+)}m;
-    return give_up("$program failed with exit status $status" . ($file ? " because of $file" : "") . "; see the output of: apt-cache policy");
+    my ($error) = $text =~ /^E: (.*)/m or give_up("$program failed with exit status $status; see the output of: apt-cache policy");
+    my @conflict = $error =~ /^Conflicting values set for option \S+ regarding source (\S+) (\S+?):?(?:\s|\z)/;
+    my @files = @conflict ? files_of_repository(@conflict) : $error =~ m{\s(/etc/apt/[\w./+-]*\w)};
+    give_up("$program failed: " . without_secrets($error)) if !@files && $text !~ /^E: The list of sources could not be read/m;
+    section("rejected", join "\n", @conflict ? "conflict" : "invalid", without_secrets($error), @files);
+    return give_up("apt rejects its configuration: see updates.possible");
 }
 
 sub word { my ($text) = @_; return ($text // "") =~ /^([\w.+-]{1,80})$/ ? $1 : "-" }

@@ -1,0 +1,45 @@
+package holdfast.checks.updates;
+
+import holdfast.audit.check.Severity;
+import holdfast.audit.check.Verdict;
+import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.Sections;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * apt does not run at all, because it rejects one of its files.
+ *
+ * @param isConflict whether several entries give one repository different options
+ * @param error apt's own message, without credentials
+ */
+record RejectedSources(boolean isConflict, String error, List<String> files) {
+
+    static final Probe<Optional<RejectedSources>> PROBE = Apt.probe(output -> {
+        Optional<Sections.Section> rejected = Sections.parse(output.stdout()).section("rejected");
+        return Reading.known(
+                rejected.map(section -> parse(section.text().lines().toList())));
+    });
+
+    private static RejectedSources parse(List<String> lines) {
+        List<String> files =
+                lines.stream().skip(2).map(file -> Clean.line(file, 200)).toList();
+        return new RejectedSources(lines.getFirst().equals("conflict"), Clean.line(lines.get(1), 300), files);
+    }
+
+    Verdict.Fail failure() {
+        String places = files.isEmpty() ? "apt's sources" : Plural.list(files, 6);
+        String repair = isConflict
+                ? "keep only one entry for this repository, and remove the others from " + places
+                : "correct or remove the entry that apt names, in " + places;
+        return Verdict.fail("no update can be installed, because apt rejects %s: %s", places, error)
+                .comparedOn("sources-rejected", files)
+                .severity(Severity.HIGH)
+                .expected("sources that apt can read")
+                .actual(error)
+                .advice(repair, "then update the package lists: apt-get update");
+    }
+}
