@@ -136,8 +136,10 @@ public final class Expiry implements Check.OfNode<NodeCertificates> {
         Instant now = facts.now();
         List<CertificateFile> certificateFiles = new ArrayList<>();
         certificateFiles.add(CertificateFile.of("pve-ssl.pem", certificates.node(), renewedBelow(certificates), now));
+        // pveproxy ignores a custom certificate without its key, which certificate.served reports.
         certificates
                 .custom()
+                .filter(custom -> certificates.customKey())
                 .map(custom -> CertificateFile.of(
                         "pveproxy-ssl.pem",
                         custom,

@@ -111,7 +111,22 @@ public final class Served implements Check.OfNode<Served.Facts> {
                         : proxies)
                 .orElseGet(() -> api instanceof Verdict.Pass && unread.isPresent()
                         ? unknown("the certificates of reverse proxies could not be read: %s", unread.get())
-                        : api);
+                        : withUnusedRenewal(api, facts.files()));
+    }
+
+    /** Scripts that renew a certificate sometimes write it to pve-ssl.pem, over which a custom certificate takes precedence. */
+    private static Verdict withUnusedRenewal(Verdict result, Certificates files) {
+        Optional<Certificate> custom =
+                files.custom().filter(file -> files.customKey()).flatMap(Reading::toOptional);
+        boolean isUnused = custom.isPresent()
+                && files.authority().isKnown()
+                && files.node()
+                        .matches(node -> !isSelfIssued(files, node)
+                                && node.notAfter().isAfter(custom.get().notAfter()));
+        return isUnused && result instanceof Verdict.Pass pass
+                ? pass.noting(
+                        "pve-ssl.pem has a newer certificate from another CA, which is not served, because pveproxy-ssl.pem takes precedence; make the renewal install it with: pvenode cert set CERT.pem KEY.pem --force 1 --restart 1")
+                : result;
     }
 
     /** The fix reloads only pveproxy. */

@@ -10,6 +10,7 @@ import holdfast.remote.cached.ConfigChange;
 import holdfast.remote.cached.ConfigItem;
 import holdfast.remote.cached.ConfigSnapshot;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -227,6 +228,7 @@ final class ChangeTriage {
                 approved.items()
                         .containsKey(node.isEmpty() ? ConfigSnapshot.GUESTS : node + ":" + ConfigSnapshot.PACKAGES);
             case SSHD -> approved.items().containsKey(node + ":" + ConfigSnapshot.SSHD_READ);
+            case CERTIFICATE -> approved.items().containsKey(item.key());
         };
     }
 
@@ -234,11 +236,15 @@ final class ChangeTriage {
     ConfigNotes.Lacking lacking() {
         ConfigNotes.Lacking lacking = ConfigNotes.Lacking.NOTHING;
         for (String key : now.keySet()) {
-            if (ConfigItem.of(key) instanceof ConfigItem.Context item && !isInApprovedGroup(item)) {
-                if (item.group() == ConfigItem.Group.SYSTEM) {
-                    return ConfigNotes.Lacking.SYSTEM;
-                }
-                lacking = ConfigNotes.Lacking.SSHD;
+            ConfigItem item = ConfigItem.of(key);
+            boolean marksGroup = item instanceof ConfigItem.Context || item.group() == ConfigItem.Group.CERTIFICATE;
+            if (marksGroup && !isInApprovedGroup(item)) {
+                ConfigNotes.Lacking ofItem = switch (item.group()) {
+                    case BASIC, SYSTEM -> ConfigNotes.Lacking.SYSTEM;
+                    case SSHD -> ConfigNotes.Lacking.SSHD;
+                    case CERTIFICATE -> ConfigNotes.Lacking.CERTIFICATE;
+                };
+                lacking = Collections.max(List.of(lacking, ofItem));
             }
         }
         return lacking;

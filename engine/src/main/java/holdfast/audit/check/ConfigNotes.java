@@ -22,7 +22,8 @@ public record ConfigNotes(List<String> accepted, Lacking lacking, List<Change> o
     /** What is compared only after the next approval. Each includes the ones before it. */
     public enum Lacking {
         NOTHING("", ""),
-        SSHD("sshd", "sshd's configuration is"),
+        CERTIFICATE("certificate", "the use of a custom certificate is"),
+        SSHD("sshd", "sshd's configuration and the use of a custom certificate are"),
         SYSTEM("new-items", "logins, sshd, PAM, systemd, apt, realms, jobs and notification targets are");
 
         private final String stored;

@@ -59,6 +59,7 @@ public final class Configurations {
             case BASIC -> "";
             case SYSTEM -> "extended ";
             case SSHD -> "sshd ";
+            case CERTIFICATE -> "certificate ";
         };
     }
 

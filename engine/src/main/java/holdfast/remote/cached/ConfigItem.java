@@ -13,7 +13,9 @@ public sealed interface ConfigItem {
         /** Logins, and what runs as root. */
         SYSTEM,
         /** The configuration of sshd, and the {@link Context} items that were added with it. */
-        SSHD
+        SSHD,
+        /** Whether a node has a custom certificate. Every node has this one item. */
+        CERTIFICATE
     }
 
     /** A file of the cluster, or an entry of {@code user.cfg}. */

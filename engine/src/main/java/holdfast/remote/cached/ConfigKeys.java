@@ -72,6 +72,9 @@ final class ConfigKeys {
         if (BASIC.matcher(path).matches()) {
             return Group.BASIC;
         }
+        if (path.equals(ConfigSnapshot.CUSTOM_CERTIFICATE)) {
+            return Group.CERTIFICATE;
+        }
         return SSHD.matcher(path).matches() ? Group.SSHD : Group.SYSTEM;
     }
 }

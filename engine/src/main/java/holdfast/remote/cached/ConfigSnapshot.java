@@ -79,6 +79,9 @@ public record ConfigSnapshot(SortedMap<String, String> items, Set<String> unread
     /** The path of a node's item with the present VMIDs under which it has destroyed a guest, each with the time. */
     public static final String DESTROYED = "/var/log/pve/tasks/index";
 
+    /** The path of a node's item that says whether pveproxy uses a custom certificate. */
+    public static final String CUSTOM_CERTIFICATE = "/etc/pve/local/pveproxy-ssl.pem";
+
     /** The path of a node's item with the VMIDs of its templates. */
     public static final String TEMPLATES = "/etc/pve/local/templates";
 
