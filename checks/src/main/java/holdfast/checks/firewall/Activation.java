@@ -120,6 +120,12 @@ record Activation(Enabled.Facts facts, RequiredAccess callers) {
 
     /** The daemon also rejects the timestamp of a trial, but the fix replaces that. */
     private void refuseRejectedFiles() throws FirewallRefusal {
+        if (facts.rejection().isPresent() && !facts.usesNftables()) {
+            throw new FirewallRefusal(
+                    "pve-firewall cannot load its rules: " + facts.rejection().get(),
+                    "keep this session open, because the correction activates all pending edits",
+                    "correct the rule that the error describes, in /etc/pve/firewall or the node's host.fw, until this no longer prints 'pending changes': pve-firewall status");
+        }
         if (facts.rejection().isPresent() && facts.enable() <= 1) {
             throw new FirewallRefusal(
                     "proxmox-firewall rejects its configuration: "

@@ -69,7 +69,7 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
      * @param ipv6 the ip6tables rules; empty if the node has no reachable IPv6 address
      * @param hasProxmoxFirewall whether proxmox-firewall is installed: without it, pve-firewall ignores {@code nftables: 1}
      * @param nftables the table inet proxmox-firewall
-     * @param rejection the error of proxmox-firewall for the present files, which then do not describe the kernel
+     * @param rejection the error of the firewall's daemon for the present files, which then do not describe the kernel
      * @param ignored the lines that the parser of pve-firewall rejects
      * @param now the node's time, which determines when a trial ends
      * @param environment needed only for the fix, so the check can fail without it
@@ -364,6 +364,16 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
     }
 
     private static Optional<Verdict> rejected(Facts facts, List<String> evidence) {
+        if (!facts.usesNftables()) {
+            return facts.rejection()
+                    .map(error -> fail(
+                                    "pve-firewall cannot load its rules, so edits have no effect and a reboot removes all rules: %s",
+                                    error)
+                            .comparedOn("configuration-rejected")
+                            .expected("no error in journalctl -u pve-firewall")
+                            .actual(error)
+                            .evidence(evidence));
+        }
         return facts.rejection()
                 .map(error -> fail(
                                 "proxmox-firewall rejects its configuration, so %s: %s",

@@ -60,12 +60,21 @@ record NodeTraffic(
         Set<String> usual = new HashSet<>();
         Map<String, List<Loss>> services = new LinkedHashMap<>();
         SortedMap<Integer, List<Loss>> tcp = new TreeMap<>();
+        List<Protocol> protocols =
+                sections.required("protocols").lines().map(Protocol::parse).toList();
+        PossibleClients clients = PossibleClients.of(sections, filter, access.administrators());
+        ChangingRpcPorts rpc = new ChangingRpcPorts(
+                filter, clients.known(), protocols.stream().map(Protocol::port).toList());
         filter.allSockets().stream()
                 .filter(socket ->
                         socket.transport() == Transport.TCP || !RequiredPath.LEASES.containsKey(socket.port()))
                 .sorted(Comparator.comparing(ListeningSocket::transport).thenComparingInt(ListeningSocket::port))
                 .forEach(socket -> paths.toSocket(socket).forEach((port, losses) -> {
                     Listener listener = new Listener(socket.transport().word(), socket.port(), socket.program());
+                    if (rpc.includes(listener)) {
+                        rpc.add(listener, losses);
+                        return;
+                    }
                     boolean isOutward = Tunnels.isOutward(sections, listener);
                     String service = name(listener, sections)
                             + (isOutward ? ", whose tunnel connects outward and needs no open port" : "")
@@ -81,15 +90,14 @@ record NodeTraffic(
                                 .addAll(losses);
                     }
                 }));
-        List<Protocol> protocols =
-                sections.required("protocols").lines().map(Protocol::parse).toList();
+
         protocols.forEach(one -> findings.obstacles().withdraw(one.name(), one.port()));
         protocols.stream()
                 .filter(one -> !one.peer().equals("any") || protocols.stream().noneMatch(one::isDetailedBy))
                 .forEach(one -> protocol(one, members, services, tunnels));
         protocols.forEach(one -> ports.putIfAbsent(
                 one.service(), new Listener(one.name(), PrivateService.hasPorts(one.name()) ? one.port() : 0, "")));
-        PossibleClients clients = PossibleClients.of(sections, filter, access.administrators());
+
         services.forEach((service, losses) -> {
             if (usual.contains(service)) {
                 standard.add(service, losses);
@@ -118,6 +126,7 @@ record NodeTraffic(
                                         services.getOrDefault(service, List.of()))
                                         .stream())
                                 .toList()));
+        rpc.report(access.node(), findings);
         otherFirewall(sections);
         reach.blocking("out")
                 .forEach(rule ->

@@ -34,10 +34,6 @@ final class ServiceRules {
     private static final Map<Integer, String> ESSENTIAL_UDP =
             Map.of(DNS, "DNS", 67, "DHCP", 500, "IPsec", 1194, "OpenVPN", 4789, "VXLAN", 51820, "WireGuard");
 
-    /** The ports that the advice gives to the RPC services. */
-    private static final List<Map.Entry<String, Integer>> FIXED_PORTS =
-            List.of(Map.entry("lockd", 32_766), Map.entry("mountd", 20_048), Map.entry("statd", 32_765));
-
     private final RequiredAccess callers;
     private final ReachModel reach;
     private final List<Listener> listeners;
@@ -265,8 +261,8 @@ final class ServiceRules {
                 .flatMap(client -> client.network().stream())
                 .toList());
         List<Integer> ports = new ArrayList<>(List.of(PORTMAPPER));
-        StringBuilder settings = new StringBuilder();
-        for (Map.Entry<String, Integer> service : FIXED_PORTS) {
+        List<String> changing = new ArrayList<>();
+        for (Map.Entry<String, Integer> service : ChangingRpcPorts.FIXED) {
             boolean isKernel = service.getKey().equals("lockd");
             List<Integer> fixed = listeners.stream()
                     .filter(listener -> listener.program().equals(isKernel ? "" : "rpc." + service.getKey())
@@ -277,11 +273,7 @@ final class ServiceRules {
                     .toList();
             ports.addAll(fixed.isEmpty() ? List.of(service.getValue()) : fixed);
             if (fixed.isEmpty()) {
-                settings.append("[%s]\\nport=%d\\n%s"
-                        .formatted(
-                                service.getKey(),
-                                service.getValue(),
-                                isKernel ? "udp-port=" + service.getValue() + "\\n" : ""));
+                changing.add(service.getKey());
             }
         }
         for (int port : ports) {
@@ -289,10 +281,9 @@ final class ServiceRules {
                     .forEach(protocol ->
                             reason.approving(protocol, port, named.isEmpty() ? callers.neighbors() : named));
         }
-        if (!settings.isEmpty()) {
-            reason.advising(
-                    "give these services fixed ports on %s, which pauses NFS briefly: printf '\\n%s' >>/etc/nfs.conf && systemctl restart rpc-statd nfs-server"
-                            .formatted(node, settings));
+        if (!changing.isEmpty()) {
+            reason.advising("give these services fixed ports on %s, which pauses NFS briefly: %s"
+                    .formatted(node, ChangingRpcPorts.command(changing)));
         }
     }
 

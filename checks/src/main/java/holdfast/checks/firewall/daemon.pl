@@ -1,5 +1,5 @@
-# Observes proxmox-firewall, which loads its files every five seconds and reports errors only in the journal. The program
-# itself is never run: before version 1.1.0 it ignores its arguments and starts a second daemon. Requires sections.pl.
+# Observes the firewall's daemons, which report errors only in the journal. proxmox-firewall loads its files every five
+# seconds, and is never run: before version 1.1.0 it ignores its arguments and starts a second daemon. Requires sections.pl.
 sub uses_nftables {
     my @values = needed("/etc/pve/local/host.fw") =~ /^[ \t]*nftables:[ \t]*(\d+)/mgi;
     return @values && $values[-1] == 1 && -x "/usr/libexec/proxmox/proxmox-firewall";
@@ -48,4 +48,13 @@ sub rejection {
     return $at && $at > last_edit() + 1 ? $error : "" if $stopped;
     return "" if !$at && abs(time - last_edit()) > 6;
     return next_update($at // time - 60) // (defined handles() ? $error : "") // "";
+}
+# The error of iptables for the present rules of pve-firewall, or "". That daemon tries every ten seconds, and logs only the
+# last line of the error. After such a message, a test that loads nothing shows the rest.
+sub load_error {
+    my (undef, $program) = logged("pve-firewall", time - 25, qr/status update error: (ip6?tables)_restore_cmdlist/) or return "";
+    my $rules = 'package PVE::Firewall; PVE::Cluster::cfs_update(1); @r = compile(); '
+        . ($program eq "iptables" ? 'print scalar get_ruleset_cmdlist($r[0]{filter})' : 'print scalar get_ruleset_cmdlist($r[2]{filter}, "ip6tables")');
+    my ($text, $status) = output("sh", "-c", 'perl -mPVE::Firewall -e "$1" | "$0" --test --noflush', "$program-restore", $rules);
+    return $status && $text =~ /^(ip6?tables-restore\b.*)/m ? $1 : "";
 }

@@ -3,7 +3,8 @@
 mounted();
 contents("cluster.fw", "/etc/pve/firewall/cluster.fw");
 contents("host.fw", "/etc/pve/local/host.fw");
-if (uses_nftables() && (my $error = rejection())) { section("rejection", $error) }
+my $is_enabled = needed("/etc/pve/firewall/cluster.fw") =~ /^[ \t]*enable:[ \t]*1\b/mi;
+if (my $error = uses_nftables() ? rejection() : $is_enabled && load_error()) { section("rejection", $error) }
 ignored_lines();
 # Query nftables only if it is in use: listing a missing table would load its kernel module.
 if (needed("/etc/pve/local/host.fw") =~ /^[ \t]*nftables:[ \t]*1/mi && installed("nft")) { command_section("nft", "nft", "-t", "list", "table", "inet", "proxmox-firewall") }
