@@ -9,6 +9,7 @@ import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.Member;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
+import holdfast.base.text.Clean;
 import holdfast.checks.access.Access.Violation;
 import holdfast.model.access.Permissions.EffectivePermissions;
 import holdfast.model.access.Permissions.HeldRole;
@@ -22,9 +23,11 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * A token with privilege separation has only the privileges that its user also has. Entries beyond those have no
@@ -53,11 +56,40 @@ public final class IneffectiveTokens implements AccessCheck {
             withoutEffect(access, token).forEach(grant -> ineffective.add(violationOf(access, token, grant)));
         }
         if (ineffective.isEmpty()) {
-            return pass("no API token has an ACL entry that is ineffective because its user lacks the privileges")
-                    .examining(access.config().tokens().values());
+            Verdict.Pass pass =
+                    pass("no API token has an ACL entry that is ineffective because its user lacks the privileges")
+                            .examining(access.config().tokens().values());
+            return withoutPermissions(access).map(pass::noting).orElse(pass);
         }
         return failFor("token ACL entries that have no effect because the user lacks the privileges", ineffective)
                 .expected("the same permissions for a token and its user");
+    }
+
+    /** The web interface creates a token with privilege separation and without ACL entries. That is harmless, but useless. */
+    private static Optional<String> withoutPermissions(Access access) {
+        Set<Principal> granted =
+                access.config().grants().stream().map(Grant::subject).collect(Collectors.toSet());
+        List<Token> tokens = new ArrayList<>();
+        for (Token token : access.liveTokens()) {
+            boolean hasNone = token.separated()
+                    ? !granted.contains(Principal.token(token.id()))
+                    : !access.permissions().hasAnyPrivilege(Principal.user(token.user()));
+            if (hasNone) {
+                tokens.add(token);
+            }
+        }
+        if (tokens.isEmpty()) {
+            return Optional.empty();
+        }
+        Token first = tokens.getFirst();
+        String others = tokens.size() == 1 ? "has" : "and %d more have".formatted(tokens.size() - 1);
+        Principal subject = first.separated() ? Principal.token(first.id()) : Principal.user(first.user());
+        return Optional.of(
+                "the token %s %s no permissions, so requests are denied or return empty lists; grant a role: %s"
+                        .formatted(
+                                Clean.line(first.id(), 100),
+                                others,
+                                PveumAdvice.addAcl("PATH", subject, "ROLE", /* propagate= */ true)));
     }
 
     /**

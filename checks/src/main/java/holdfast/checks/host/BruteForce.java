@@ -185,7 +185,10 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts>, C
     /** Says what a pass does not show. */
     private Verdict withNotes(Facts facts, Policy policy, Verdict.Pass pass) {
         if (!isSetUp(facts)) {
-            return pass;
+            return facts.fail2ban()
+                    .filter(Fail2banState::hasFailed)
+                    .map(state -> pass.noting(state.failureNote()))
+                    .orElse(pass);
         }
         Fail2banState state = facts.fail2ban().orElseThrow();
         Set<String> unverified = new LinkedHashSet<>();

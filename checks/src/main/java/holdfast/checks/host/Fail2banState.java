@@ -1,6 +1,7 @@
 package holdfast.checks.host;
 
 import holdfast.base.text.Cidr;
+import holdfast.base.text.Clean;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyKeys;
 import holdfast.model.proxmox.UnitProperties;
@@ -33,6 +34,7 @@ import java.util.stream.Stream;
  * @param clusterNetworks the migration and replication networks; empty if datacenter.cfg could not be read
  * @param listed the exemptions in holdfast's present jail file
  * @param apiClients see {@link ApiProxies}; read only while the jails run
+ * @param startError why fail2ban rejects its configuration; may be empty
  */
 record Fail2banState(
         List<String> missing,
@@ -49,7 +51,8 @@ record Fail2banState(
         Optional<List<Cidr>> clusterNetworks,
         List<Cidr> listed,
         Bans bans,
-        List<String> apiClients) {
+        List<String> apiClients,
+        String startError) {
 
     /** A jail with the networks that it never bans. */
     record JailState(String name, List<Cidr> exempt) {
@@ -76,6 +79,21 @@ record Fail2banState(
 
     boolean isInstalled() {
         return !missing.contains(PACKAGE);
+    }
+
+    boolean hasFailed() {
+        return unit.active().equals("failed") && unit.unitFile().equals("enabled");
+    }
+
+    String failureNote() {
+        String failed = "fail2ban is enabled but has failed, so it bans no address";
+        if (startError.isEmpty()) {
+            return failed + "; to see why: journalctl -u fail2ban -n 20";
+        }
+        String repair = startError.contains("any log file")
+                ? "set 'backend = systemd' in that jail, or disable the jail"
+                : "correct that";
+        return "%s (%s); %s, and then start it: systemctl restart fail2ban".formatted(failed, startError, repair);
     }
 
     private static Probe<Optional<Fail2banState>> command(String required) {
@@ -151,7 +169,8 @@ record Fail2banState(
                         .map(section -> networks(section.text())),
                 networks(text(sections, "listed")),
                 Bans.parse(sections),
-                text(sections, "api-clients").lines().toList()));
+                text(sections, "api-clients").lines().toList(),
+                Clean.line(sections.text("start-error").orElse(""), 200)));
     }
 
     private static List<JailState> jails(Sections.Section section) {

@@ -81,7 +81,7 @@ public final class PackageIntegrity implements Check.OfNode<PackageIntegrity.Fac
     }
 
     /**
-     * An apt hook, cron job or service.
+     * An apt hook, cron job or systemd unit.
      *
      * @param files its own file, then the script that it runs, if any
      */
@@ -94,9 +94,12 @@ public final class PackageIntegrity implements Check.OfNode<PackageIntegrity.Fac
         /** Other files can hold unrelated jobs, or need further steps. */
         String removal() {
             String file = files.getFirst();
+            String unit = Shell.word(file.substring(file.lastIndexOf('/') + 1));
             if (file.endsWith(".service")) {
-                return "first disable the service: systemctl disable "
-                        + Shell.word(file.substring(file.lastIndexOf('/') + 1));
+                return "first disable the service: systemctl disable " + unit;
+            }
+            if (file.endsWith(".path") || file.endsWith(".timer")) {
+                return "first stop and disable the unit that starts the patch: systemctl disable --now " + unit;
             }
             return "first remove the %s that modifies the file from %s"
                     .formatted(file.startsWith("/etc/apt/") ? "apt hook" : "job", file);

@@ -24,6 +24,10 @@ section("configured", join("", map {
     my ($exempt) = $dump =~ /^\['set', '\Q$_\E', 'addignoreip'(.*)/m;
     "$_\t@{[($exempt // '') =~ /'([^']+)'/g]}\n"
 } sort $dump =~ /^\['add', '([^'\s]+)'/mg), $invalid);
+# Only the test looks for the jails' log files. The rest of an error can quote a setting.
+my $test = $installed && $unit =~ /^ActiveState=failed$/m ? (output("fail2ban-client", "-t"))[0] : "";
+my ($start_error) = $test =~ /Failed during configuration: (.*?(?:\[line +\d+\]|(?=\W*Raw value)|$))/m;
+section("start-error", $start_error) if $start_error;
 
 my @settings = action_settings(@own_jails);
 section("action-settings", join "\n", @settings);

@@ -50,9 +50,18 @@ sub patchers {
     for my $job (@jobs) {
         my $text = commands_in($job);
         my ($script) = grep { !/\.js\z/ && commands_in($_) =~ /$wanted/ } $text =~ m{(/[\w./-]+)}ag;
-        push @rows, join "\t", $job, $script // () if defined $script || $text =~ /$wanted/;
+        next if !defined $script && $text !~ /$wanted/;
+        push @rows, map { join "\t", $_, $script // () } triggers_of($job), $job;
     }
     return @rows;
+}
+
+# Returns the path units and timers that start a service, even if it is disabled.
+sub triggers_of {
+    my ($job) = @_;
+    my ($name) = $job =~ m{([^/]+)\.service\z} or return;
+    my @triggers = grep { /\.(?:path|timer)\z/ && !-l } files_in("/etc/systemd/system");
+    return grep { commands_in($_) =~ /^\s*Unit\s*=\s*(\S+)/m ? $1 eq "$name.service" : m{/\Q$name\E\.\w+\z} } @triggers;
 }
 
 sub files_in {

@@ -130,6 +130,9 @@ public final class ChronyFix {
                         "correct time.servers in the policy");
             }
         }
+        if (facts.state().chrony().isOffline()) {
+            return TimeObstacles.OFFLINE;
+        }
         ChronyFix fix = new ChronyFix(facts, policy.get(PolicyKeys.TIME_SERVERS));
         return fix.servers.isEmpty() && !fix.isSynchronized() ? keepingServers(facts) : fix.remedy();
     }

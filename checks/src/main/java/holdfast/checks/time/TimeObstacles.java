@@ -39,6 +39,16 @@ record TimeObstacles(Remedy.Steps fix, boolean isRunning, boolean ignoresServers
                     "restart chrony without stepping the clock", "systemctl restart chrony" + WITHOUT_STEP)
             .loading(Service.CHRONY.restart());
 
+    /** NTP itself allows a distance of at most 16 seconds (RFC 5905). */
+    private static final Advice ACCEPT_DISTANCE = Advice.onNode(
+                    "accept such a server, whose time can be wrong by seconds",
+                    "echo 'maxdistance 16' >> /etc/chrony/chrony.conf && systemctl restart chrony" + WITHOUT_STEP)
+            .loading(Service.CHRONY.restart());
+
+    static final Remedy OFFLINE = Remedy.refused(
+            "chrony's time sources are marked offline, as after a restart of the network, so it does not poll them",
+            "poll them again: chronyc online");
+
     static final String INCLUDE_SOURCES =
             "add the line 'sourcedir %s' to /etc/chrony/chrony.conf".formatted(TimeState.SOURCES);
 
@@ -80,7 +90,8 @@ record TimeObstacles(Remedy.Steps fix, boolean isRunning, boolean ignoresServers
                 afterEdit("provide the sources that this setting needs, or remove it from its file in /etc/chrony");
             case "rejected" ->
                 List.of(
-                        "use only servers that agree on the time, with a root distance below chrony's maxdistance (3 s by default)");
+                        "use only servers that agree on the time, with a root distance below chrony's maxdistance (3 s by default)",
+                        Advice.or(ACCEPT_DISTANCE));
             case "disagreement" ->
                 List.of("find out which servers are wrong, and list only correct ones in time.servers");
             case "offset" -> slewManually;
@@ -121,11 +132,18 @@ record TimeObstacles(Remedy.Steps fix, boolean isRunning, boolean ignoresServers
                     "make sure that it is reachable on TCP port 4460 and UDP port 123: chronyc -N authdata",
                     RESTART);
         }
+        if (!chrony.distant().isEmpty()) {
+            return Remedy.refused(
+                    "chrony rejects %s, whose root distance exceeds its maxdistance, as is common for a Windows server"
+                            .formatted(Clean.line(Plural.list(chrony.distant(), 4), 300)),
+                    LIST_SERVERS,
+                    Advice.or(ACCEPT_DISTANCE));
+        }
         if (polled.stream().anyMatch(PolledSource::responds)) {
             return Remedy.refused(
                     "a time source responds, but chrony does not use it, and the policy lists no others",
-                    "show the reason: chronyc -n selectdata -a -v",
-                    Advice.or(LIST_SERVERS));
+                    LIST_SERVERS,
+                    Advice.or("show the reason, and correct that source: chronyc -n selectdata -a -v"));
         }
         return Remedy.refused(
                 "none of chrony's time sources responds, and the policy lists no others",

@@ -62,13 +62,17 @@ record TimeState(
      *     rejects the configuration
      * @param configured the sources in that configuration, which omits the source directories
      * @param polled the sources of the running daemon, which omits names that have not resolved
+     * @param isOffline whether all sources are marked offline, so that chrony does not poll them
+     * @param distant the sources that chrony rejects because their root distance exceeds its maxdistance
      */
     record Chrony(
             boolean installed,
             Map<String, String> packages,
             Reading<Boolean> readsSources,
             List<ConfiguredSource> configured,
-            List<PolledSource> polled) {
+            List<PolledSource> polled,
+            boolean isOffline,
+            List<String> distant) {
         Chrony {
             packages = Map.copyOf(packages);
             configured = List.copyOf(configured);
@@ -195,7 +199,15 @@ record TimeState(
                                 .filter(words -> words.get(0).equalsIgnoreCase("sourcedir"))
                                 .anyMatch(words -> words.contains(SOURCES) || words.contains(SOURCES + "/"))),
                 configuredSources(sections.text("chrony-config").orElse("")),
-                polledSources(sections.text("chrony-sources").orElse("")));
+                polledSources(sections.text("chrony-sources").orElse("")),
+                // The first two fields count the online and the offline sources.
+                sections.text("chrony-activity").orElse("").matches("0,[1-9]\\d*,.*"),
+                sections.text("chrony-selection")
+                        .orElse("")
+                        .lines()
+                        .filter(line -> line.startsWith("d,"))
+                        .map(line -> line.split(",", -1)[1])
+                        .toList());
     }
 
     private static List<ConfiguredSource> configuredSources(String configuration) {

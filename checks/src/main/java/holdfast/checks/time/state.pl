@@ -25,8 +25,16 @@ my $former = eval { join "", map { former_servers($_) } sort keys %installed };
 section("former-servers", $former // $@, defined $former ? 0 : 1) if $former // 1;
 section("now", time);
 if ($runs{chrony}) {
-    command_section("chrony-tracking", "chronyc", "-c", "-n", "tracking");
-    command_section("chrony-sources", "chronyc", "-c", "-n", "sources");
+    my @tracking = output("chronyc", "-c", "-n", "tracking");
+    my @sources = output("chronyc", "-c", "-n", "sources");
+    section("chrony-tracking", @tracking);
+    section("chrony-sources", @sources);
+    # Only a chrony without a current source is queried for the reason.
+    my ($updated) = $tracking[0] =~ /^(?:[^,]*,){3}(\d+)/;
+    if (defined $updated && ($sources[0] !~ /^.,\*,/m || time - $updated > 3600)) {
+        command_section("chrony-activity", "chronyc", "-c", "activity");
+        command_section("chrony-selection", "chronyc", "-c", "-n", "selectdata", "-a");
+    }
 }
 if ($runs{"systemd-timesyncd"}) {
     command_section("timedatectl", "timedatectl", "show", "-p", "NTPSynchronized");

@@ -14,6 +14,7 @@ import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Resolution;
 import holdfast.audit.result.Run;
 import holdfast.audit.result.WaiverReview;
+import holdfast.base.text.AdviceLayout;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.cli.console.StepPrinter;
@@ -477,28 +478,43 @@ final class Overview {
         lines = Stream.of(uncounted(run), notesOfPasses(run), lines.stream())
                 .flatMap(part -> part)
                 .toList();
-        lines.forEach(
-                line -> Text.wrap("  " + symbols.of(Finding.Status.SKIP) + " ", Clean.line(line), terminal.columns())
-                        .forEach(out::println));
+        lines.forEach(this::printNote);
         if (!lines.isEmpty()) {
             out.println();
         }
     }
 
+    /** A command at the end of a long note gets a line of its own, so that it can be pasted. */
+    private void printNote(String note) {
+        String prefix = "  " + symbols.of(Finding.Status.SKIP) + " ";
+        String text = Clean.line(note);
+        List<String> wrapped = Text.wrap(prefix, text, terminal.columns());
+        AdviceLayout layout = AdviceLayout.of(text);
+        if (layout.instruction().isEmpty() || wrapped.getLast().contains(layout.command())) {
+            wrapped.forEach(out::println);
+            return;
+        }
+        Text.wrap(prefix, layout.instruction() + ":", terminal.columns()).forEach(out::println);
+        out.println("    " + layout.command());
+    }
+
     private static Stream<String> notesOfPasses(Run run) {
         String key = Verdict.Pass.NOTE + " ";
+        Map<String, List<Finding>> findingsByPlace = new LinkedHashMap<>();
+        run.nodes().forEach(node -> findingsByPlace.put(node.name(), node.findings()));
+        run.clusters().forEach(cluster -> findingsByPlace.put("cluster " + cluster.name(), cluster.findings()));
         Map<List<String>, List<String>> nodesByNote = new LinkedHashMap<>();
-        for (NodeResult node : run.nodes()) {
-            for (Finding finding : node.findings()) {
+        findingsByPlace.forEach((place, findings) -> {
+            for (Finding finding : findings) {
                 finding.basis().details().stream()
                         .filter(detail -> detail.startsWith(key))
                         .forEach(note -> nodesByNote
                                 .computeIfAbsent(
                                         List.of(finding.check(), note.substring(key.length())),
                                         first -> new ArrayList<>())
-                                .add(node.name()));
+                                .add(place));
             }
-        }
+        });
         return nodesByNote.entrySet().stream()
                 .limit(MAX_UNKNOWN_CAUSES)
                 .map(note -> "%s on %s: %s"
