@@ -8,6 +8,7 @@ import holdfast.model.policy.Policies;
 import holdfast.model.policy.PolicyKey;
 import holdfast.model.policy.PolicyKeys;
 import holdfast.model.policy.PolicyOverride;
+import holdfast.model.policy.PolicyText;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -16,7 +17,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Describes the policy of a host, with the place that sets each key. */
@@ -47,9 +47,18 @@ final class EffectivePolicy {
 
     List<String> describe(Host host) {
         List<String> values = Policies.canonical(host.policy());
-        return IntStream.range(0, values.size())
-                .mapToObj(i -> Clean.line(line(host, PolicyKeys.all().get(i), values.get(i)), 100_000))
-                .toList();
+        List<String> lines = new ArrayList<>();
+        for (int i = 0; i < values.size(); i++) {
+            PolicyKey<?> key = PolicyKeys.all().get(i);
+            List<String> block = isEncrypted(places(host, key)) ? List.of() : PolicyText.block(key, host.policy());
+            lines.add(Clean.line(line(host, key, block.isEmpty() ? values.get(i) : key.path() + ":"), 100_000));
+            block.forEach(row -> lines.add("  " + row));
+        }
+        return lines;
+    }
+
+    private boolean isEncrypted(List<SourceLocation> places) {
+        return places.stream().anyMatch(place -> encryptedFiles.contains(place.file()));
     }
 
     boolean hasPolicy(Host host) {
@@ -96,9 +105,7 @@ final class EffectivePolicy {
         };
         return "%s  # %s%s"
                 .formatted(
-                        places.stream().anyMatch(place -> encryptedFiles.contains(place.file()))
-                                ? key.path() + ": (encrypted)"
-                                : value,
+                        isEncrypted(places) ? key.path() + ": (encrypted)" : value,
                         places.getLast(),
                         lower.isEmpty() ? "" : effect + String.join(", ", lower));
     }

@@ -65,7 +65,7 @@ abstract class ReadCommand implements Callable<Integer> {
             },
             footer = {
                 "",
-                "Prints a list with one item on each line, in the form that 'policy add' and 'policy remove' take.",
+                "Prints a list with one item on each line, in the form that 'policy add' and 'policy remove' take. In a terminal, maps are printed as block YAML instead.",
                 "",
                 "Examples:",
                 "  holdfast policy get logging.days",
@@ -96,6 +96,14 @@ abstract class ReadCommand implements Callable<Integer> {
                 throw new UsageError(
                         "the hosts have different values for %s: %s; choose one with --host NAME, --group or --cluster"
                                 .formatted(key, Clean.line(String.join("; ", values), 1000)));
+            }
+            // Scripts pass each line to 'policy add' or 'policy remove'.
+            boolean isForReader = terminal.outIsTerminal() && key.equals(definition.path()) && !hosts.isEmpty();
+            List<String> block =
+                    isForReader ? PolicyText.block(definition, hosts.getFirst().policy()) : List.of();
+            if (!block.isEmpty()) {
+                block.forEach(terminal.out()::println);
+                return;
             }
             hostsByValue
                     .keySet()

@@ -249,6 +249,10 @@ record ProjectInstall(Environment environment, ScheduleOptions options, Options 
         PrintStream out = environment.terminal().out();
         List<String> sources = scan.inventory().options.sources;
         Optional<String> before = baseline.last(sources).map(Run::id);
+        // The timer's arguments name the project's files, so the scan would not know that it is in a project.
+        if (Settings.ofProcess().get(SettingKey.POLICY).isPresent()) {
+            scan.inventory().enterProject();
+        }
         scan.run();
         out.println();
         Optional<Run> run = baseline.last(sources)

@@ -22,7 +22,22 @@ public final class YamlWriter {
 
     private final StringBuilder out = new StringBuilder();
 
-    private YamlWriter() {}
+    private final boolean writesFlatMapsOnOneLine;
+
+    private YamlWriter(boolean writesFlatMapsOnOneLine) {
+        this.writesFlatMapsOnOneLine = writesFlatMapsOnOneLine;
+    }
+
+    /** Returns a map or a list in block style, with each key of a map on its own line. */
+    public static String block(Object value) {
+        YamlWriter writer = new YamlWriter(/* writesFlatMapsOnOneLine= */ false);
+        switch (value) {
+            case Map<?, ?> map -> writer.entries(map, "");
+            case List<?> list -> list.forEach(item -> writer.item(item, ""));
+            default -> throw new IllegalArgumentException("cannot write as a YAML block: " + value.getClass());
+        }
+        return writer.out.toString();
+    }
 
     /**
      * Returns the document with a trailing newline.
@@ -30,7 +45,7 @@ public final class YamlWriter {
      * @throws IllegalArgumentException for an unsupported type or a key longer than 100 characters
      */
     public static String write(Map<String, ?> document) {
-        YamlWriter writer = new YamlWriter();
+        YamlWriter writer = new YamlWriter(/* writesFlatMapsOnOneLine= */ true);
         if (document.isEmpty()) {
             return "{}\n";
         }
@@ -74,9 +89,11 @@ public final class YamlWriter {
         }
     }
 
-    private static boolean isFlat(Map<?, ?> map) {
-        return map.values().stream()
-                .allMatch(value -> !(value instanceof Map) && (!(value instanceof List<?> list) || isFlat(list)));
+    private boolean isFlat(Map<?, ?> map) {
+        return writesFlatMapsOnOneLine
+                && map.values().stream()
+                        .allMatch(
+                                value -> !(value instanceof Map) && (!(value instanceof List<?> list) || isFlat(list)));
     }
 
     private static boolean isFlat(List<?> list) {

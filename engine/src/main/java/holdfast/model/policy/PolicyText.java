@@ -74,6 +74,14 @@ public final class PolicyText {
         return items.stream().map(PolicyText::line).toList();
     }
 
+    /** Returns a map, or a list of maps, as lines of block YAML. Returns no lines for any other value. */
+    public static List<String> block(PolicyKey<?> definition, Policy policy) {
+        Object value = value(definition.path(), definition.plain(policy));
+        boolean hasMaps = value instanceof Map<?, ?>
+                || (value instanceof List<?> list && list.stream().anyMatch(Map.class::isInstance));
+        return hasMaps ? YamlWriter.block(value).lines().toList() : List.of();
+    }
+
     /** Returns a value as {@code holdfast policy} takes it. */
     static String line(Object value) {
         return value instanceof Map<?, ?> ? YamlWriter.line(plain(value)) : value.toString();
