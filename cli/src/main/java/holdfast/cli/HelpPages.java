@@ -1,5 +1,6 @@
 package holdfast.cli;
 
+import holdfast.base.text.Manual;
 import holdfast.base.text.Plural;
 import holdfast.cli.console.Text;
 import java.lang.reflect.Member;
@@ -238,7 +239,7 @@ final class HelpPages {
 
     private static String footer(Help help) {
         List<String> lines = Arrays.stream(help.commandSpec().usageMessage().footer())
-                .map(line -> line.replace("%%", "%"))
+                .map(line -> Manual.withPaths(line.replace("%%", "%")))
                 .toList();
         int width = help.commandSpec().usageMessage().width();
         int commands =

@@ -90,7 +90,7 @@ import picocli.CommandLine.Spec;
             "  holdfast fix    # show a plan, confirm, apply",
             "  holdfast schedule install    # scan every night",
             "",
-            "Tutorial: docs/guides/tutorial.md. The docs directory is in the source tree, or under share/doc/holdfast once installed."
+            "Tutorial: docs/guides/tutorial.md"
         })
 public final class Main implements Runnable {
 

@@ -12,6 +12,7 @@ import holdfast.audit.check.Faults;
 import holdfast.audit.check.Member;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
+import holdfast.base.text.Manual;
 import holdfast.base.text.Plural;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyKeys;
@@ -131,6 +132,13 @@ public final class CorosyncQuorum implements Check.OfCluster<MemberState> {
             return Optional.empty();
         }
         String names = String.join(", ", stopped);
+        List<String> advice = new ArrayList<>(List.of(
+                "on %s: systemctl start corosync".formatted(names),
+                "if corosync does not start or stops again, check its log: journalctl -u corosync"));
+        if (cluster.responding().isEmpty()) {
+            advice.add("if the node no longer belongs to a cluster, follow 'A node has left its cluster' in "
+                    + Manual.page("guides/recover.md"));
+        }
         return Optional.of(FaultId.addTo(
                         fail("corosync is stopped on %s, where quorum is lost and /etc/pve is read-only", names),
                         MemberProbes.ids(cluster))
@@ -139,9 +147,7 @@ public final class CorosyncQuorum implements Check.OfCluster<MemberState> {
                 .actual("corosync is stopped on " + names)
                 .evidence(evidence)
                 .remedy(MemberProbes.refused(
-                        "corosync must be running on %s".formatted(names),
-                        "on %s: systemctl start corosync".formatted(names),
-                        "if corosync stops again, check its log: journalctl -u corosync")));
+                        "corosync must be running on %s".formatted(names), advice.toArray(CharSequence[]::new))));
     }
 
     /** corosync becomes quorate a few seconds before pmxcfs does. Until then, /etc/pve is read-only. */

@@ -40,7 +40,7 @@ import picocli.CommandLine.Parameters;
         description = "Write a commented example of a check file.",
         footer = {
             "",
-            "Never overwrites a file. See docs/reference/check-files.md for the format.",
+            "Never overwrites a file. See docs/reference/check-files.md for the format, and docs/reference/facts.md for the kinds of facts.",
             "",
             "Examples:",
             "  holdfast checks new site.crontab",

@@ -1,6 +1,7 @@
 package holdfast.cli.init;
 
 import holdfast.base.text.Cidr;
+import holdfast.base.text.Manual;
 import holdfast.cli.console.Prompts;
 import holdfast.cli.console.UsageError;
 import holdfast.model.policy.PolicyKeys;
@@ -141,7 +142,7 @@ record NetworkQuestion(
         } else {
             return;
         }
-        println("Prefer the network of your LAN or VPN; see docs/guides/one-server.md.");
+        println("Prefer the network of your LAN or VPN; see " + Manual.page("guides/one-server.md") + ".");
     }
 
     private void say(String sentence) {

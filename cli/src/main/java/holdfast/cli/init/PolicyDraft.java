@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 final class PolicyDraft {
 
     static final String HEADER =
-            "# Policy for this fleet. List only what differs from the profile; see docs/reference/policy.md for all keys.\n";
+            "# Policy for this fleet. List only what differs from the profile; to see all keys: holdfast policy list\n";
 
     static final String FOOTER = """
 

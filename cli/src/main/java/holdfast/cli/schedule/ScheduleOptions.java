@@ -1,5 +1,6 @@
 package holdfast.cli.schedule;
 
+import holdfast.base.text.Manual;
 import holdfast.base.text.Reasons;
 import holdfast.base.text.UnitArgument;
 import holdfast.base.text.UserName;
@@ -469,8 +470,8 @@ final class ScheduleOptions {
                 && scan.has("approved")
                 && !scan.has("--store")) {
             notes.add(
-                    "the service compares each scan with the approved run in its own history (%s), and only the service's user can approve runs there; use a dedicated --user, or share a history with --store (see docs/reference/schedule.md)"
-                            .formatted(Schedule.OWN_STATE));
+                    "the service compares each scan with the approved run in its own history (%s), and only the service's user can approve runs there; use a dedicated --user, or share a history with --store (see %s)"
+                            .formatted(Schedule.OWN_STATE, Manual.page("reference/schedule.md")));
         }
         return notes;
     }

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=.check.schema.json
-# The format is described in docs/reference/check-files.md, and the kinds of facts in docs/reference/facts.md.
+# To find the description of this format in the manual: holdfast checks new --help
 
 id: site.example
 title: Only root can read /etc/crontab            # the wanted state

@@ -1,6 +1,7 @@
 package holdfast.model.proxmox;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.Manual;
 import holdfast.remote.probe.Sections;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,7 +77,8 @@ public record PmxcfsDiagnosis(String unit, String error, String ha, List<String>
         }
         steps.add("restart the service on this node; running guests are not affected: " + RESTART);
         if (error.contains("memdb_open failed") && !obstacles.contains("full")) {
-            steps.add("if the restart fails with the same error, the database is damaged: see docs/guides/recover.md");
+            steps.add("if the restart fails with the same error, the database is damaged: see "
+                    + Manual.page("guides/recover.md"));
         }
         List<String> dependent =
                 DEPENDENT.stream().filter(failedUnits::contains).toList();

@@ -1,5 +1,6 @@
 package holdfast.model.proxmox;
 
+import holdfast.base.text.Manual;
 import holdfast.base.text.Plural;
 import holdfast.model.proxmox.CertificateKeys.State;
 import holdfast.model.proxmox.Certificates.Certificate;
@@ -45,8 +46,8 @@ public final class Reissue {
             "the key of the cluster CA",
             "");
 
-    private static final String REPLACE_AUTHORITY =
-            "without a backup, replace the CA as docs/reference/checks/certificate.expiry.md describes";
+    private static final String REPLACE_AUTHORITY = "without a backup, replace the CA as "
+            + Manual.page("reference/checks/certificate.expiry.md") + " describes";
 
     private static final Advice REVERT = Advice.onNode(
                     "or, unless the policy sets certificates.require_trusted, revert to the certificate from the cluster CA",

@@ -1,6 +1,7 @@
 package holdfast.operation.fix;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.Manual;
 import holdfast.model.proxmox.NodeFacts;
 import holdfast.operation.journal.Entry;
 import holdfast.remote.node.NodeException;
@@ -89,6 +90,7 @@ record ReleaseChange(String node, String former, String present) {
         }
         return new PlanException(
                 String.join("; ", reasons),
-                "do not restore any of these files; to remove holdfast's changes from the present release, follow docs/guides/remove.md");
+                "do not restore any of these files; to remove holdfast's changes from the present release, follow "
+                        + Manual.page("guides/remove.md"));
     }
 }

@@ -1,6 +1,7 @@
 package holdfast.operation.token;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.Manual;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
 import holdfast.model.access.AccessFiles;
@@ -41,7 +42,7 @@ public final class Diagnosis {
     /** With a larger offset, a valid ticket or certificate can appear invalid. */
     private static final double MAX_CLOCK_OFFSET_MILLIS = 60_000;
 
-    static final String SEE_STRICT_CLIENTS = "; see docs/guides/access-and-tokens.md";
+    static final String SEE_STRICT_CLIENTS = "; see " + Manual.page("guides/access-and-tokens.md");
 
     /** The result of one step. */
     public enum State {

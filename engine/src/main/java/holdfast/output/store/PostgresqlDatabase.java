@@ -1,5 +1,6 @@
 package holdfast.output.store;
 
+import holdfast.base.text.Manual;
 import java.sql.Connection;
 import java.sql.Driver;
 import java.sql.PreparedStatement;
@@ -139,13 +140,13 @@ record PostgresqlDatabase(String url) implements Database {
             advice =
                     "the server rejected the login: set the user in the URL (?user=NAME) and add the password to ~/.pgpass or $PGPASSFILE as host:port:database:user:password";
         } else if (state.equals("3D000")) {
-            advice = "create the database first with createdb (see docs/reference/history.md)";
+            advice = "create the database first with createdb (see " + Manual.page("reference/history.md") + ")";
         } else if (state.equals("42501")) {
-            advice =
-                    "the user lacks the required privileges: make it the owner of the database (see docs/reference/history.md)";
+            advice = "the user lacks the required privileges: make it the owner of the database (see "
+                    + Manual.page("reference/history.md") + ")";
         } else if (Sql.reason(problem).contains("SSL root certificate")) {
-            advice =
-                    "specify the CA of the server's certificate in the URL with &sslrootcert=FILE (see docs/reference/history.md)";
+            advice = "specify the CA of the server's certificate in the URL with &sslrootcert=FILE (see "
+                    + Manual.page("reference/history.md") + ")";
         } else if (state.startsWith("08")) {
             advice = "check the host and port in the URL, and that the server is running";
         } else if (state.startsWith("53")) {

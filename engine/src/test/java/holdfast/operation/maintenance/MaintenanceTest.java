@@ -319,7 +319,8 @@ class MaintenanceTest extends SimulatedRuns {
                         node.findings.add(SimulatedFleet.finding(Gate.MEMBER_LOGIN, true, true, "dropped", faults)));
         assertThat(plan(EVERYTHING)).allMatch(node -> node.refusals().isEmpty());
         fleet.addGuest("vm:101", "a1", false);
-        assertThat(plan(EVERYTHING).getFirst().refusals()).containsExactly("the plan moves vm:101, but cluster.member-login fails: dropped");
+        assertThat(plan(EVERYTHING).getFirst().refusals())
+                .containsExactly("the plan moves vm:101, but cluster.member-login fails: dropped");
     }
 
     @Test
