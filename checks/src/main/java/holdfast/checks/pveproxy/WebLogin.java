@@ -4,7 +4,6 @@ import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
-import holdfast.checks.time.Synchronized;
 import holdfast.model.proxmox.ApiEndpoint;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
@@ -43,19 +42,19 @@ record WebLogin(
     private static final Pattern AHEAD = Pattern.compile("ahead (\\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d)");
 
     static Probe<WebLogin> probe(int port) {
-        Probe<Sections> login = Probe.command(
+        return Probe.command(
                 "proxmox.web-login",
                 Sections.SHELL + ApiEndpoint.address(port) + ScriptFile.beside(WebLogin.class, "web-login.sh"),
                 Duration.ofSeconds(20),
-                output -> Sections.parse(output.stdout()));
-        return Probe.both(
-                login,
-                Probe.attempt(Synchronized.HAS_SOURCE),
-                (sections, clock) -> new WebLogin(
-                        sections.text("page").then(WebLogin::pageFault),
-                        sections.text("ticket-key").then(WebLogin::futureKeyDate),
-                        clock.orElse(false),
-                        Clean.line(sections.text("last-error").orElse(""), 300)));
+                output -> parse(Sections.parse(output.stdout())));
+    }
+
+    private static WebLogin parse(Sections sections) {
+        return new WebLogin(
+                sections.text("page").then(WebLogin::pageFault),
+                sections.text("ticket-key").then(WebLogin::futureKeyDate),
+                sections.text("synchronized").isKnown(),
+                Clean.line(sections.text("last-error").orElse(""), 300));
     }
 
     private static Reading<Optional<String>> pageFault(String response) {

@@ -19,6 +19,14 @@ ticket_key() {
         echo missing
     fi
 }
+# Whether the clock is within a minute of a real time source.
+is_synchronized() {
+    if command -v chronyc >/dev/null; then
+        chronyc waitsync 1 60 >/dev/null
+    else
+        [ "$(timedatectl show -p NTPSynchronized --value)" = yes ]
+    fi
+}
 # Other messages can name users and clients.
 last_error() {
     journalctl -q -b -t pveproxy -n 30 -o cat | grep -E '^(unable|failed) to | at /usr/share/perl5/.* line ' |
@@ -29,4 +37,6 @@ response='no response'
 [ -z "$listeners" ] || response=$(page)
 section page printf '%s' "$response"
 [ "$response" != 'no response' ] || section last-error last_error
-section ticket-key ticket_key
+key=$(ticket_key 2>&1)
+section ticket-key printf '%s' "$key"
+case $key in ahead*) section synchronized is_synchronized ;; esac

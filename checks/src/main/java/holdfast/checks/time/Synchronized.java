@@ -38,11 +38,6 @@ import java.util.Optional;
         })
 public final class Synchronized implements Check.WithFiles<Synchronized.Facts> {
 
-    /** Whether a time daemon keeps the clock within a minute of a real source. */
-    public static final Probe<Boolean> HAS_SOURCE = TimeState.PROBE.map(state -> state.statuses().values().stream()
-            .anyMatch(status -> status.matches(
-                    known -> known.isSynchronized() && known.offsetMillis().orElse(0) < 60_000)));
-
     /**
      * The state of the time daemons.
      *
