@@ -8,6 +8,8 @@ import java.util.List;
 /** New connections to the nodes with {@code ssh} and {@code curl}. They show what an operator would get. */
 public final class Client {
 
+    private static final String API = "/api2/json";
+
     private final TestCluster cluster;
     private final Workspace workspace;
     private final Path sshConfig;
@@ -67,17 +69,22 @@ public final class Client {
 
     /** Whether the API responds, with a certificate for the node's name from the cluster's CA. */
     public boolean reachesApi(Node node) {
-        return request(node, "/access/domains", "") == 200;
+        return request(node, API + "/access/domains", "") == 200;
+    }
+
+    /** The HTTP status of the web interface's login page. */
+    public int statusOfPage(Node node) {
+        return request(node, "/", "");
     }
 
     /** The HTTP status of a request with a token. */
     public int statusWithToken(Node node, String token, String secret) {
-        return request(node, "/version", "header = \"Authorization: PVEAPIToken=%s=%s\"\n".formatted(token, secret));
+        return request(node, API + "/version", "header = \"Authorization: PVEAPIToken=%s=%s\"\n".formatted(token, secret));
     }
 
     /** The HTTP status of a login with a password. */
     public int statusOfLogin(Node node, String user, String password) {
-        return request(node, "/access/ticket", """
+        return request(node, API + "/access/ticket", """
                 data-urlencode = "username=%s"
                 data-urlencode = "password=%s"
                 """.formatted(user, password));
@@ -90,7 +97,7 @@ public final class Client {
         words.addAll(List.of("--noproxy", "*", "--max-time", "60", "--cacert", authority.toString()));
         words.addAll(List.of("--resolve", node.name() + ":8006:" + address));
         words.addAll(List.of("--output", "/dev/null", "--write-out", "%{http_code}"));
-        words.add("https://" + node.name() + ":8006/api2/json" + path);
+        words.add("https://" + node.name() + ":8006" + path);
         return Integer.parseInt(
                 workspace.run(new ProcessBuilder(words), secretOptions).out());
     }

@@ -86,7 +86,10 @@ public final class AdminNetworks implements Check.OfNode<AdminNetworks.Facts> {
         Enabled.Facts firewall = facts.firewall();
         if (firewall.rejection().isPresent()) {
             return unknown(
-                    "proxmox-firewall rejects its configuration: %s",
+                    "%s: %s",
+                    firewall.usesNftables()
+                            ? "proxmox-firewall rejects its configuration"
+                            : "pve-firewall cannot load its rules",
                     firewall.rejection().get());
         }
         Reading<Verdict> verdict = facts.filter()

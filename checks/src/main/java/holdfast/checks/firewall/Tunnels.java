@@ -173,7 +173,7 @@ record Tunnels(RequiredAccess access, ReachModel after, Routes routes, FirewallO
         FirewallObstacles.Reason reason = obstacles
                 .add(
                         user.isPresent() ? Harm.LOCKOUT : Harm.SERVICE,
-                        "%s, and the firewall would block its peers whenever it is idle: it has neither a ListenPort nor a keepalive below 120 seconds for every peer"
+                        "%s, and the firewall would block its peers whenever it is idle: it has neither a ListenPort nor a keepalive below 30 seconds for every peer"
                                 .formatted(
                                         user.orElse("%s has the WireGuard tunnel %s".formatted(access.node(), tunnel))))
                 .advising(

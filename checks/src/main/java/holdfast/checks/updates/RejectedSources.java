@@ -18,6 +18,8 @@ import java.util.Optional;
  */
 record RejectedSources(boolean isConflict, String error, List<String> files) {
 
+    private static final String FAULT = "sources-rejected";
+
     static final Probe<Optional<RejectedSources>> PROBE = Apt.probe(output -> {
         Optional<Sections.Section> rejected = Sections.parse(output.stdout()).section("rejected");
         return Reading.known(
@@ -35,8 +37,8 @@ record RejectedSources(boolean isConflict, String error, List<String> files) {
         String repair = isConflict
                 ? "keep only one entry for this repository, and remove the others from " + places
                 : "correct or remove the entry that apt names, in " + places;
-        return Verdict.fail("no update can be installed, because apt rejects %s: %s", places, error)
-                .comparedOn("sources-rejected", files)
+        Verdict.Fail failure = Verdict.fail("no update can be installed, because apt rejects %s: %s", places, error);
+        return (files.isEmpty() ? failure.comparedOn(FAULT) : failure.comparedOn(FAULT, files))
                 .severity(Severity.HIGH)
                 .expected("sources that apt can read")
                 .actual(error)

@@ -31,6 +31,15 @@ final class IneffectiveTokensTest {
     }
 
     @Test
+    void tokenWithoutAnyPermissionPassesWithANote() {
+        with("acl:1:/:alice@pve:PVEAuditor:\n")
+                .passes("the token alice@pve!run has no permissions")
+                .passes("--tokens 'alice@pve!run'");
+        bench(new IneffectiveTokens(), alice("token:alice@pve!run:0:0::\n").source())
+                .passes("--users 'alice@pve'");
+    }
+
+    @Test
     void onlyIneffectiveEntryIsReported() {
         with("acl:1:/vms/100:alice@pve,alice@pve!run:PVEVMUser:\nacl:1:/storage/local:alice@pve!run:PVEDatastoreAdmin:\n")
                 .fails("the user lacks the privileges: alice@pve!run on /storage/local");

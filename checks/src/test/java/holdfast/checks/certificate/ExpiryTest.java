@@ -245,4 +245,11 @@ final class ExpiryTest {
         on(node().node(Pem.node(in(3))).local(target))
                 .refusesToFix("the node's name under /etc/pve/nodes could not be read");
     }
+
+    @Test
+    void customCertificateWithoutKeyIsNotExamined() {
+        String expired = Pem.certificate("CN=pve1.example.com", "CN=R11", CertificateNode.in(-3));
+        bench(new Expiry(), new CertificateNode().customWithoutKey(expired).source())
+                .passes();
+    }
 }

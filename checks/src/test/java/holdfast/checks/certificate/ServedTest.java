@@ -50,6 +50,12 @@ final class ServedTest {
     }
 
     @Test
+    void renewalThatIsWrittenToTheWrongFileGetsANote() {
+        String renewed = Pem.certificate("CN=pve1.example.com", "CN=R11,O=Let's Encrypt,C=US", in(89));
+        on(node().node(renewed).custom(TRUSTED)).passes("pve-ssl.pem has a newer certificate from another CA");
+    }
+
+    @Test
     void renewedButNotReloadedCertificateFails() {
         on(node().serves(Pem.node(in(20))))
                 .fails("port 8006 serves an older certificate than pve-ssl.pem: pveproxy was not reloaded")

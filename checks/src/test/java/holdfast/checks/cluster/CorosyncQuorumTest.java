@@ -264,4 +264,9 @@ final class CorosyncQuorumTest {
                                 conf(3, "")))
                 .advising("on pve1: systemctl start corosync");
     }
+
+    @Test
+    void nodeWithoutAnyRunningMemberIsLedToTheGuide() {
+        bench(new CorosyncQuorum(), corosyncStopped()).advising("'A node has left its cluster' in docs/guides/recover.md");
+    }
 }

@@ -210,4 +210,26 @@ final class MemberLoginTest {
                 .advising("exactly one address of pve1 in 10.0.0.0/24")
                 .notAdvising("firewall");
     }
+
+    @Test
+    void expiredPasswordOfRootIsNamedInsteadOfSshd() {
+        String expired = "WARNING: Your password has expired.\nPassword change required but no TTY available.";
+        bench(new MemberLogin(), member("pve1", Map.of("pve2", expired)), member("pve2", Map.of("pve1", "")))
+                .fails("Password change required")
+                .advising("on pve2, root's password or account has expired")
+                .notAdvising("sshd");
+    }
+
+    @Test
+    void unusableKeyOfRootIsNamedWithItsRepair() {
+        Map<String, String> repairs =
+                Map.of("bad permissions", "chmod 600 /root/.ssh/id_rsa", "error in libcrypto", "pvecm updatecerts");
+        repairs.forEach((error, repair) -> bench(
+                        new MemberLogin(),
+                        member("pve1", Map.of("pve2", "Load key \"/root/.ssh/id_rsa\": " + error + "\n" + DENIED)),
+                        member("pve2", Map.of("pve1", "")))
+                .fails(error)
+                .advising("on pve1, ")
+                .advising(repair));
+    }
 }

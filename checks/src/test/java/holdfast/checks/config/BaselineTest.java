@@ -15,6 +15,7 @@ final class BaselineTest {
 
     private static final String AUTH = "pve1:/etc/pam.d/common-auth";
     private static final String SSHD = "pve1:/etc/ssh/sshd_config";
+    private static final String CERTIFICATE = "pve1:" + ConfigSnapshot.CUSTOM_CERTIFICATE;
     private static final String KERNELS = "pve1:" + ConfigSnapshot.KERNEL_LIST;
     private static final String DIRECTIVES = "pve1:" + ConfigSnapshot.KERNEL_DIRECTIVES;
 
@@ -98,8 +99,24 @@ final class BaselineTest {
     void approvalWithoutSshdStillPasses() {
         node.approved.keySet().removeIf(key -> ConfigItem.of(key).group() == ConfigItem.Group.SSHD);
         node.edit(KERNELS, "04", "99");
-        assertThat(node.passes()).endsWith("sshd's configuration is compared only after you approve a new scan");
+        assertThat(node.passes()).contains("sshd's configuration").endsWith("compared only after you approve a new scan");
         node.now.put(DIRECTIVES, "(hidden, a000000000000005)\n");
         assertThat(node.fails()).startsWith(KERNELS + " changed");
+    }
+
+    @Test
+    void lostCustomCertificateIsDrift() {
+        node.approved.put(CERTIFICATE, "in use\n");
+        node.now.put(CERTIFICATE, "in use\n");
+        node.passes();
+        node.now.put(CERTIFICATE, "not in use\n");
+        assertThat(node.fails()).contains("pve1 lost its custom certificate or its key");
+    }
+
+    @Test
+    void approvalWithoutTheUseOfACertificateStillPasses() {
+        node.now.put(CERTIFICATE, "in use\n");
+        assertThat(node.passes())
+                .endsWith("the use of a custom certificate is compared only after you approve a new scan");
     }
 }

@@ -441,6 +441,15 @@ final class EnabledTest {
     }
 
     @Test
+    void rulesThatIptablesRejectsFailAlthoughFormerRulesAreLoaded() {
+        node().passes();
+        backEnd += section("rejection", "iptables-restore v1.8.11 (legacy): too many ports specified");
+        node().fails("pve-firewall cannot load its rules")
+                .refusesToFix("too many ports specified")
+                .advising("pve-firewall status");
+    }
+
+    @Test
     void rejectedConfigurationFailsAndRefusesTheFix() {
         host("nftables: 1");
         loadNftables("input {'jump': {'target': 'cluster-in'}}", "cluster-in {'drop': null}");

@@ -54,6 +54,22 @@ final class TrafficComparisonTest {
     }
 
     @Test
+    void changingPortsOfAnNfsServerGetOneLineWithoutTheirNumbers() {
+        node.sockets = listening("tcp", "0.0.0.0:2049", "")
+                + listening("tcp", "0.0.0.0:38197", "rpc.mountd")
+                + listening("udp", "0.0.0.0:41001", "rpc.mountd")
+                + listening("tcp", "0.0.0.0:45003", "rpc.statd")
+                + listening("tcp", "0.0.0.0:39999", "")
+                + listening("tcp", "0.0.0.0:40000", "other");
+
+        assertThat(node.ends())
+                .filteredOn(line -> line.contains("showmount"))
+                .containsExactly("showmount and NFS version 3 on pve1, because the ports of lockd, mountd, statd"
+                        + " change at each start; NFS version 4 does not use them");
+        assertThat(node.steps().toString()).contains("40000", "/etc/nfs.conf").doesNotContain("38197", "41001", "45003", "39999");
+    }
+
+    @Test
     void savedPlanComparesEachServiceOfALine() {
         node.sockets = listening("tcp", "0.0.0.0:9100", "one")
                 + listening("tcp", "0.0.0.0:9200", "two")

@@ -117,6 +117,16 @@ final class BruteForceTest {
     }
 
     @Test
+    void enabledFail2banThatHasFailedGetsANote() {
+        String failed = "LoadState=loaded\nActiveState=failed\nUnitFileState=enabled\n";
+        String error = "Have not found any log file for proxmox jail";
+        node("", with(STOPPED, Map.of("unit", failed, "start-error", error)))
+                .passesThoughUnread("fail2ban is enabled but has failed, so it bans no address (" + error)
+                .passesThoughUnread("set 'backend = systemd' in that jail");
+        node("", with(STOPPED, Map.of("unit", failed))).passesThoughUnread("journalctl -u fail2ban");
+    }
+
+    @Test
     void jailCoversSshPortsMigrationNetworksAndExistingJails() {
         node(
                         ATTACK + "api\t2001:db8::9\t1795390000\n",

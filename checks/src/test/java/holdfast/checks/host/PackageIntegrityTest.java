@@ -87,6 +87,18 @@ final class PackageIntegrityTest {
     }
 
     @Test
+    void pathUnitThatStartsAPatchIsDisabledInsteadOfItsService(@TempDir Path root) {
+        ScriptNode node = node(root)
+                .moving("etc")
+                .file("/usr/share/ui.js", "patched")
+                .file("/etc/systemd/system/patch.service", "[Service]\nExecStart=sed -i /notice/d /usr/share/ui.js\n")
+                .file("/etc/systemd/system/patch.path", "[Path]\nPathChanged=/usr/share\n")
+                .file("/etc/systemd/system/other.timer", "[Timer]\nOnCalendar=daily\n");
+
+        check(node).advising("systemctl disable --now patch.path").notAdvising("other.timer");
+    }
+
+    @Test
     void interruptedUpgradeAndDamagedDatabaseAreUnknown(@TempDir Path root) {
         ScriptNode node = node(root);
         check(node.file("/var/lib/dpkg/info/tool.md5sums", "damaged\n")).isUnknown("md5sums");

@@ -1,5 +1,6 @@
 package holdfast.checks.host;
 
+import java.time.LocalDate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.audit.check.Severity;
@@ -52,5 +53,29 @@ final class RootPasswordTest {
         assertThat(enhanced("empty", 0))
                 .isInstanceOfSatisfying(
                         Verdict.Fail.class, fail -> assertThat(fail.severity()).contains(Severity.CRITICAL));
+    }
+
+    private static Verdict withExpiry(Reading<List<ExpiredPassword>> expired) {
+        Observation root = Observation.of("user root", Map.of("password", "set", "password_age", "0"));
+        return new RootPassword()
+                .evaluate(
+                        new RootPassword.Facts(Reading.known(List.of(root)), Reading.known(List.of()), expired),
+                        Policies.builtIn().base());
+    }
+
+    @Test
+    void expiredPasswordFailsWithBothRepairs() {
+        ExpiredPassword anna = new ExpiredPassword("anna", ExpiredPassword.Kind.PASSWORD, LocalDate.of(2026, 11, 2));
+
+        assertThat(withExpiry(Reading.known(List.of(anna)))).isInstanceOfSatisfying(Verdict.Fail.class, fail -> {
+            assertThat(fail.because())
+                    .isEqualTo("the password of anna expired on 2026-11-02, so the web interface refuses the login");
+            assertThat(fail.advice().toString()).contains("passwd anna", "chage -M -1 anna");
+        });
+    }
+
+    @Test
+    void unreadExpiryIsUnknown() {
+        assertThat(withExpiry(Reading.unknown("pveum failed"))).isInstanceOf(Verdict.Unknown.class);
     }
 }

@@ -21,9 +21,12 @@ final class ListeningTest {
 
     private static final String CERTIFICATE = Pem.node(FakeSource.NOW.plusSeconds(86_400L * 300));
 
+    private static final String PAGE = "HTTP/1.1 200 OK\nwith script";
+
     private static FakeSource source() {
         return new FakeSource()
                 .outputs("proxmox.api-daemon", section("response", "HTTP/1.1 200 OK"))
+                .outputs("proxmox.web-login", section("page", PAGE) + section("ticket-key", "current"))
                 .unavailable("proxmox.certificates", "not read")
                 .unavailable(KeyOutput.PROBE, "not read")
                 .unavailable("cluster.corosync-conf", "not read")
@@ -45,6 +48,15 @@ final class ListeningTest {
                         .outputs(
                                 "proxmox.services",
                                 section("uptime", "100000.00") + section("units", String.join("\n\n", units))));
+    }
+
+    private static CheckBench withLogin(ApiEndpointOutput api, String page, String key, String more) {
+        String units = unit("pveproxy") + "\n\n" + unit("pvedaemon");
+        return bench(
+                new Listening(),
+                source().outputs("proxmox.api-endpoint", api.text())
+                        .outputs("proxmox.services", section("uptime", "100000.00") + section("units", units))
+                        .outputs("proxmox.web-login", section("page", page) + section("ticket-key", key) + more));
     }
 
     private static String unit(String name) {
@@ -378,5 +390,52 @@ final class ListeningTest {
                         .tls("CONNECTED(00000003)\nwrite:errno=104")
                         .settings("ALLOW_FROM=127.0.0.1,10.0.0.0/8\nDENY_FROM=all\nPOLICY=deny\nCIPHERS=HIGH"))
                 .fails("denies every address");
+    }
+
+    // ------------------------------------------------------------------ web interface
+
+    @Test
+    void brokenOrBlankLoginPageFails() {
+        withLogin(api(), "HTTP/1.1 500 file error - parse error\nwithout script", "current", "")
+                .fails("the login page returns HTTP 500 file error")
+                .advising("apt install --reinstall pve-manager")
+                .withSubjects("login-page");
+        withLogin(api(), "HTTP/1.1 200 OK\nwithout script", "current", "").fails("stays blank");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"no response", "HTTP/1.1 302 Found\nwithout script"})
+    void loginPageThatWasNotServedIsUnknown(String page) {
+        withLogin(api(), page, "current", "").isUnknown("the login page could not be tested");
+    }
+
+    @Test
+    void ticketKeyInTheFutureIsTouchedOnlyIfTheClockIsSynchronized() {
+        String ahead = "ahead 2027-03-01 10:00";
+        withLogin(api(), PAGE, ahead, section("synchronized", ""))
+                .fails("every web session ends after five minutes")
+                .advising("touch -c /etc/pve/authkey.pub /etc/pve/authkey.pub.old");
+        withLogin(api(), PAGE, ahead, section("synchronized", "", 1))
+                .fails("is dated 2027-03-01 10:00")
+                .advising("fix --checks time.synchronized")
+                .notAdvising("touch");
+    }
+
+    @Test
+    void missingTicketKeyPassesAndAnUnreadOneIsUnknown() {
+        withLogin(api(), PAGE, "missing", "").passes();
+        withLogin(api(), PAGE, "find: Input/output error", "").isUnknown("/etc/pve/authkey.pub could not be read");
+    }
+
+    @Test
+    void proxyThatDoesNotRespondIsQuotedWithItsRepair() {
+        String log = "unable to open log file '/var/log/pveproxy/access.log' - Permission denied";
+        withLogin(api().listeners(""), "no response", "current", section("last-error", log))
+                .fails("its last error is: unable to open log file")
+                .advising("chown -R www-data:www-data /var/log/pveproxy");
+        String module = "syntax error at /usr/share/perl5/PVE/API2/Nodes.pm line 7, near \"}\"";
+        withLogin(api().listeners(""), "no response", "current", section("last-error", module))
+                .fails("syntax error at")
+                .advising("dpkg -S /usr/share/perl5/PVE/API2/Nodes.pm");
     }
 }

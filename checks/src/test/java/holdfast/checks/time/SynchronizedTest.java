@@ -412,6 +412,22 @@ final class SynchronizedTest {
     }
 
     @Test
+    void serverWithALargeRootDistanceIsNamedWithBothRepairs() {
+        String selection = section("chrony-selection", "d,192.0.2.1,N,-,-,-,-,-,-,-,-,0,1.0,0.0,0.0,N");
+        on(chrony(NOT_SYNCHRONIZED, "^,?,192.0.2.1,2,6,377,9") + selection)
+                .refusesToFix("chrony rejects 192.0.2.1, whose root distance exceeds its maxdistance")
+                .advising("time.servers")
+                .advising("echo 'maxdistance 16'");
+    }
+
+    @Test
+    void offlineSourcesArePolledAgain() {
+        String unsynchronized = chrony(NOT_SYNCHRONIZED, "^,?,192.0.2.1,0,6,0,9");
+        on(unsynchronized + section("chrony-activity", "0,1,0,0,0")).advising("chronyc online");
+        on(unsynchronized + section("chrony-activity", "1,1,0,0,0")).notAdvising("chronyc online");
+    }
+
+    @Test
     void typoThatStoppedChronyIsNotBlamedOnTheNetwork() {
         String broken = section(
                 "chrony-config", "Fatal error : Invalid directive at line 48 in file /etc/chrony/chrony.conf", 1);

@@ -215,7 +215,45 @@ final class AptTest {
         assertThat(apt.probe().toString()).contains("apt.example.invalid").doesNotContain("SECRET");
 
         apt.node.file("/etc/apt/sources.list", "https://me:SECRET@apt.example.invalid/ any main\n");
-        assertThat(apt.probe().toString()).contains("apt-cache failed").doesNotContain("SECRET");
+        assertThat(apt.probe().toString()).contains("is not known on line 1").doesNotContain("SECRET");
+    }
+
+    @Test
+    void repositoryWithTwoKeyringsFailsWithBothFiles(@TempDir Path root) {
+        AptNode apt = healthy(root);
+        String repository = "https://me:SECRET@apt.example.invalid/debian/pve";
+        apt.node
+                .file("/etc/apt/sources.list.d/old.list", "deb [signed-by=/a.gpg] %s trixie main\n".formatted(repository))
+                .file("/etc/apt/sources.list.d/off.list", "# deb %s trixie main\n".formatted(repository))
+                .file("/etc/apt/sources.list.d/new.sources", """
+                        Types: deb
+                        URIs: %s
+                        Suites: trixie
+                        Components: main
+                        Signed-By: /b.gpg
+                        """.formatted(repository));
+
+        assertThat(apt.probe().toString()).doesNotContain("SECRET");
+        bench(new Possible(), apt.read())
+                .failsAs(Severity.HIGH, "Conflicting values set for option Signed-By")
+                .advising("keep only one entry")
+                .advising("/old.list")
+                .advising("/new.sources")
+                .notAdvising("off.list");
+        bench(new Security(), apt.read()).isUnknown("see updates.possible");
+
+        apt.node.file("/etc/apt/sources.list.d/old.list", "");
+        assertThat(apt.probe().stdout()).doesNotContain("#: rejected");
+    }
+
+    @Test
+    void malformedSourceFailsWithTheErrorOfApt(@TempDir Path root) {
+        AptNode apt = healthy(root);
+        apt.node.file("/etc/apt/sources.list", "deb http://apt.example.invalid/debian\n");
+
+        bench(new Possible(), apt.read())
+                .failsAs(Severity.HIGH, "Malformed entry 1 in list file")
+                .advising("correct or remove the entry that apt names");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package holdfast.model.proxmox;
 
+import holdfast.remote.probe.Sections;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.testkit.ScriptNode;
@@ -24,5 +25,23 @@ final class MemberLoginsTest {
         assertThat(node.run(MemberLogins.PROBE.commands().findFirst().orElseThrow())
                         .stdout())
                 .contains("timeout " + limit + " ssh", "ConnectTimeout=" + connect + " ");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"pve1, true", "'192.0.2.11,PVE1', true", "pve10, false", "former, false"})
+    void hostKeyCountsOnlyUnderThePresentName(String names, boolean isPublished, @TempDir Path root) {
+        ScriptNode node = new ScriptNode(root)
+                .file("/etc/pve/local", "")
+                .file("/etc/pve/.members", """
+                        {"nodename": "pve1", "nodelist": {"pve2": { "id": 2, "online": 1, "ip": "192.0.2.12"}}}
+                        """)
+                .file("/etc/ssh/ssh_host_rsa_key.pub", "ssh-rsa AAAAkey root@pve1\n")
+                .file("/etc/pve/nodes/pve1/ssh_known_hosts", names + " ssh-rsa AAAAkey\n")
+                .program("timeout", "exit 124");
+
+        Sections sections = Sections.parse(node.run(MemberLogins.PROBE.commands().findFirst().orElseThrow())
+                .stdout());
+
+        assertThat(sections.text("host-key").isKnown()).isEqualTo(isPublished);
     }
 }

@@ -1,0 +1,101 @@
+package holdfast.checks.host;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import holdfast.remote.probe.Reading;
+import holdfast.testkit.ScriptNode;
+import java.nio.file.Path;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Runs the probe on a shadow file, with a stand-in for pveum. */
+final class ExpiredPasswordTest {
+
+    private static final long TODAY = LocalDate.now(ZoneOffset.UTC).toEpochDay();
+
+    private static final String PVEUM = """
+            case $3 in
+            anna@pam | old@pam | off@pam) echo '{"/":{"Sys.Modify":1}}' ;;
+            guest@pam) echo '{"/vms":{"VM.Console":1}}' ;;
+            *) echo 'ipcc_send_rec failed'; exit 255 ;;
+            esac""";
+
+    @TempDir
+    private Path root;
+
+    private ScriptNode node(String shadow, String users) {
+        return new ScriptNode(root)
+                .file("/etc/shadow", shadow)
+                .file("/etc/pve/local", "")
+                .file("/etc/pve/user.cfg", users)
+                .program("pveum", PVEUM);
+    }
+
+    private static Reading<List<ExpiredPassword>> read(ScriptNode node) {
+        return ExpiredPassword.PROBE.read(node.read(ExpiredPassword.PROBE));
+    }
+
+    private static String expired(String user) {
+        return "%s:$y$SECRET:%d:0:90:7:::\n".formatted(user, TODAY - 95);
+    }
+
+    /** The columns are the hash, the password's age and its maximum, and the days until the account expires. */
+    @ParameterizedTest
+    @CsvSource({
+        "$y$SECRET, 95, 90, , PASSWORD",
+        "$y$SECRET, 90, 90, , PASSWORD",
+        "$y$SECRET, 88, 90, , ",
+        "$y$SECRET, 5000, , , ",
+        "$y$SECRET, , 99999, , CHANGE",
+        "$y$SECRET, 1, 99999, -1, ACCOUNT",
+        "$y$SECRET, 1, 99999, 2, ",
+        "!$y$SECRET, 95, 90, , ",
+        "*, 95, 90, , "
+    })
+    void rootExpiresAsShadowDescribes(
+            String hash, Integer age, String maximum, Integer remaining, ExpiredPassword.Kind kind) {
+        String entry = "root:%s:%d:0:%s:7::%s:\n"
+                .formatted(
+                        hash,
+                        age == null ? 0 : TODAY - age,
+                        maximum == null ? "" : maximum,
+                        remaining == null ? "" : TODAY + remaining);
+
+        assertThat(read(node(entry, "")).toOptional().orElseThrow())
+                .extracting(ExpiredPassword::kind)
+                .isEqualTo(kind == null ? List.of() : List.of(kind));
+    }
+
+    @Test
+    void onlyEnabledAdministratorsOfTheRealmPamCount() {
+        ScriptNode node = node(
+                expired("anna") + expired("guest") + expired("off") + expired("old") + expired("service"),
+                """
+                user:anna@pam:1:0::::::
+                user:guest@pam:1:0::::::
+                user:off@pam:0:0::::::
+                user:old@pam:1:1000::::::
+                user:service@pve:1:0::::::
+                """);
+
+        assertThat(read(node).toOptional().orElseThrow())
+                .containsExactly(
+                        new ExpiredPassword("anna", ExpiredPassword.Kind.PASSWORD, LocalDate.ofEpochDay(TODAY - 5)));
+        assertThat(node.run(ExpiredPassword.PROBE.commands().findFirst().orElseThrow())
+                        .toString())
+                .doesNotContain("SECRET");
+    }
+
+    @Test
+    void unreadPermissionsAreUnknown() {
+        assertThat(read(node(expired("bob"), "user:bob@pam:1:0::::::\n")))
+                .isInstanceOf(Reading.Unknown.class)
+                .asString()
+                .contains("bob@pam");
+    }
+}

@@ -1,0 +1,64 @@
+package holdfast.checks.pveproxy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import holdfast.remote.probe.ProbeCommand;
+import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.probe.Sections;
+import holdfast.testkit.ScriptNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Runs {@code web-login.sh} with stand-ins for openssl, chronyc and journalctl. */
+final class WebLoginScriptTest {
+
+    @TempDir
+    private Path root;
+
+    private Sections run(String response) {
+        ScriptNode node = new ScriptNode(root)
+                .file("/response", response)
+                .program("openssl", "cat >@ROOT@/request; cat @ROOT@/response")
+                .program("chronyc", "exit 1")
+                .program("journalctl", "printf '%s\\n' 'unable to open log file' 'login of anna@pve failed'");
+        String script = ScriptFile.beside(WebLogin.class, "web-login.sh").replace("/etc/pve", root.toString());
+        String given = "PORT=8006 address=127.0.0.1 listeners=pveproxy bind=\n";
+        return Sections.parse(node.run(new ProbeCommand("test", Sections.SHELL + given + script, Duration.ofSeconds(20)))
+                .stdout());
+    }
+
+    @Test
+    void pageIsRequestedWithoutCredentialsAndStaysOnTheNode() throws IOException {
+        Sections sections = run("depth=0\nHTTP/1.1 200 OK\r\n\r\nUserName: 'x'\n<script src='pvemanagerlib.js'>\n");
+
+        assertThat(sections.required("page")).isEqualTo("HTTP/1.1 200 OK\nwith script");
+        assertThat(Files.readString(root.resolve("request")))
+                .isEqualTo("GET / HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n");
+        assertThat(sections.section("last-error")).isEmpty();
+    }
+
+    @Test
+    void onlyAnErrorOfTheProgramIsQuotedIfNothingResponds() {
+        assertThat(run("").required("last-error")).isEqualTo("unable to open log file");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-600, current", "4, current", "7, ahead"})
+    void keyMayBeFiveMinutesAhead(int minutes, String state) throws IOException {
+        Path key = Files.createFile(root.resolve("authkey.pub"));
+        Files.setLastModifiedTime(key, FileTime.from(Instant.now().plus(Duration.ofMinutes(minutes))));
+
+        Sections sections = run("HTTP/1.1 200 OK\n");
+
+        assertThat(sections.required("ticket-key")).startsWith(state);
+        assertThat(sections.section("synchronized").isPresent()).isEqualTo(state.equals("ahead"));
+    }
+}
