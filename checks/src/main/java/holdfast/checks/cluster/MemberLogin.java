@@ -248,21 +248,26 @@ public final class MemberLogin implements Check.OfCluster<MemberLogins> {
         Set<Advice> steps = new LinkedHashSet<>();
         for (FailedLogin login : refusals) {
             if (login.why().matches("(?i).*(?:password change required|(?:password|account) has expired).*")) {
+                String node = Clean.line(login.to(), 64);
                 steps.add(Advice.onNode(
                         "on %s, root's password or account has expired, which blocks keys too; remove the expiry"
-                                .formatted(Clean.line(login.to(), 64)),
-                        "chage -M -1 -E -1 -d $(date +%F) root"));
+                                .formatted(node),
+                        "chage -M -1 -E -1 root"));
+                steps.add(Advice.onNode(
+                        "on %s, if root's password is marked for a change, also set a new one".formatted(node),
+                        "passwd root"));
             } else if (login.why().startsWith(MemberLogins.UNUSABLE_KEY)
                     && login.why().contains("bad permissions")) {
                 steps.add(Advice.onNode(
                         "on %s, make root's key private".formatted(Clean.line(login.from(), 64)),
                         "chmod 600 /root/.ssh/id_rsa"));
             } else if (login.why().startsWith(MemberLogins.UNUSABLE_KEY)) {
+                // Without the key of the cluster CA, the command would replace that CA.
                 steps.add(
                         Advice.onNode(
                                 "on %s, restore root's key from a backup, or let Proxmox VE create and publish a new one"
                                         .formatted(Clean.line(login.from(), 64)),
-                                "mv /root/.ssh/id_rsa /root/.ssh/id_rsa.damaged && rm /root/.ssh/id_rsa.pub && pvecm updatecerts"));
+                                "test -e /etc/pve/priv/pve-root-ca.key && mv /root/.ssh/id_rsa /root/.ssh/id_rsa.damaged && rm /root/.ssh/id_rsa.pub && pvecm updatecerts"));
             }
         }
         return List.copyOf(steps);

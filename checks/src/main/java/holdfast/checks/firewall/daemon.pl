@@ -49,12 +49,23 @@ sub rejection {
     return "" if !$at && abs(time - last_edit()) > 6;
     return next_update($at // time - 60) // (defined handles() ? $error : "") // "";
 }
-# The error of iptables for the present rules of pve-firewall, or "". That daemon tries every ten seconds, and logs only the
-# last line of the error. After such a message, a test that loads nothing shows the rest.
+# Why the kernel rejects the present rules of pve-firewall, or "". That daemon tries every ten seconds, and logs only the
+# last line of the error. A test that loads nothing shows the rest, but it does not find every error.
 sub load_error {
-    my (undef, $program) = logged("pve-firewall", time - 25, qr/status update error: (ip6?tables)_restore_cmdlist/) or return "";
-    my $rules = 'package PVE::Firewall; PVE::Cluster::cfs_update(1); @r = compile(); '
-        . ($program eq "iptables" ? 'print scalar get_ruleset_cmdlist($r[0]{filter})' : 'print scalar get_ruleset_cmdlist($r[2]{filter}, "ip6tables")');
-    my ($text, $status) = output("sh", "-c", 'perl -mPVE::Firewall -e "$1" | "$0" --test --noflush', "$program-restore", $rules);
-    return $status && $text =~ /^(ip6?tables-restore\b.*)/m ? $1 : "";
+    my $restore = qr/(?:ip6?tables|ipset)_restore_cmdlist/;
+    my $pattern = qr/status update error: ($restore.*)/;
+    my ($at, $error) = logged("pve-firewall", time - 25, $pattern) or return "";
+    if (my ($program) = $error =~ /^(ip6?tables)/) {
+        my $rules = 'package PVE::Firewall; PVE::Cluster::cfs_update(1); @r = compile(); '
+            . ($program eq "iptables" ? 'print scalar get_ruleset_cmdlist($r[0]{filter})' : 'print scalar get_ruleset_cmdlist($r[2]{filter}, "ip6tables")');
+        my ($text, $status) = output("sh", "-c", 'perl -mPVE::Firewall -e "$1" | "$0" --test --noflush', "$program-restore", $rules);
+        return $1 if $status && $text =~ /^(ip6?tables-restore\b.*)/m;
+    }
+    # The error may have been temporary, or the files may have been corrected. It counts only if the next attempt fails too.
+    while (time < $at + 13) {
+        sleep 1;
+        my (undef, $repeated) = logged("pve-firewall", $at, $pattern);
+        return $repeated if defined $repeated;
+    }
+    return "";
 }

@@ -2,6 +2,8 @@
 # sections.pl and the reader account-files.pl. No password hash leaves the node.
 $time_limit = 15;
 my $today = int(time / 86_400);
+# The PAM of Debian 12 accepts a password one day longer than later versions do.
+my $extra_day = needed("/etc/debian_version") =~ /^1[12]\./ ? 1 : 0;
 my %shadow = by_account(account_entries("/etc/shadow"));
 my @rows;
 for my $user (sort { $a cmp $b } keys %shadow) {
@@ -20,13 +22,16 @@ sub expiry {
     return if $hash !~ /^[^!*]/;
     return ("account", $ends) if $ends =~ /^\d+\z/ && $ends <= $today;
     return ("change", 0) if $changed eq "0";
-    return if "$changed $lasts" !~ /^\d+ \d+\z/ || $changed + $lasts > $today;
-    return ("password", $changed + $lasts);
+    return if "$changed $lasts" !~ /^\d+ \d+\z/;
+    my $day = $changed + $lasts + $extra_day;
+    return $day > $today ? () : ("password", $day);
 }
 
 # Whether the user is enabled in Proxmox VE, and may change a node or the permissions.
 sub is_web_administrator {
     my ($user) = @_;
+    give_up("the password of $user has expired, and /etc/pve is not mounted to show whether that is an administrator")
+        if -e "/etc/pve" && !-e "/etc/pve/local";
     my ($ends) = needed("/etc/pve/user.cfg") =~ /^\s*user:\Q$user\E\@pam:1:(\d*):/m or return 0;
     return 0 if $ends && $ends < time;
     my ($permissions, $failed) = output("pveum", "user", "permissions", "$user\@pam", "--output-format", "json");

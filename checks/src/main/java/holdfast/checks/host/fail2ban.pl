@@ -24,9 +24,10 @@ section("configured", join("", map {
     my ($exempt) = $dump =~ /^\['set', '\Q$_\E', 'addignoreip'(.*)/m;
     "$_\t@{[($exempt // '') =~ /'([^']+)'/g]}\n"
 } sort $dump =~ /^\['add', '([^'\s]+)'/mg), $invalid);
-# Only the test looks for the jails' log files. The rest of an error can quote a setting.
+# Only the test looks for the jails' log files. Other errors can quote a setting, and with it an API key.
 my $test = $installed && $unit =~ /^ActiveState=failed$/m ? (output("fail2ban-client", "-t"))[0] : "";
-my ($start_error) = $test =~ /Failed during configuration: (.*?(?:\[line +\d+\]|(?=\W*Raw value)|$))/m;
+my $harmless = qr/Have not found any log file for [\w.-]+ jail|While reading from '[\w.\/-]+' \[line +\d+\]/;
+my ($start_error) = $test =~ /Failed during configuration: ($harmless)/;
 section("start-error", $start_error) if $start_error;
 
 my @settings = action_settings(@own_jails);

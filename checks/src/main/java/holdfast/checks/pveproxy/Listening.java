@@ -93,6 +93,7 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
                     && pmxcfs.isEmpty()
                     && certificateFault().isEmpty()
                     && endpoint.foreign().isEmpty()
+                    && !ProxyAccess.deniesAll(endpoint.settings())
                     && endpoint.status().isEmpty();
         }
 

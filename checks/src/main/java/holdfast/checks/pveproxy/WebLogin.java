@@ -37,7 +37,9 @@ record WebLogin(
 
     private static final Pattern PAGE = Pattern.compile("HTTP/1\\.[01] (\\d{3}[^\\n]*)\\n(with|without) script");
 
-    private static final Pattern MODULE = Pattern.compile(" at (/usr/share/perl5/[\\w/]+\\.pm) line ");
+    /** The errors with which Perl names the file that it cannot compile. */
+    private static final Pattern DAMAGED_MODULE = Pattern.compile(
+            "(?:syntax error|Can't find string|Global symbol|Missing right|Unmatched right).*? at (/usr/share/perl5/[\\w/]+\\.pm) line ");
 
     private static final Pattern AHEAD = Pattern.compile("ahead (\\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d)");
 
@@ -101,8 +103,8 @@ record WebLogin(
                                     "chown -R www-data:www-data /var/log/pveproxy && systemctl restart pveproxy")
                             .loading(Service.PVEPROXY.restart())));
         }
-        Matcher module = MODULE.matcher(lastError);
-        if (!module.find()) {
+        Matcher module = DAMAGED_MODULE.matcher(lastError);
+        if (!module.lookingAt()) {
             return quoted;
         }
         String reinstall = "apt install --reinstall $(dpkg -S %s | cut -d: -f1) && systemctl restart pveproxy"

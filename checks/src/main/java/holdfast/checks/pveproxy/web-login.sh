@@ -27,10 +27,10 @@ is_synchronized() {
         [ "$(timedatectl show -p NTPSynchronized --value)" = yes ]
     fi
 }
-# Other messages can name users and clients.
+# Perl's warnings explain no failure, and other messages can name users and clients.
 last_error() {
-    journalctl -q -b -t pveproxy -n 30 -o cat | grep -E '^(unable|failed) to | at /usr/share/perl5/.* line ' |
-        grep -Ev '^(Compilation|BEGIN) failed' | tail -n 1 | cut -c 1-300
+    not_compiled="syntax error|Can't (locate|find string)|Global symbol|(Missing|Unmatched) right|[^ ]+ did not return a true"
+    journalctl -q -b -t pveproxy -n 30 -o cat | grep -E "^((unable|failed) to |$not_compiled)" | tail -n 1 | cut -c 1-300
 }
 response='no response'
 # shellcheck disable=SC2154 # given

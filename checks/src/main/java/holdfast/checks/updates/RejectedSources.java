@@ -35,7 +35,7 @@ record RejectedSources(boolean isConflict, String error, List<String> files) {
     Verdict.Fail failure() {
         String places = files.isEmpty() ? "apt's sources" : Plural.list(files, 6);
         String repair = isConflict
-                ? "keep only one entry for this repository, and remove the others from " + places
+                ? "remove the duplicate entry for this repository, or give all its entries the same options, in " + places
                 : "correct or remove the entry that apt names, in " + places;
         Verdict.Fail failure = Verdict.fail("no update can be installed, because apt rejects %s: %s", places, error);
         return (files.isEmpty() ? failure.comparedOn(FAULT) : failure.comparedOn(FAULT, files))

@@ -42,10 +42,10 @@ sub apt {
     my ($text, $status) = apt_query($program, @arguments);
     return $text if !$status;
     my ($error) = $text =~ /^E: (.*)/m or give_up("$program failed with exit status $status; see the output of: apt-cache policy");
-    my @conflict = $error =~ /^Conflicting values/ ? $error =~ /regarding source (\S+) (\S+?):?(?:\s|\z)/ : ();
-    my @files = @conflict ? files_of_repository(@conflict) : $error =~ m{\s(/etc/apt/[\w./+-]*\w)};
+    my @source = $error =~ /regarding source (\S+) (\S+?):?(?:\s|\z)/;
+    my @files = @source ? files_of_repository(@source) : $error =~ m{\s(/etc/apt/[\w./+-]*\w)};
     give_up("$program failed: " . without_secrets($error)) if !@files && $text !~ /^E: The list of sources could not be read/m;
-    section("rejected", join "\n", @conflict ? "conflict" : "invalid", without_secrets($error), @files);
+    section("rejected", join "\n", $error =~ /^Conflicting values/ ? "conflict" : "invalid", without_secrets($error), @files);
     return give_up("apt rejects its configuration: see updates.possible");
 }
 

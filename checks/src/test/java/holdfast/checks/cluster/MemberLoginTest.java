@@ -218,6 +218,9 @@ final class MemberLoginTest {
                 .fails("Password change required")
                 .advising("on pve2, root's password or account has expired")
                 .notAdvising("sshd");
+        String closed = "Your account has expired; please contact your system administrator.\nConnection closed";
+        bench(new MemberLogin(), member("pve1", Map.of("pve2", closed)), member("pve2", Map.of("pve1", "")))
+                .advising("chage -M -1 -E -1 root");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package holdfast.checks.firewall;
 
+import java.time.Instant;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.checks.Queries;
@@ -73,6 +74,20 @@ final class FirewallScriptsTest {
         nftables(true);
         assertThat(run(REJECTION))
                 .matches(output -> output.ok() && output.stdout().isEmpty());
+    }
+
+    @Test
+    void errorOfPveFirewallCountsOnlyIfItIsRepeated() {
+        String loadError = Perl.command(Enabled.DAEMON + "print load_error()");
+        String message = "pve1 pve-firewall[7]: status update error: ipset_restore_cmdlist: Hash is full";
+        node.program("journalctl", "echo %d.0 '%s'".formatted(Instant.now().getEpochSecond(), message));
+        assertThat(run(loadError).stdout()).isEmpty();
+
+        // Each query finds a later message.
+        node.program(
+                "journalctl",
+                "echo >>@ROOT@/queries; echo $(($(date +%%s) + $(wc -l <@ROOT@/queries))).0 '%s'".formatted(message));
+        assertThat(run(loadError).stdout()).isEqualTo("ipset_restore_cmdlist: Hash is full");
     }
 
     @Test

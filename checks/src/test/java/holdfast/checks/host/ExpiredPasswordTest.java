@@ -91,6 +91,22 @@ final class ExpiredPasswordTest {
                 .doesNotContain("SECRET");
     }
 
+    @ParameterizedTest
+    @CsvSource({"12.11, 0", "13.1, 1"})
+    void lastDayOfAPasswordDependsOnTheRelease(String debian, int expired) {
+        ScriptNode node = node("root:$y$SECRET:%d:0:90:7:::\n".formatted(TODAY - 90), "")
+                .file("/etc/debian_version", debian + "\n");
+
+        assertThat(read(node).toOptional().orElseThrow()).hasSize(expired);
+    }
+
+    @Test
+    void expiredPasswordIsUnknownWithoutTheClusterFileSystem() {
+        ScriptNode node = new ScriptNode(root).file("/etc/shadow", expired("anna")).file("/etc/pve/.keep", "");
+
+        assertThat(read(node)).isInstanceOf(Reading.Unknown.class);
+    }
+
     @Test
     void unreadPermissionsAreUnknown() {
         assertThat(read(node(expired("bob"), "user:bob@pam:1:0::::::\n")))

@@ -236,7 +236,7 @@ final class AptTest {
         assertThat(apt.probe().toString()).doesNotContain("SECRET");
         bench(new Possible(), apt.read())
                 .failsAs(Severity.HIGH, "Conflicting values set for option Signed-By")
-                .advising("keep only one entry")
+                .advising("remove the duplicate entry")
                 .advising("/old.list")
                 .advising("/new.sources")
                 .notAdvising("off.list");
@@ -254,6 +254,11 @@ final class AptTest {
         bench(new Possible(), apt.read())
                 .failsAs(Severity.HIGH, "Malformed entry 1 in list file")
                 .advising("correct or remove the entry that apt names");
+
+        apt.node.file("/etc/apt/sources.list", "deb [signed-by=a.gpg] http://apt.example.invalid/debian trixie main\n");
+        bench(new Possible(), apt.read())
+                .failsAs(Severity.HIGH, "Invalid value set for option Signed-By")
+                .advising("/etc/apt/sources.list");
     }
 
     @Test

@@ -34,6 +34,8 @@ my $today = int(time / 86400);
 my $first_uid = eval { login_number("UID_MIN", 1000) } // 1000;
 my $last_uid = eval { login_number("UID_MAX", 60_000) } // 60_000;
 my @lines;
+# The PAM of Debian 12 accepts a password one day longer than later versions do.
+my $extra_day = needed("/etc/debian_version") =~ /^1[12]\./ ? 1 : 0;
 for my $user (sort keys %rows) {
     my (undef, $password, $uid, undef, undef, undef, $shell) = split /:/, $rows{$user}, -1;
     $shell = "/bin/sh" if ($shell // "") eq "";
@@ -45,7 +47,7 @@ for my $user (sort keys %rows) {
     my @same = $kind eq "set" ? grep { $_ ne $user } @{$hashes{$password} // []} : ();
     # In days since 1970 (shadow(5)). PAM checks these for key logins too.
     my $over = ($expires // "") =~ /^\d+$/ && $expires <= $today ? 1 : 0;
-    my $old = ($changed // "") eq "0" || (($changed // "") =~ /^\d+$/ && ($lasts // "") =~ /^\d+$/ && $today - $changed >= $lasts) ? 1 : 0;
+    my $old = ($changed // "") eq "0" || (($changed // "") =~ /^\d+$/ && ($lasts // "") =~ /^\d+$/ && $today - $changed >= $lasts + $extra_day) ? 1 : 0;
     # Warnings precede the groups.
     my $member = $queried{$user} ? (split /\n/, (output("id", "-Gn", "--", $user))[0])[-1] // "" : "";
     my $system = !$opens || $uid < $first_uid || $uid > $last_uid ? 1 : 0;

@@ -52,6 +52,8 @@ public record MemberLogins(
     /** How ssh begins its message about root's own private key. */
     public static final String UNUSABLE_KEY = "Load key \"/root/.ssh/id_rsa\"";
 
+    private static final String EXPIRED_ACCOUNT = "Your account has expired";
+
     /** The exit status of timeout(1). */
     private static final int TIMED_OUT = 124;
 
@@ -127,7 +129,7 @@ public record MemberLogins(
     }
 
     /**
-     * Returns the last line, after any banners and warnings, or an earlier line that says why the key was not offered.
+     * Returns the last line, after any banners and warnings, together with an earlier line that names the cause.
      * ssh prints nothing when it is killed by the timeout.
      */
     private static String reason(String output) {
@@ -137,7 +139,7 @@ public record MemberLogins(
                 .toList();
         String last = lines.isEmpty() ? "no response" : lines.getLast();
         return lines.stream()
-                .filter(line -> line.startsWith(UNUSABLE_KEY))
+                .filter(line -> line.startsWith(UNUSABLE_KEY) || line.startsWith(EXPIRED_ACCOUNT))
                 .findFirst()
                 .map(cause -> cause + "; " + last)
                 .orElse(last);

@@ -154,7 +154,8 @@ attribute_links();
 $text{ sshd_item($_) } = [sshd_lines(needed($_))] for @sshd;
 $text{"/etc/ssh/"} = [];
 # A renewal is no drift, so this says only whether pveproxy uses a custom certificate.
-$text{"/etc/pve/local/pveproxy-ssl.pem"} = [-e "/etc/pve/local/pveproxy-ssl.pem" && -e "/etc/pve/local/pveproxy-ssl.key" ? "in use" : "not in use"];
+my $has_key = -e "/etc/pve/local/pveproxy-ssl.key" || needed("/etc/default/pveproxy") =~ /^[ \t]*(?:export[ \t]+)?TLS_KEY_FILE=["']*[^"'\s]/m;
+$text{"/etc/pve/local/pveproxy-ssl.pem"} = [$has_key && -e "/etc/pve/local/pveproxy-ssl.pem" ? "in use" : "not in use"];
 $text{"/etc/apt/apt.conf.d/76pveconf/directives"} = [beside_kernel_list(needed("/etc/apt/apt.conf.d/76pveconf"))];
 $text{"/var/log/pve/tasks/index"} = [reused_ids()];
 $text{"/etc/pve/vzdump.cron"} = [hidden(join "\n", map { s/^(?:\S+ ){5}(?=root vzdump )//r } grep { !/^#/ } lines(needed("/etc/cron.d/vzdump")))];
