@@ -177,6 +177,15 @@ final class RecordedApiTest {
     }
 
     @Test
+    void brokenLoginPageAndFutureTicketKeyAreBothReported() {
+        bench(new Listening(), node("broken-page"))
+                .fails("the login page returns HTTP 500 file error - parse error")
+                .fails("the ticket key /etc/pve/authkey.pub is dated 2027-02-04")
+                .advising("apt install --reinstall pve-manager")
+                .advising("touch -c /etc/pve/authkey.pub /etc/pve/authkey.pub.old");
+    }
+
+    @Test
     void daemonErrorFailsAndAFailedTestIsUnknown() {
         bench(new Listening(), node().outputs(DAEMON, section("response", "HTTP/1.1 500 error")))
                 .fails("HTTP 500");
