@@ -51,7 +51,7 @@ public final class ChangeOperation {
         }
 
         boolean isAllApplied() {
-            return outcomes.stream().allMatch(outcome -> outcome.state() == State.APPLIED);
+            return outcomes.stream().allMatch(Outcome::isDone);
         }
 
         /** Combines the outcomes with the exit code for the state after the change. */

@@ -1,5 +1,6 @@
 package holdfast.acceptance.scenario;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -95,6 +96,35 @@ final class CoreChecksScenarioTest extends Scenario {
         assertFoundAndFixed(node, "certificate.expiry");
 
         // The former workers of pveproxy accept connections for a few seconds after a reload.
+        Await.within(Duration.ofMinutes(1), "curl trusts the certificate", () -> client.reachesApi(node));
+    }
+
+    /** Both fixes run {@code pvecm updatecerts}, so the first one changes a file of the second. */
+    @Test
+    @Tag("exhaustive")
+    void incompleteJoinIsFixedInOneRun() {
+        cluster.assumeMembers(2);
+        Node node = cluster.last();
+        String directory = "/etc/pve/nodes/" + node.name();
+        assumeTrue(!node.has(directory + "/pveproxy-ssl.pem"), "the node has a custom certificate");
+        cleanUp.restore(
+                node,
+                "systemctl reload pveproxy",
+                "/etc/pve/priv/authorized_keys",
+                directory + "/pve-ssl.pem",
+                directory + "/pve-ssl.key",
+                "/etc/pve/priv/pve-root-ca.srl");
+        node.sh("""
+                others=$(grep -vF "$(cut -d' ' -f2 /root/.ssh/id_rsa.pub)" /etc/pve/priv/authorized_keys)
+                echo "$others" >/etc/pve/priv/authorized_keys
+                : >/etc/pve/local/pve-ssl.pem""");
+        String checks = "cluster.member-login,certificate.expiry";
+        assertThat(holdfast.scan(checks).with("fail")).hasSize(2);
+
+        assertThat(holdfast.expect(0, "fix", "--yes", "--checks", checks).out()).contains("no longer needed");
+
+        node.sh("ssh -o BatchMode=yes -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null %s true"
+                .formatted(cluster.first().clusterAddress()));
         Await.within(Duration.ofMinutes(1), "curl trusts the certificate", () -> client.reachesApi(node));
     }
 

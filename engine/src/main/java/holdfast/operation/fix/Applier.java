@@ -207,6 +207,9 @@ final class Applier {
                                 + remark.map("; "::concat).orElse(""));
             }
         } catch (StepFailedException e) {
+            if (attempt.isPlanOutdated && verifier.isNoLongerNeeded(attempt)) {
+                return new Outcome(plan, State.UNCHANGED, "no longer needed, because another change has fixed it");
+            }
             if (e.refused) {
                 return new Outcome(
                         plan, State.REFUSED, e.certain ? e.why() : "%s: %s".formatted(attempt.step, e.why()));
@@ -378,6 +381,8 @@ final class Applier {
             throw new StepFailedException(true, LockHolder.explain(locked.get(), result.output()));
         }
         if (!result.ok()) {
+            attempt.isPlanOutdated =
+                    NodeScript.value(result.output(), "failed").orElse("").startsWith("changed ");
             throw new StepFailedException(true, Attempt.failureMessage(result.output()));
         }
         attempt.begun = true;

@@ -53,6 +53,9 @@ final class Attempt {
     /** Whether the node may have received the confirmation. */
     boolean isConfirming;
 
+    /** Whether the node has refused the change because one of its files differs from the plan. */
+    boolean isPlanOutdated;
+
     /** The deadline for retrying a connection that gets no response. */
     long connectDeadline;
 

@@ -194,6 +194,28 @@ final class ChangeVerifier {
         }
     }
 
+    /**
+     * Whether the checks of a cluster's change pass without it. A command of an earlier target can have the same effect,
+     * as {@code pvecm updatecerts} has for a certificate and for a member's SSH keys.
+     */
+    boolean isNoLongerNeeded(Attempt attempt) {
+        TargetPlan plan = attempt.plan;
+        boolean writesNoFile = plan.files().stream().allMatch(PlannedFile::keptOnNode);
+        boolean isVerifiable = !plan.checks().isEmpty() && plan.checks().stream().allMatch(PlannedCheck::isComplete);
+        if (plan.stage() != Stage.CLUSTER || !writesNoFile || !isVerifiable) {
+            return false;
+        }
+        long deadline = System.nanoTime() + Attempt.STEP_LIMIT.toNanos();
+        try (LoginRound round = new LoginRound(logins, () -> deadline)) {
+            return stillFailing(attempt, plan.checks(), round).isEmpty();
+        } catch (StepFailedException e) {
+            return false;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
     private Map<String, String> recheckOnce(Attempt attempt, List<PlannedCheck> checks, Map<String, String> earlier)
             throws StepFailedException, InterruptedException {
         try (LoginRound round = new LoginRound(logins, () -> attempt.connectDeadline)) {

@@ -62,6 +62,11 @@ public record Outcome(
                         .toList();
     }
 
+    /** Whether the target now has the planned state, with or without a change. */
+    public boolean isDone() {
+        return state == Entry.State.APPLIED || state == Entry.State.UNCHANGED;
+    }
+
     /** Whether it counts against {@code --max-fail}. */
     public boolean failed() {
         return switch (state) {

@@ -192,7 +192,7 @@ public final class Rollout {
      * @param outcomes in the order of execution
      */
     private void closeIncomplete(Plan plan, List<Outcome> outcomes) {
-        if (outcomes.stream().allMatch(outcome -> outcome.state() == State.APPLIED)) {
+        if (outcomes.stream().allMatch(Outcome::isDone)) {
             return;
         }
         // Only the login of a node's latest change is known to work.
