@@ -55,7 +55,7 @@ final class WebInterfaceScenarioTest extends Scenario {
         cleanUp.run(node, "touch -c " + KEYS);
 
         // Without a former key of a similar date, Proxmox VE replaces the key by itself.
-        node.sh("[ -e /etc/pve/authkey.pub.old ] || cat /etc/pve/authkey.pub >/etc/pve/authkey.pub.old");
+        node.sh("[ -e /etc/pve/authkey.pub.old ] || openssl genrsa | openssl rsa -pubout >/etc/pve/authkey.pub.old");
         node.sh("touch -d tomorrow " + KEYS);
         assertThat(node.succeeds(SESSION_LASTS)).isFalse();
 

@@ -99,7 +99,7 @@ final class Attempt {
     String reason(String why) {
         if (begun && left().isNegative()) {
             causes = List.of();
-            return step + ": " + TIMER_EXPIRED + "; try a longer --confirm-timeout";
+            return step + ": " + TIMER_EXPIRED + "; try a longer --confirm-timeout, or --time-factor for a slow node";
         }
         // The error of a command already names its step.
         return why.startsWith(step + ": ") ? why : step + ": " + why;

@@ -475,7 +475,7 @@ activate() {
     timeout -k 5 "$1" /bin/sh "$S/reload" 2>&1 </dev/null 9>&-
     case $? in
     0) ;;
-    124) fail reload "the services could not be reloaded within $1 s; see 'systemctl list-jobs' and the load of the node" ;;
+    124) fail reload "the services could not be reloaded within $1 s; see 'systemctl list-jobs' and the load of the node, or allow more time with --time-factor" ;;
     *) fail reload "the services could not be reloaded" ;;
     esac
     let_go
