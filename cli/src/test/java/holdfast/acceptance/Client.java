@@ -79,7 +79,8 @@ public final class Client {
 
     /** The HTTP status of a request with a token. */
     public int statusWithToken(Node node, String token, String secret) {
-        return request(node, API + "/version", "header = \"Authorization: PVEAPIToken=%s=%s\"\n".formatted(token, secret));
+        return request(
+                node, API + "/version", "header = \"Authorization: PVEAPIToken=%s=%s\"\n".formatted(token, secret));
     }
 
     /** The HTTP status of a login with a password. */

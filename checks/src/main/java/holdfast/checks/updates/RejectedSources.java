@@ -35,7 +35,8 @@ record RejectedSources(boolean isConflict, String error, List<String> files) {
     Verdict.Fail failure() {
         String places = files.isEmpty() ? "apt's sources" : Plural.list(files, 6);
         String repair = isConflict
-                ? "remove the duplicate entry for this repository, or give all its entries the same options, in " + places
+                ? "remove the duplicate entry for this repository, or give all its entries the same options, in "
+                        + places
                 : "correct or remove the entry that apt names, in " + places;
         Verdict.Fail failure = Verdict.fail("no update can be installed, because apt rejects %s: %s", places, error);
         return (files.isEmpty() ? failure.comparedOn(FAULT) : failure.comparedOn(FAULT, files))

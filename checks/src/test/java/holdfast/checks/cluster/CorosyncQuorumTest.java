@@ -267,6 +267,7 @@ final class CorosyncQuorumTest {
 
     @Test
     void nodeWithoutAnyRunningMemberIsLedToTheGuide() {
-        bench(new CorosyncQuorum(), corosyncStopped()).advising("'A node has left its cluster' in docs/guides/recover.md");
+        bench(new CorosyncQuorum(), corosyncStopped())
+                .advising("'A node has left its cluster' in docs/guides/recover.md");
     }
 }

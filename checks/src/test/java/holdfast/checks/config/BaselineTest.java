@@ -99,7 +99,9 @@ final class BaselineTest {
     void approvalWithoutSshdStillPasses() {
         node.approved.keySet().removeIf(key -> ConfigItem.of(key).group() == ConfigItem.Group.SSHD);
         node.edit(KERNELS, "04", "99");
-        assertThat(node.passes()).contains("sshd's configuration").endsWith("compared only after you approve a new scan");
+        assertThat(node.passes())
+                .contains("sshd's configuration")
+                .endsWith("compared only after you approve a new scan");
         node.now.put(DIRECTIVES, "(hidden, a000000000000005)\n");
         assertThat(node.fails()).startsWith(KERNELS + " changed");
     }

@@ -1,6 +1,5 @@
 package holdfast.checks.firewall;
 
-import java.time.Instant;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.checks.Queries;
@@ -13,6 +12,7 @@ import holdfast.remote.probe.ScriptFile;
 import holdfast.testkit.ScriptNode;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -66,7 +66,9 @@ final class TrafficComparisonTest {
                 .filteredOn(line -> line.contains("showmount"))
                 .containsExactly("showmount and NFS version 3 on pve1, because the ports of lockd, mountd, statd"
                         + " change at each start; NFS version 4 does not use them");
-        assertThat(node.steps().toString()).contains("40000", "/etc/nfs.conf").doesNotContain("38197", "41001", "45003", "39999");
+        assertThat(node.steps().toString())
+                .contains("40000", "/etc/nfs.conf")
+                .doesNotContain("38197", "41001", "45003", "39999");
     }
 
     @Test

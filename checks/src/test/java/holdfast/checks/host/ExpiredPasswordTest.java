@@ -73,9 +73,8 @@ final class ExpiredPasswordTest {
 
     @Test
     void onlyEnabledAdministratorsOfTheRealmPamCount() {
-        ScriptNode node = node(
-                expired("anna") + expired("guest") + expired("off") + expired("old") + expired("service"),
-                """
+        ScriptNode node =
+                node(expired("anna") + expired("guest") + expired("off") + expired("old") + expired("service"), """
                 user:anna@pam:1:0::::::
                 user:guest@pam:1:0::::::
                 user:off@pam:0:0::::::
@@ -102,7 +101,8 @@ final class ExpiredPasswordTest {
 
     @Test
     void expiredPasswordIsUnknownWithoutTheClusterFileSystem() {
-        ScriptNode node = new ScriptNode(root).file("/etc/shadow", expired("anna")).file("/etc/pve/.keep", "");
+        ScriptNode node =
+                new ScriptNode(root).file("/etc/shadow", expired("anna")).file("/etc/pve/.keep", "");
 
         assertThat(read(node)).isInstanceOf(Reading.Unknown.class);
     }

@@ -1,6 +1,5 @@
 package holdfast.checks.host;
 
-import java.time.LocalDate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.audit.check.Severity;
@@ -9,6 +8,7 @@ import holdfast.model.fact.Observation;
 import holdfast.model.policy.Policies;
 import holdfast.remote.probe.Reading;
 import java.time.Duration;
+import java.time.LocalDate;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

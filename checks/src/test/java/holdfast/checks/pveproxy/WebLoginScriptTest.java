@@ -28,11 +28,14 @@ final class WebLoginScriptTest {
                 .file("/response", response)
                 .program("openssl", "cat >@ROOT@/request; cat @ROOT@/response")
                 .program("chronyc", "exit 1")
-                .program("journalctl", "printf '%s\\n' 'unable to open log file' 'login of anna@pve failed' 'Use of uninitialized value at /usr/share/perl5/A.pm line 1'");
+                .program(
+                        "journalctl",
+                        "printf '%s\\n' 'unable to open log file' 'login of anna@pve failed' 'Use of uninitialized value at /usr/share/perl5/A.pm line 1'");
         String script = ScriptFile.beside(WebLogin.class, "web-login.sh").replace("/etc/pve", root.toString());
         String given = "PORT=8006 address=127.0.0.1 listeners=pveproxy bind=\n";
-        return Sections.parse(node.run(new ProbeCommand("test", Sections.SHELL + given + script, Duration.ofSeconds(20)))
-                .stdout());
+        return Sections.parse(
+                node.run(new ProbeCommand("test", Sections.SHELL + given + script, Duration.ofSeconds(20)))
+                        .stdout());
     }
 
     @Test

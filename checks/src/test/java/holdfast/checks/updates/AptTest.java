@@ -223,7 +223,9 @@ final class AptTest {
         AptNode apt = healthy(root);
         String repository = "https://me:SECRET@apt.example.invalid/debian/pve";
         apt.node
-                .file("/etc/apt/sources.list.d/old.list", "deb [signed-by=/a.gpg] %s trixie main\n".formatted(repository))
+                .file(
+                        "/etc/apt/sources.list.d/old.list",
+                        "deb [signed-by=/a.gpg] %s trixie main\n".formatted(repository))
                 .file("/etc/apt/sources.list.d/off.list", "# deb %s trixie main\n".formatted(repository))
                 .file("/etc/apt/sources.list.d/new.sources", """
                         Types: deb

@@ -1,6 +1,5 @@
 package holdfast.acceptance.scenario;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -10,6 +9,7 @@ import holdfast.cli.Invocation;
 import holdfast.testkit.Await;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each core check fails for a fault that a client can see, and passes when the client works again. */

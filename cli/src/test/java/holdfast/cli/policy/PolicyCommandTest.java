@@ -339,7 +339,8 @@ final class PolicyCommandTest {
         policy("firewall:\n  private_services: [{ protocol: tcp, ports: [9100], from: [10.0.0.1] }]\n");
 
         assertThat(run("list", "--host", "a1").out())
-                .containsPattern("firewall.private_services:  # .*\n    - from: .*\n      ports: .*\n      protocol: tcp\n");
+                .containsPattern(
+                        "firewall.private_services:  # .*\n    - from: .*\n      ports: .*\n      protocol: tcp\n");
         assertThat(run("get", "firewall.private_services").out()).hasLineCount(1);
     }
 }

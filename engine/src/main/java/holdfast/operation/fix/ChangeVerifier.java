@@ -201,7 +201,8 @@ final class ChangeVerifier {
     boolean isNoLongerNeeded(Attempt attempt) {
         TargetPlan plan = attempt.plan;
         boolean writesNoFile = plan.files().stream().allMatch(PlannedFile::keptOnNode);
-        boolean isVerifiable = !plan.checks().isEmpty() && plan.checks().stream().allMatch(PlannedCheck::isComplete);
+        boolean isVerifiable =
+                !plan.checks().isEmpty() && plan.checks().stream().allMatch(PlannedCheck::isComplete);
         if (plan.stage() != Stage.CLUSTER || !writesNoFile || !isVerifiable) {
             return false;
         }

@@ -1,8 +1,8 @@
 package holdfast.model.proxmox;
 
-import holdfast.remote.probe.Sections;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.remote.probe.Sections;
 import holdfast.testkit.ScriptNode;
 import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,8 +39,9 @@ final class MemberLoginsTest {
                 .file("/etc/pve/nodes/pve1/ssh_known_hosts", names + " ssh-rsa AAAAkey\n")
                 .program("timeout", "exit 124");
 
-        Sections sections = Sections.parse(node.run(MemberLogins.PROBE.commands().findFirst().orElseThrow())
-                .stdout());
+        Sections sections = Sections.parse(
+                node.run(MemberLogins.PROBE.commands().findFirst().orElseThrow())
+                        .stdout());
 
         assertThat(sections.text("host-key").isKnown()).isEqualTo(isPublished);
     }
