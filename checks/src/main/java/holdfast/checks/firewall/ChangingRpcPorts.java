@@ -56,12 +56,12 @@ final class ChangingRpcPorts {
             return;
         }
         String loss = "showmount and NFS version 3 on " + node;
-        String text = "%s, because the ports of %s change at each start; NFS version 4 does not use them"
+        String text = "%s, because their ports (%s) change at each start; NFS version 4 does not use them"
                 .formatted(loss, Plural.list(blockedServices, 3));
         findings.ends(Precondition.ends(text, "")
                 .identifiedBy(Identity.of(List.of(loss)))
                 .keptBy(Advice.onNode(
-                        "to keep them, first give these services fixed ports on %s, which pauses NFS briefly"
+                        "to keep version 3, first set fixed ports on %s, which pauses NFS briefly"
                                 .formatted(node),
                         command(blockedServices))));
     }

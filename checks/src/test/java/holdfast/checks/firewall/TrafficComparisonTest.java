@@ -1,5 +1,6 @@
 package holdfast.checks.firewall;
 
+import holdfast.model.accounts.PlannedLoss;
 import static holdfast.checks.firewall.PlannedNode.listening;
 import static holdfast.testkit.SectionOutput.section;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -64,11 +65,21 @@ final class TrafficComparisonTest {
 
         assertThat(node.ends())
                 .filteredOn(line -> line.contains("showmount"))
-                .containsExactly("showmount and NFS version 3 on pve1, because the ports of lockd, mountd, statd"
-                        + " change at each start; NFS version 4 does not use them");
+                .containsExactly("showmount and NFS version 3 on pve1, because their ports (lockd, mountd, statd)"
+ + " change at each start; NFS version 4 does not use them");
         assertThat(node.steps().toString())
                 .contains("40000", "/etc/nfs.conf")
                 .doesNotContain("38197", "41001", "45003", "39999");
+    }
+
+    @Test
+    void planPrintsTheCommandThatSetsFixedPorts() {
+        node.sockets = listening("tcp", "0.0.0.0:2049", "") + listening("tcp", "0.0.0.0:38197", "rpc.mountd");
+
+        PlannedLoss loss = PlannedLoss.of(Queries.query(node.steps(), "showmount"), "showmount", List.of());
+
+        assertThat(loss.text().lines().toList().getLast())
+                .isEqualTo("  printf '\\n[mountd]\\nport=20048\\n' >>/etc/nfs.conf && systemctl restart rpc-statd nfs-server");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package holdfast.model.accounts;
 
+import holdfast.base.text.AdviceLayout;
 import holdfast.model.policy.PolicyEntries;
 import holdfast.model.policy.PolicyEntry;
 import holdfast.remote.remedy.Change;
@@ -33,12 +34,21 @@ public record PlannedLoss(String text, List<String> keys, boolean isOwn, boolean
                         .map(user -> query.why() + ": " + (identity.byFirstWord() ? user.split(" ", 2)[0] : user))
                         .toList();
         return new PlannedLoss(
-                        text,
+                        text + commandThatKeeps(query),
                         identity.equals(Change.Precondition.Identity.NONE)
                                 ? List.of()
                                 : keys.isEmpty() ? List.of(text) : keys,
                         /* isOwn= */ false,
                         !query.instead().isEmpty())
                 .keptBy(PolicyEntries.of(query.instead()));
+    }
+
+    /** Returns the lines for a loss that a command on the node prevents, instead of a policy entry. */
+    private static String commandThatKeeps(Change.Precondition query) {
+        if (!PolicyEntries.of(query.instead()).isEmpty()) {
+            return "";
+        }
+        AdviceLayout layout = AdviceLayout.of(query.instead().toString());
+        return layout.command().isEmpty() ? "" : "\n%s:\n  %s".formatted(layout.instruction(), layout.command());
     }
 }
