@@ -84,6 +84,10 @@ public final class ExpiredUsers implements AccessCheck {
             advice.add(PveumAdvice.removeToken(config, token));
         }
         advice.add(Advice.or("delete the user if it is no longer needed: " + PveumAdvice.user("delete", user.id())));
+        if (user.enabled()) {
+            advice.add(Advice.or("if the user or its tokens are still needed, remove the expiry instead: "
+                    + PveumAdvice.modifyUser(user.id(), "--expire 0")));
+        }
         return new Violation(
                 (user.enabled()
                                 ? ViolationId.of("expired-user", user.id()).with("expire", user.expires())

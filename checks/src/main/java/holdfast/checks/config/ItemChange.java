@@ -56,8 +56,8 @@ record ItemChange(
     private List<ItemDifference> ofFile() {
         if (item.group() == ConfigItem.Group.CERTIFICATE && before != null && after != null) {
             String text = after.strip().equals("in use")
-                    ? "%s got a custom certificate"
-                    : "%s lost its custom certificate or its key, so pveproxy falls back to the cluster's certificate";
+                    ? "pveproxy on %s got a custom certificate"
+                    : "pveproxy on %s lost its custom certificate or its key";
             return List.of(difference("", before, after, text.formatted(node())));
         }
         if (item instanceof ConfigItem.Account) {

@@ -61,8 +61,7 @@ final class ChangingRpcPorts {
         findings.ends(Precondition.ends(text, "")
                 .identifiedBy(Identity.of(List.of(loss)))
                 .keptBy(Advice.onNode(
-                        "to keep version 3, first set fixed ports on %s, which pauses NFS briefly"
-                                .formatted(node),
+                        "to keep version 3, first set fixed ports on %s, which pauses NFS briefly".formatted(node),
                         command(blockedServices))));
     }
 

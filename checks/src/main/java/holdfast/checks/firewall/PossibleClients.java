@@ -21,7 +21,8 @@ record PossibleClients(List<KnownClient> known, PacketFilter filter, List<Cidr> 
     static final String SECTION = "service clients";
 
     /** The lists of other services are incomplete: Postfix also accepts mail from outside its {@code mynetworks}. */
-    private static final Set<String> COMPLETE_LISTS = Set.of("snmpd", "NRPE", "the Zabbix agent", "Munin", "the NFS exports");
+    private static final Set<String> COMPLETE_LISTS =
+            Set.of("snmpd", "NRPE", "the Zabbix agent", "Munin", "the NFS exports");
 
     /** The shared address space of RFC 6598, which VPNs use and the internet does not route. */
     private static final AddressSet SHARED =

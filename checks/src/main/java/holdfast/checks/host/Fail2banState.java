@@ -90,10 +90,12 @@ record Fail2banState(
         if (startError.isEmpty()) {
             return failed + "; to see why: journalctl -u fail2ban -n 20";
         }
-        String repair = startError.contains("any log file")
-                ? "set 'backend = systemd' in that jail, or disable the jail"
-                : "correct that";
-        return "%s (%s); %s, and then start it: systemctl restart fail2ban".formatted(failed, startError, repair);
+        if (!startError.contains("any log file")) {
+            return "%s (%s); correct that line, whose error 'fail2ban-client -t' shows, and then start it: systemctl restart fail2ban"
+                    .formatted(failed, startError);
+        }
+        return "%s (%s); set 'backend = systemd' in that jail's section of /etc/fail2ban/jail.local, or disable the jail, and then start it: systemctl restart fail2ban"
+                .formatted(failed, startError);
     }
 
     private static Probe<Optional<Fail2banState>> command(String required) {

@@ -3,6 +3,7 @@ package holdfast.checks.pveproxy;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
 import holdfast.model.proxmox.ApiEndpoint;
 import holdfast.remote.probe.Probe;
@@ -23,12 +24,14 @@ import java.util.regex.Pattern;
  * What a login to the web interface needs besides a responding API. No login is attempted.
  *
  * @param pageFault why the login page does not work; empty if it does
+ * @param lostScripts the scripts of the web interface that are missing or empty
  * @param futureKeyDate the date of the key that signs tickets, if that is more than five minutes ahead. Proxmox VE
  *     accepts a ticket only for the key's age plus five minutes (pve-access-control, AccessControl.pm).
  * @param lastError from the journal of a pveproxy that does not respond; may be empty
  */
 record WebLogin(
         Reading<Optional<String>> pageFault,
+        List<String> lostScripts,
         Reading<Optional<String>> futureKeyDate,
         boolean isClockSynchronized,
         String lastError) {
@@ -54,6 +57,11 @@ record WebLogin(
     private static WebLogin parse(Sections sections) {
         return new WebLogin(
                 sections.text("page").then(WebLogin::pageFault),
+                sections.text("lost-scripts")
+                        .orElse("")
+                        .lines()
+                        .map(file -> Clean.line(file, 200))
+                        .toList(),
                 sections.text("ticket-key").then(WebLogin::futureKeyDate),
                 sections.text("synchronized").isKnown(),
                 Clean.line(sections.text("last-error").orElse(""), 300));
@@ -125,6 +133,14 @@ record WebLogin(
             faults.add(FaultId.of("login-page"));
             advice.addAll(restorePage());
         });
+        if (!lostScripts.isEmpty()) {
+            messages.add("the web interface stays blank, because a script is missing or empty: "
+                    + Plural.list(lostScripts, 2));
+            faults.add(FaultId.of("lost-script"));
+            advice.add(
+                    Advice.onNode("restore the scripts", "apt install --reinstall pve-manager proxmox-widget-toolkit")
+                            .loading(Service.PVEPROXY.reload()));
+        }
         futureKeyDate.orElse(Optional.empty()).ifPresent(date -> {
             messages.add(
                     "every web session ends after five minutes, because the ticket key %s is dated %s, which is in the future"
@@ -151,10 +167,14 @@ record WebLogin(
 
     /** The package's installation script reloads pveproxy. */
     private static List<CharSequence> restorePage() {
-        return List.of(Advice.onNode(
-                        "restore the page's template, which a theme may have edited",
-                        "apt install --reinstall pve-manager")
-                .loading(Service.PVEPROXY.reload()));
+        return List.of(
+                Advice.onNode(
+                                "restore the page's template, which a theme may have edited",
+                                "apt install --reinstall pve-manager")
+                        .loading(Service.PVEPROXY.reload()),
+                Advice.onNode(
+                        "if the page stays broken, find the apt hook that applies the theme again, remove it, and reinstall once more",
+                        "grep -r Post-Invoke /etc/apt/apt.conf.d"));
     }
 
     /** If it is the clock that is wrong, touch would date the key back, and the other members would reject its tickets. */

@@ -11,6 +11,14 @@ page() {
             NR > 5000 { exit }
             END { print (!status ? "no response" : script ? "with script" : "without script") }'
 }
+# Prints each script of the web interface that its package has installed, but that is now missing or empty.
+lost_scripts() {
+    sums=/var/lib/dpkg/info
+    grep -hsE ' usr/share/.*/(pvemanagerlib|proxmoxlib)[.]js$' $sums/pve-manager.md5sums $sums/proxmox-widget-toolkit.md5sums |
+        while read -r digest file; do
+            [ -s "/$file" ] || [ "$digest" = d41d8cd98f00b204e9800998ecf8427e ] || echo "/$file"
+        done
+}
 # Proxmox VE creates a missing key at the next login.
 ticket_key() {
     if [ -e /etc/pve/authkey.pub ]; then
@@ -37,6 +45,8 @@ response='no response'
 [ -z "$listeners" ] || response=$(page)
 section page printf '%s' "$response"
 [ "$response" != 'no response' ] || section last-error last_error
+lost=$(lost_scripts)
+[ -z "$lost" ] || section lost-scripts printf '%s' "$lost"
 key=$(ticket_key 2>&1)
 section ticket-key printf '%s' "$key"
 case $key in ahead*) section synchronized is_synchronized ;; esac

@@ -58,9 +58,16 @@ record Apt(
     private static final CacheMode DAILY =
             new CacheMode.Daily(output -> true, CacheMode.Daily.Dating.FIRST_SCAN_WITH_IT);
 
-    static final Probe<Apt> PROBE = probe(output -> output.ok()
-            ? Reading.known(parse(output.stdout()))
-            : Reading.unknown("updates.apt: %s", output.errorMessage()));
+    static final Probe<Apt> PROBE = probe(Apt::read);
+
+    private static Reading<Apt> read(Output output) {
+        if (output.ok()) {
+            return Reading.known(parse(output.stdout()));
+        }
+        return Sections.parse(output.stdout()).section("rejected").isPresent()
+                ? Reading.unknown("apt rejects its sources: see updates.possible")
+                : Reading.unknown("updates.apt: %s", output.errorMessage());
+    }
 
     /** Returns a probe that shares its command with {@link #PROBE}. */
     static <T> Probe<T> probe(Function<Output, Reading<T>> parser) {

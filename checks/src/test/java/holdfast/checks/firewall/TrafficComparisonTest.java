@@ -1,11 +1,11 @@
 package holdfast.checks.firewall;
 
-import holdfast.model.accounts.PlannedLoss;
 import static holdfast.checks.firewall.PlannedNode.listening;
 import static holdfast.testkit.SectionOutput.section;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.checks.Queries;
+import holdfast.model.accounts.PlannedLoss;
 import holdfast.remote.remedy.EditException;
 import java.util.List;
 import java.util.Optional;
@@ -66,7 +66,7 @@ final class TrafficComparisonTest {
         assertThat(node.ends())
                 .filteredOn(line -> line.contains("showmount"))
                 .containsExactly("showmount and NFS version 3 on pve1, because their ports (lockd, mountd, statd)"
- + " change at each start; NFS version 4 does not use them");
+                        + " change at each start; NFS version 4 does not use them");
         assertThat(node.steps().toString())
                 .contains("40000", "/etc/nfs.conf")
                 .doesNotContain("38197", "41001", "45003", "39999");
@@ -79,7 +79,8 @@ final class TrafficComparisonTest {
         PlannedLoss loss = PlannedLoss.of(Queries.query(node.steps(), "showmount"), "showmount", List.of());
 
         assertThat(loss.text().lines().toList().getLast())
-                .isEqualTo("  printf '\\n[mountd]\\nport=20048\\n' >>/etc/nfs.conf && systemctl restart rpc-statd nfs-server");
+                .isEqualTo(
+                        "  printf '\\n[mountd]\\nport=20048\\n' >>/etc/nfs.conf && systemctl restart rpc-statd nfs-server");
     }
 
     @Test

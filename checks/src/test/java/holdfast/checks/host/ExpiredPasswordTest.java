@@ -16,14 +16,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Runs the probe on a shadow file, with a stand-in for pveum. */
 final class ExpiredPasswordTest {
 
-    private static final long TODAY = LocalDate.now(ZoneOffset.UTC).toEpochDay();
-
     private static final String PVEUM = """
             case $3 in
             anna@pam | old@pam | off@pam) echo '{"/":{"Sys.Modify":1}}' ;;
             guest@pam) echo '{"/vms":{"VM.Console":1}}' ;;
             *) echo 'ipcc_send_rec failed'; exit 255 ;;
             esac""";
+
+    private final long today = LocalDate.now(ZoneOffset.UTC).toEpochDay();
 
     @TempDir
     private Path root;
@@ -40,8 +40,8 @@ final class ExpiredPasswordTest {
         return ExpiredPassword.PROBE.read(node.read(ExpiredPassword.PROBE));
     }
 
-    private static String expired(String user) {
-        return "%s:$y$SECRET:%d:0:90:7:::\n".formatted(user, TODAY - 95);
+    private String expired(String user) {
+        return "%s:$y$SECRET:%d:0:90:7:::\n".formatted(user, today - 95);
     }
 
     /** The columns are the hash, the password's age and its maximum, and the days until the account expires. */
@@ -62,9 +62,9 @@ final class ExpiredPasswordTest {
         String entry = "root:%s:%d:0:%s:7::%s:\n"
                 .formatted(
                         hash,
-                        age == null ? 0 : TODAY - age,
+                        age == null ? 0 : today - age,
                         maximum == null ? "" : maximum,
-                        remaining == null ? "" : TODAY + remaining);
+                        remaining == null ? "" : today + remaining);
 
         assertThat(read(node(entry, "")).toOptional().orElseThrow())
                 .extracting(ExpiredPassword::kind)
@@ -84,7 +84,7 @@ final class ExpiredPasswordTest {
 
         assertThat(read(node).toOptional().orElseThrow())
                 .containsExactly(
-                        new ExpiredPassword("anna", ExpiredPassword.Kind.PASSWORD, LocalDate.ofEpochDay(TODAY - 5)));
+                        new ExpiredPassword("anna", ExpiredPassword.Kind.PASSWORD, LocalDate.ofEpochDay(today - 5)));
         assertThat(node.run(ExpiredPassword.PROBE.commands().findFirst().orElseThrow())
                         .toString())
                 .doesNotContain("SECRET");
@@ -93,7 +93,7 @@ final class ExpiredPasswordTest {
     @ParameterizedTest
     @CsvSource({"12.11, 0", "13.1, 1"})
     void lastDayOfAPasswordDependsOnTheRelease(String debian, int expired) {
-        ScriptNode node = node("root:$y$SECRET:%d:0:90:7:::\n".formatted(TODAY - 90), "")
+        ScriptNode node = node("root:$y$SECRET:%d:0:90:7:::\n".formatted(today - 90), "")
                 .file("/etc/debian_version", debian + "\n");
 
         assertThat(read(node).toOptional().orElseThrow()).hasSize(expired);

@@ -422,6 +422,13 @@ final class ListeningTest {
     }
 
     @Test
+    void lostScriptFailsAlthoughThePageIsServed() {
+        withLogin(api(), PAGE, "current", section("lost-scripts", "/usr/share/pve-manager/js/pvemanagerlib.js"))
+                .fails("missing or empty: /usr/share/pve-manager/js/pvemanagerlib.js")
+                .advising("apt install --reinstall pve-manager proxmox-widget-toolkit");
+    }
+
+    @Test
     void missingTicketKeyPassesAndAnUnreadOneIsUnknown() {
         withLogin(api(), PAGE, "missing", "").passes();
         withLogin(api(), PAGE, "find: Input/output error", "").isUnknown("/etc/pve/authkey.pub could not be read");

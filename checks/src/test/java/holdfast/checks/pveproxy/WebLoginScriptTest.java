@@ -31,7 +31,10 @@ final class WebLoginScriptTest {
                 .program(
                         "journalctl",
                         "printf '%s\\n' 'unable to open log file' 'login of anna@pve failed' 'Use of uninitialized value at /usr/share/perl5/A.pm line 1'");
-        String script = ScriptFile.beside(WebLogin.class, "web-login.sh").replace("/etc/pve", root.toString());
+        String script = ScriptFile.beside(WebLogin.class, "web-login.sh")
+                .replace("/etc/pve", root.toString())
+                .replace("/var/lib/dpkg/info", root.toString())
+                .replace("-s \"/$file", "-s \"" + root + "/$file");
         String given = "PORT=8006 address=127.0.0.1 listeners=pveproxy bind=\n";
         return Sections.parse(
                 node.run(new ProbeCommand("test", Sections.SHELL + given + script, Duration.ofSeconds(20)))
@@ -51,6 +54,19 @@ final class WebLoginScriptTest {
     @Test
     void onlyAnErrorOfTheProgramIsQuotedIfNothingResponds() {
         assertThat(run("").required("last-error")).isEqualTo("unable to open log file");
+    }
+
+    @Test
+    void onlyAScriptThatAPackageHasInstalledCanBeLost() {
+        assertThat(run("HTTP/1.1 200 OK\n").section("lost-scripts")).isEmpty();
+
+        new ScriptNode(root)
+                .file("/pve-manager.md5sums", "0123  usr/share/js/pvemanagerlib.js\n4567  usr/share/js/other.js\n")
+                .file("/usr/share/js/pvemanagerlib.js", "script")
+                .file("/proxmox-widget-toolkit.md5sums", "89ab  usr/share/js/proxmoxlib.js\n")
+                .file("/usr/share/js/proxmoxlib.js", "");
+
+        assertThat(run("HTTP/1.1 200 OK\n").required("lost-scripts")).isEqualTo("/usr/share/js/proxmoxlib.js");
     }
 
     @ParameterizedTest

@@ -4,6 +4,7 @@ import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
+import holdfast.base.text.Manual;
 import holdfast.checks.Pages;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
@@ -90,7 +91,8 @@ public final class ChecksCommand implements Callable<Integer> {
         Check<?> check = registry.find(wanted)
                 .orElseThrow(() -> new UsageError("unknown check '%s' (see 'holdfast checks')%s"
                         .formatted(wanted, CheckSelection.hint(wanted, registry))));
-        out.println(Clean.block(Pages.text(registry, check)).stripTrailing());
+        String page = Manual.withLinksFrom("reference/checks", Pages.text(registry, check));
+        out.println(Clean.block(page).stripTrailing());
         return ExitCode.OK;
     }
 }

@@ -191,7 +191,7 @@ abstract class EntryCommand implements Callable<Integer> {
                 && !isEmptyList
                 && !entry.values().stream().allMatch(EntryCommand::isMap)) {
             String fields = maps.fields().stream()
-                    .map(field -> field.name() + ": VALUE")
+                    .map(field -> field.name() + (field.type() instanceof ValueSyntax.ListOf ? ": [VALUE]" : ": VALUE"))
                     .collect(Collectors.joining(", "));
             throw new UsageError(
                     "an item of %s is a map in one quoted argument, such as '{%s}'; for the present items, see holdfast policy get %1$s"

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.security.CodeSource;
 import java.util.List;
 import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Where this installation has its manual. */
 public final class Manual {
@@ -14,6 +15,8 @@ public final class Manual {
 
     /** Relative to the directory of the JAR: in a package, and in a built source tree. */
     private static final List<String> PLACES = List.of("../../share/doc/holdfast/docs", "../../docs");
+
+    private static final Pattern RELATIVE_LINK = Pattern.compile("(?<=]\\()[\\w.][\\w./-]*\\.md(?=[#)])");
 
     private static final String DIRECTORY = find();
 
@@ -27,6 +30,14 @@ public final class Manual {
     /** Gives the pages that a constant text names, such as a command's help, their paths in this installation. */
     public static String withPaths(String text) {
         return text.replaceAll("\\bdocs(?=/(?:guides|reference)/)", Matcher.quoteReplacement(DIRECTORY));
+    }
+
+    /** Replaces the relative links in a page with paths, because a terminal does not show the page's directory. */
+    public static String withLinksFrom(String directory, String markdown) {
+        return RELATIVE_LINK
+                .matcher(markdown)
+                .replaceAll(link -> Matcher.quoteReplacement(
+                        Path.of(DIRECTORY, directory, link.group()).normalize().toString()));
     }
 
     private static String find() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -20,5 +21,14 @@ final class ManualPlaceTest {
         Files.createDirectories(root.resolve(manual).resolve("guides"));
 
         assertThat(Manual.beside(jar)).isEqualTo(root.resolve(manual).toString());
+    }
+
+    @Test
+    void onlyRelativeLinksGetAPath() {
+        String page = "[a](../../guides/a.md#part), [b](time.skew.md), [c](https://example.com/c.md), [d](#part)";
+
+        assertThat(Manual.withLinksFrom("reference/checks", page))
+                .isEqualTo(
+                        "[a](docs/guides/a.md#part), [b](docs/reference/checks/time.skew.md), [c](https://example.com/c.md), [d](#part)");
     }
 }
