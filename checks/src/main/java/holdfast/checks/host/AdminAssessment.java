@@ -192,6 +192,7 @@ record AdminAssessment(Admin admin, AdminAccount.Facts facts, Policy policy) {
                 .or(() -> hasSudo ? Optional.empty() : widening(wider))
                 .or(() -> limits().refusalToInstall(missing))
                 .or(() -> unsafeRemoval(removable(unlisted)))
+                .or(() -> isMarked ? Optional.empty() : unreviewedRemoval(removable(unlisted)))
                 .orElseGet(() -> completion(missing, unlisted, hasSudo, isMarked)));
     }
 
@@ -277,9 +278,12 @@ record AdminAssessment(Admin admin, AdminAccount.Facts facts, Policy policy) {
                         "%s may be shared: passwordless sudo would give root access to keys that the policy does not approve (%s)"
                                 .formatted(user(), String.join(", ", unapproved)),
                         otherName(),
-                        Advice.or(
-                                "remove those keys from the account once a new login with a listed key works, or add them to "
-                                        + list())));
+                        removeOrListKeys()));
+    }
+
+    private Advice removeOrListKeys() {
+        return Advice.or("remove those keys from the account once a new login with a listed key works, or add them to "
+                + list());
     }
 
     private Optional<Remedy> unsafeRemoval(List<KeyAccess.Key> keys) {
@@ -301,6 +305,21 @@ record AdminAssessment(Admin admin, AdminAccount.Facts facts, Policy policy) {
                         "other accounts may use the key file %s of %s".formatted(file, user()),
                         "remove the unlisted keys manually once a new login with a listed key works, or add them to "
                                 + list()));
+    }
+
+    /**
+     * Protects an account that holdfast has never managed on this node. Without a list of approved keys, nothing shows
+     * that the operator has seen its keys: the node may have been off or not yet a member when the policy was written.
+     */
+    private Optional<Remedy> unreviewedRemoval(List<KeyAccess.Key> keys) {
+        if (keys.isEmpty() || !policy.get(PolicyKeys.SSHD_AUTHORIZED_KEYS).isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(refused(
+                "%s may be shared: holdfast has not managed the account on this node before, and would remove its other keys (%s)"
+                        .formatted(user(), String.join(", ", fingerprints(keys))),
+                otherName(),
+                removeOrListKeys()));
     }
 
     private Optional<Remedy> blocked() {
