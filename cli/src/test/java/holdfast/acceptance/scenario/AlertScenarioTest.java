@@ -7,11 +7,13 @@ import holdfast.acceptance.Scenario;
 import holdfast.base.text.Shell;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** An alert arrives, and says only what is true. */
+@Tag("exhaustive")
 final class AlertScenarioTest extends Scenario {
 
     private static final String CHECK = "sshd.max-auth-tries";

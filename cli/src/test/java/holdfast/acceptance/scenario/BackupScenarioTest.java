@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import holdfast.acceptance.Node;
 import holdfast.acceptance.Scenario;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("exhaustive")
 final class BackupScenarioTest extends Scenario {
 
     private static final String SHARE = "/mnt/holdfast-acceptance";

@@ -8,9 +8,11 @@ import holdfast.acceptance.Scenario;
 import holdfast.base.text.Shell;
 import holdfast.cli.Invocation;
 import holdfast.lab.container.ExecOutcome;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The defaults neither close nor widen the owner's access. */
+@Tag("exhaustive")
 final class DefaultAccessScenarioTest extends Scenario {
 
     private static final String CLUSTER_FILE = "/etc/pve/firewall/cluster.fw";

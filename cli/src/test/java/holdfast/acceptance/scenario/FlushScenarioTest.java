@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import holdfast.acceptance.Node;
 import holdfast.acceptance.Scenario;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("exhaustive")
 final class FlushScenarioTest extends Scenario {
 
     private static final String USER = "acceptance@pve";

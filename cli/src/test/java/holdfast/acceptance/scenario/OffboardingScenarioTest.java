@@ -8,6 +8,7 @@ import holdfast.cli.Invocation;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class OffboardingScenarioTest extends Scenario {
@@ -56,6 +57,7 @@ final class OffboardingScenarioTest extends Scenario {
     }
 
     @Test
+    @Tag("exhaustive")
     void accountThatOnlyTheMissedMemberHasIsFound() {
         missAnOffboarding(List.of(cluster.last()));
     }

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import holdfast.acceptance.Node;
 import holdfast.acceptance.Scenario;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A fix without further options destroys nothing that works. */
+@Tag("exhaustive")
 final class PlainFixScenarioTest extends Scenario {
 
     private static final String DROP_IN = "/etc/ssh/sshd_config.d/00-holdfast-max-auth-tries.conf";
