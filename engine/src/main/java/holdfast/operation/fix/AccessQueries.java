@@ -66,7 +66,7 @@ final class AccessQueries {
                 session.query(
                                 "timeout -k 2 45 sh -c %s </dev/null 2>/dev/null"
                                         .formatted(Shell.quote(NodeUse.query(change))),
-                                Attempt.STEP_LIMIT,
+                                NodeScript.STEP_LIMIT,
                                 OUTPUT_LIMIT)
                         .output(),
                 change,

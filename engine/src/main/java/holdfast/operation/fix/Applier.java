@@ -49,8 +49,8 @@ final class Applier {
 
     private static final Duration VALIDATION = Duration.ofSeconds(30);
 
-    private static final Duration STEP_LIMIT = Attempt.STEP_LIMIT;
-    private static final int OUTPUT_LIMIT = Attempt.OUTPUT_LIMIT;
+    private static final Duration STEP_LIMIT = NodeScript.STEP_LIMIT;
+    private static final int OUTPUT_LIMIT = NodeScript.OUTPUT_LIMIT;
 
     /** The timer generations of one run on one node, in order. */
     static final String PREPARING = "1";
@@ -263,8 +263,7 @@ final class Applier {
 
     private void checkQuorum(Attempt attempt, RootSession session) throws NodeException, StepFailedException {
         attempt.step("ask for quorum");
-        QuorumGuard.QuorumImpact impact =
-                settings.restartsNothing() ? QuorumGuard.QuorumImpact.NOTHING : attempt.plan.quorumImpact();
+        QuorumImpact impact = settings.restartsNothing() ? QuorumImpact.NOTHING : attempt.plan.quorumImpact();
         Source source = session.read(QuorumGuard.commands(impact));
         Optional<String> blocked = QuorumGuard.blocked(source, impact);
         if (blocked.isEmpty()) {
@@ -280,7 +279,7 @@ final class Applier {
                 .map(check -> check.check().id())
                 .toList();
         boolean keyHelps = !undeclared.isEmpty()
-                && QuorumGuard.blocked(source, QuorumGuard.QuorumImpact.SERVICE).isEmpty();
+                && QuorumGuard.blocked(source, QuorumImpact.SERVICE).isEmpty();
         throw new StepFailedException(
                 true,
                 Clean.line(blocked.get(), 400)
@@ -386,7 +385,7 @@ final class Applier {
         if (!result.ok()) {
             attempt.isPlanOutdated =
                     NodeScript.value(result.output(), "failed").orElse("").startsWith("changed ");
-            throw new StepFailedException(true, Attempt.failureMessage(result.output()));
+            throw new StepFailedException(true, NodeScript.failureMessage(result.output()));
         }
         attempt.begun = true;
         attempt.windowEnds = System.nanoTime() + preparation.toNanos();

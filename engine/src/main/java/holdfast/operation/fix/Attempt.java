@@ -13,7 +13,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Predicate;
 
 /** The state of one attempt to change one target. */
@@ -25,9 +24,6 @@ final class Attempt {
     private static final Duration RESERVE = Duration.ofSeconds(15);
 
     static final String TIMER_EXPIRED = "the rollback timer expired before the change was verified";
-
-    static final Duration STEP_LIMIT = Duration.ofSeconds(60);
-    static final int OUTPUT_LIMIT = 256 * 1024;
 
     final TargetPlan plan;
     final Target target;
@@ -137,7 +133,7 @@ final class Attempt {
 
     RootSession.ScriptResult call(RootSession session, NodeScript script, Duration limit)
             throws NodeException, StepFailedException {
-        RootSession.ScriptResult result = session.run(script.text(), limit, OUTPUT_LIMIT);
+        RootSession.ScriptResult result = session.run(script.text(), limit, NodeScript.OUTPUT_LIMIT);
         result.output()
                 .lines()
                 .filter(line -> line.startsWith("@note "))
@@ -147,7 +143,7 @@ final class Attempt {
         }
         NodeScript.value(result.output(), "failed-file")
                 .ifPresent(path -> concerns(change -> change.paths().anyMatch(path::equals)));
-        throw new StepFailedException(!begun, failureMessage(result.output()));
+        throw new StepFailedException(!begun, NodeScript.failureMessage(result.output()));
     }
 
     /**
@@ -163,7 +159,7 @@ final class Attempt {
                 script().call("decided")
                         .call("arm", generation, Long.toString(window.toSeconds()))
                         .call("disarm", timer),
-                STEP_LIMIT);
+                NodeScript.STEP_LIMIT);
         timer = generation;
         windowEnds = armedAt + window.toNanos();
         connectDeadline =
@@ -189,18 +185,5 @@ final class Attempt {
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }
-    }
-
-    /** Returns the {@code @failed} message and the last lines of the preceding output. */
-    static String failureMessage(String output) {
-        Optional<String> failed = NodeScript.value(output, "failed").map(text -> text.replaceFirst("^\\S+ ", ""));
-        String details = output.lines()
-                .filter(line -> !line.startsWith("@") && !line.isBlank())
-                .map(String::strip)
-                .reduce((one, other) -> one + "; " + other)
-                .orElse("");
-        String what = failed.orElse("a step failed");
-        String tail = details.length() > 600 ? "…" + details.substring(details.length() - 600) : details;
-        return Clean.line(tail.isEmpty() ? what : what + ": " + tail, 900);
     }
 }

@@ -206,7 +206,7 @@ final class ChangeVerifier {
         if (plan.stage() != Stage.CLUSTER || !writesNoFile || !isVerifiable) {
             return false;
         }
-        long deadline = System.nanoTime() + Attempt.STEP_LIMIT.toNanos();
+        long deadline = System.nanoTime() + NodeScript.STEP_LIMIT.toNanos();
         try (LoginRound round = new LoginRound(logins, () -> deadline)) {
             return stillFailing(attempt, plan.checks(), round).isEmpty();
         } catch (StepFailedException e) {
@@ -252,7 +252,7 @@ final class ChangeVerifier {
     private static boolean hasRolledBack(Attempt attempt, LoginRound round) throws InterruptedException {
         try {
             String output = round.on(attempt.target)
-                    .query(attempt.script().call("decided").text(), Attempt.STEP_LIMIT, Attempt.OUTPUT_LIMIT)
+                    .query(attempt.script().call("decided").text(), NodeScript.STEP_LIMIT, NodeScript.OUTPUT_LIMIT)
                     .output();
             return NodeScript.value(output, "failed").isPresent();
         } catch (NodeException e) {
@@ -325,8 +325,8 @@ final class ChangeVerifier {
 
     private static Optional<String> error(RootSession session, Change.Verify verify) {
         try {
-            RootSession.ScriptResult result =
-                    session.query("(" + verify.command() + "\n) 2>&1\n", Attempt.STEP_LIMIT, Attempt.OUTPUT_LIMIT);
+            RootSession.ScriptResult result = session.query(
+                    "(" + verify.command() + "\n) 2>&1\n", NodeScript.STEP_LIMIT, NodeScript.OUTPUT_LIMIT);
             return result.ok() ? Optional.empty() : Optional.of(result.output().strip());
         } catch (NodeException e) {
             return Optional.of(e.why());

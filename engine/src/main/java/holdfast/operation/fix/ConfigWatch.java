@@ -286,7 +286,7 @@ public final class ConfigWatch {
 
     private static String query(RootSession session, String command) {
         try {
-            return session.query(command, Attempt.STEP_LIMIT, Attempt.OUTPUT_LIMIT)
+            return session.query(command, NodeScript.STEP_LIMIT, NodeScript.OUTPUT_LIMIT)
                     .output();
         } catch (NodeException e) {
             return "";

@@ -37,7 +37,7 @@ final class Confirmer {
         RootSession.ScriptResult result = attempt.call(
                 session,
                 attempt.script().flushingWithin(flush).call("confirm"),
-                Attempt.STEP_LIMIT.plus(flush.multipliedBy(2)));
+                NodeScript.STEP_LIMIT.plus(flush.multipliedBy(2)));
         noteUnflushed(attempt, result.output());
     }
 

@@ -55,7 +55,7 @@ final class Disputes {
         scanned.seen().forEach(node -> seen.put(node.assignment().target().name(), node));
         scanned.nodes().forEach(node -> findings.put(node.name(), node.findings()));
         for (int i = 0; i < clusters.size(); i++) {
-            String target = Drafts.targetName(scanned.clusters().get(i), scanned);
+            String target = Plan.targetName(scanned.clusters().get(i), scanned);
             findings.put(target, scanned.clusters().get(i).findings());
             compare(target, clusters.get(i).hosts());
         }
@@ -99,7 +99,7 @@ final class Disputes {
                         .toList(),
                 result.clusters().stream()
                         .map(cluster ->
-                                cluster.withFindings(blocked(Drafts.targetName(cluster, result), cluster.findings())))
+                                cluster.withFindings(blocked(Plan.targetName(cluster, result), cluster.findings())))
                         .toList(),
                 result.seen(),
                 result.aliases(),

@@ -157,11 +157,12 @@ final class Drafts {
             List<Proposal> shared = ofClusters.getOrDefault(cluster, List.of());
             return !shared.isEmpty() && shared.get(0).node().equals(proposal.node()) && shared.add(proposal);
         }));
-        ofClusters.forEach(
-                (cluster, proposals) -> drafts.add(draft(targetName(cluster, scanned), cluster, proposals, seenOf)));
+        ofClusters.forEach((cluster, proposals) ->
+                drafts.add(draft(Plan.targetName(cluster, scanned), cluster, proposals, seenOf)));
         ofMembers.forEach((cluster, proposals) -> proposals.stream()
                 .collect(Collectors.groupingBy(Proposal::node, LinkedHashMap::new, Collectors.toList()))
-                .forEach((node, own) -> drafts.add(draft(targetName(cluster, node, scanned), cluster, own, seenOf))));
+                .forEach((node, own) ->
+                        drafts.add(draft(Plan.targetName(cluster, node, scanned), cluster, own, seenOf))));
         return drafts;
     }
 
@@ -240,21 +241,6 @@ final class Drafts {
                 proposals.get(0).seen(),
                 cluster.members().stream().map(seenOf::get).toList(),
                 proposals);
-    }
-
-    /** Returns a unique target name: two clusters can have the same name, and the journal must distinguish them. */
-    static String targetName(ClusterResult cluster, Scan.Result scanned) {
-        boolean shared = scanned.clusters().stream()
-                        .filter(other -> other.name().equals(cluster.name()))
-                        .count()
-                > 1;
-        return "cluster " + cluster.name()
-                + (shared ? " of " + cluster.members().get(0) : "");
-    }
-
-    /** Names a change to the cluster that only this member can make. */
-    static String targetName(ClusterResult cluster, String member, Scan.Result scanned) {
-        return targetName(cluster, scanned) + " on " + member;
     }
 
     /** Refuses a cluster-wide change that would harm a member or cannot be evaluated on one. */

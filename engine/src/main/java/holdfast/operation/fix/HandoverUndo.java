@@ -118,7 +118,7 @@ final class HandoverUndo {
         List<TargetPlan> result = new ArrayList<>();
         for (TargetPlan target : targets) {
             Optional<String> account = target.account();
-            if (all.leavesRoot()) {
+            if (LoginSwitch.leavesRoot(all)) {
                 // The undo of an undo has the order of a fix.
                 result.add(account.isPresent() ? target : target.with(all::switched));
             } else if (account.isEmpty()) {

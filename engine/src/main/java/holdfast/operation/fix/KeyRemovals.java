@@ -128,7 +128,7 @@ public record KeyRemovals(Sessions sessions, int forks, String operator, List<St
     private Found find(Assignment node, List<TargetPlan> targets, Predicate<String> isCovered) {
         String name = node.target().name();
         Found found = new Found(targets.getFirst(), new ArrayList<>(), new ArrayList<>());
-        QuorumGuard.QuorumImpact impact = targets.stream()
+        QuorumImpact impact = targets.stream()
                 .map(TargetPlan::quorumImpact)
                 .max(Enum::compareTo)
                 .orElseThrow();

@@ -97,4 +97,9 @@ public final class LoginSwitch {
             return new Outcome(plan, State.REFUSED, "interrupted before anything was changed");
         }
     }
+
+    /** Whether the plan switches the inventory from root to the administrator account. */
+    static boolean leavesRoot(Plan plan) {
+        return plan.targets().stream().anyMatch(target -> target.stage() == Stage.INVENTORY && leavesRoot(target));
+    }
 }

@@ -134,9 +134,10 @@ final class Logins {
     /** Returns this machine's address as the node sees it; empty if it could not be read. */
     Optional<Cidr> source(Target target) {
         try (RootSession session = sessions.open(target)) {
-            return Cidr.parse(session.query("echo \"${SSH_CONNECTION%% *}\"", Attempt.STEP_LIMIT, Attempt.OUTPUT_LIMIT)
-                    .output()
-                    .strip());
+            return Cidr.parse(
+                    session.query("echo \"${SSH_CONNECTION%% *}\"", NodeScript.STEP_LIMIT, NodeScript.OUTPUT_LIMIT)
+                            .output()
+                            .strip());
         } catch (NodeException e) {
             return Optional.empty();
         }

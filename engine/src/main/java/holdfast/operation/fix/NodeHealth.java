@@ -314,7 +314,7 @@ final class NodeHealth {
     }
 
     private static String run(RootSession session, String calls) throws NodeException {
-        RootSession.ScriptResult result = session.query(FUNCTIONS + calls, LIMIT, Attempt.OUTPUT_LIMIT);
+        RootSession.ScriptResult result = session.query(FUNCTIONS + calls, LIMIT, NodeScript.OUTPUT_LIMIT);
         if (!result.ok()) {
             throw new NodeException(
                     Phase.PROBE,

@@ -2,6 +2,7 @@ package holdfast.operation.fix;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
 import holdfast.model.proxmox.DiskFlush;
 import holdfast.model.proxmox.PmxcfsMount;
@@ -26,6 +27,9 @@ final class NodeScript {
 
     /** The directory on a node that contains the state of all runs. */
     static final String BASE = "/var/lib/holdfast";
+
+    static final Duration STEP_LIMIT = Duration.ofSeconds(60);
+    static final int OUTPUT_LIMIT = 256 * 1024;
 
     private static final String SHARED = PmxcfsMount.FUNCTIONS
             + DiskFlush.FUNCTIONS
@@ -181,5 +185,18 @@ final class NodeScript {
                 .filter(line -> line.startsWith("@" + key + " "))
                 .map(line -> line.substring(key.length() + 2))
                 .findFirst();
+    }
+
+    /** Returns the {@code @failed} message and the last lines of the preceding output. */
+    static String failureMessage(String output) {
+        Optional<String> failed = value(output, "failed").map(text -> text.replaceFirst("^\\S+ ", ""));
+        String details = output.lines()
+                .filter(line -> !line.startsWith("@") && !line.isBlank())
+                .map(String::strip)
+                .reduce((one, other) -> one + "; " + other)
+                .orElse("");
+        String what = failed.orElse("a step failed");
+        String tail = details.length() > 600 ? "…" + details.substring(details.length() - 600) : details;
+        return Clean.line(tail.isEmpty() ? what : what + ": " + tail, 900);
     }
 }

@@ -56,10 +56,10 @@ final class OwnFileReader {
     }
 
     private static String output(RootSession session, String script) throws NodeException, PlanException {
-        RootSession.ScriptResult result = session.query(script, Attempt.STEP_LIMIT, OUTPUT_LIMIT);
+        RootSession.ScriptResult result = session.query(script, NodeScript.STEP_LIMIT, OUTPUT_LIMIT);
         if (!result.ok()) {
             throw new PlanException(
-                    "the query failed: " + Clean.line(Attempt.failureMessage(result.output()), 300), "try again");
+                    "the query failed: " + Clean.line(NodeScript.failureMessage(result.output()), 300), "try again");
         }
         return result.output();
     }

@@ -3,6 +3,10 @@ package holdfast.operation.fix;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Names;
 import holdfast.model.proxmox.Membership;
+import holdfast.remote.node.NodeException;
+import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.Source;
+import holdfast.remote.session.RootSession;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +35,7 @@ public record Peers(String name, Optional<String> address, List<Peer> others) {
     }
 
     static Peers of(Membership membership) {
-        if (!(membership.members() instanceof holdfast.remote.probe.Reading.Known<Membership.Members>(var members))) {
+        if (!(membership.members() instanceof Reading.Known<Membership.Members>(var members))) {
             return NONE;
         }
         List<Peer> before = new ArrayList<>();
@@ -57,5 +61,10 @@ public record Peers(String name, Optional<String> address, List<Peer> others) {
     /** Node names are host names without dots (pve-cluster); no other value is passed to a command. */
     static boolean isNodeName(String name) {
         return Names.isNodeName(name);
+    }
+
+    static Reading<Membership> membership(RootSession session) throws NodeException {
+        Source source = session.read(Membership.PROBE.commands().distinct().toList());
+        return Membership.PROBE.read(source);
     }
 }

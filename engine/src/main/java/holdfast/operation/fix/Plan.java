@@ -1,5 +1,6 @@
 package holdfast.operation.fix;
 
+import holdfast.audit.result.ClusterResult;
 import holdfast.audit.scan.Alias;
 import holdfast.audit.scan.Scan;
 import holdfast.inventory.Assignment;
@@ -26,9 +27,9 @@ public record Plan(List<TargetPlan> targets, List<Refusal> refusals, List<Alias>
     /** Returns the hosts of a target or refusal in a plan for this scan. */
     public static List<String> hostsOf(String target, Scan.Result scan) {
         return scan.clusters().stream()
-                .filter(cluster -> target.equals(Drafts.targetName(cluster, scan))
+                .filter(cluster -> target.equals(targetName(cluster, scan))
                         || cluster.members().stream()
-                                .anyMatch(member -> target.equals(Drafts.targetName(cluster, member, scan))))
+                                .anyMatch(member -> target.equals(targetName(cluster, member, scan))))
                 .map(cluster -> cluster.members())
                 .findFirst()
                 .orElse(List.of(target));
@@ -47,11 +48,6 @@ public record Plan(List<TargetPlan> targets, List<Refusal> refusals, List<Alias>
         return entries;
     }
 
-    /** Whether the plan switches the inventory from root to the administrator account. */
-    boolean leavesRoot() {
-        return targets.stream().anyMatch(target -> target.stage() == Stage.INVENTORY && LoginSwitch.leavesRoot(target));
-    }
-
     /** Returns a node with the login that the inventory has for it after this plan. */
     public Assignment switched(Assignment node) {
         return targets.stream()
@@ -61,5 +57,20 @@ public record Plan(List<TargetPlan> targets, List<Refusal> refusals, List<Alias>
                 .findFirst()
                 .map(target -> new Assignment(target, node.policy()))
                 .orElse(node);
+    }
+
+    /** Returns a unique target name: two clusters can have the same name, and the journal must distinguish them. */
+    static String targetName(ClusterResult cluster, Scan.Result scanned) {
+        boolean shared = scanned.clusters().stream()
+                        .filter(other -> other.name().equals(cluster.name()))
+                        .count()
+                > 1;
+        return "cluster " + cluster.name()
+                + (shared ? " of " + cluster.members().get(0) : "");
+    }
+
+    /** Names a change to the cluster that only this member can make. */
+    static String targetName(ClusterResult cluster, String member, Scan.Result scanned) {
+        return targetName(cluster, scanned) + " on " + member;
     }
 }

@@ -102,8 +102,8 @@ final class PlanQueries {
         return session.query(
                 "timeout -k 2 30 sh -c %s </dev/null 2>&1"
                         .formatted(Shell.quote((listsUsers ? variables + FUNCTIONS : "") + query.command())),
-                Attempt.STEP_LIMIT,
-                query.keeping().isPresent() ? REPLANNING_LIMIT : Attempt.OUTPUT_LIMIT);
+                NodeScript.STEP_LIMIT,
+                query.keeping().isPresent() ? REPLANNING_LIMIT : NodeScript.OUTPUT_LIMIT);
     }
 
     private static List<String> lines(RootSession.ScriptResult result) {

@@ -20,16 +20,6 @@ final class QuorumGuard {
 
     private QuorumGuard() {}
 
-    /** What a change puts at risk. */
-    enum QuorumImpact {
-        /** The change only writes to {@code /etc/pve}, or to files with SSH keys. */
-        NOTHING,
-        /** The change reloads a service other than corosync. */
-        SERVICE,
-        /** The node's vote. */
-        MEMBER
-    }
-
     /** Returns the probe commands for the decision. */
     static List<ProbeCommand> commands(QuorumImpact impact) {
         return Stream.concat(

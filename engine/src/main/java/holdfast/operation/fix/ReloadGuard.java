@@ -245,7 +245,7 @@ final class ReloadGuard {
         if (service == Service.PVEPROXY && api.isDown()) {
             return Reading.known(NextLoad.NOTHING);
         }
-        RootSession.ScriptResult result = session.query("(" + command + "\n)", Attempt.STEP_LIMIT, OUTPUT_LIMIT);
+        RootSession.ScriptResult result = session.query("(" + command + "\n)", NodeScript.STEP_LIMIT, OUTPUT_LIMIT);
         if (!result.ok()) {
             return Reading.unknown("%s", new Output(result.exit(), "", result.output()).errorMessage());
         }

@@ -162,7 +162,7 @@ final class Rollback {
                 "if [ -e %1$s/rollback ]; then flush_seconds=%2$d sh %1$s/rollback; fi"
                         .formatted(directory, attempt.flushLimit.toSeconds()),
                 Duration.ofMinutes(6),
-                Attempt.OUTPUT_LIMIT);
+                NodeScript.OUTPUT_LIMIT);
         rolled.output()
                 .lines()
                 .filter(line -> line.startsWith("@note "))
@@ -179,7 +179,7 @@ final class Rollback {
             failedAttempts++;
         }
         RootSession.ScriptResult status =
-                session.run(attempt.script().call("status").text(), Attempt.STEP_LIMIT, Attempt.OUTPUT_LIMIT);
+                session.run(attempt.script().call("status").text(), NodeScript.STEP_LIMIT, NodeScript.OUTPUT_LIMIT);
         String outcome = NodeScript.value(status.output(), "outcome").orElse("");
         if (outcome.equals("confirmed")) {
             // The confirmation arrived; only its response was lost.

@@ -104,7 +104,7 @@ final class RollbackVerifier {
     private void verifyApi(RootSession working) throws NodeException, InterruptedException {
         ApiState before = attempt.api;
         if (before.works() && reloaded.contains(Service.PVEPROXY)) {
-            working.query(AWAIT_WORKERS, Attempt.STEP_LIMIT, Attempt.OUTPUT_LIMIT);
+            working.query(AWAIT_WORKERS, NodeScript.STEP_LIMIT, NodeScript.OUTPUT_LIMIT);
         }
         Policy policy = attempt.plan.executor().policy();
         long deadline = deadline();

@@ -138,7 +138,7 @@ public final class Rollout {
                 .count()));
         List<Stage> order = List.of(Stage.values());
         boolean isReversed = settings.clustersFirst()
-                && !plan.leavesRoot()
+                && !LoginSwitch.leavesRoot(plan)
                 && plan.changing().stream()
                         .allMatch(target -> preparations(target).isEmpty());
         for (Stage stage : isReversed ? order.reversed() : order) {
@@ -232,10 +232,10 @@ public final class Rollout {
                                     Shell.quote(changes),
                                     NodeScript.BASE,
                                     NodeScript.state(settings.run(), target.stage())),
-                    Attempt.STEP_LIMIT,
-                    Attempt.OUTPUT_LIMIT);
+                    NodeScript.STEP_LIMIT,
+                    NodeScript.OUTPUT_LIMIT);
             for (PlannedCommand command : unneeded) {
-                boolean isReverted = session.run(command.undo(), Attempt.STEP_LIMIT, Attempt.OUTPUT_LIMIT)
+                boolean isReverted = session.run(command.undo(), NodeScript.STEP_LIMIT, NodeScript.OUTPUT_LIMIT)
                         .ok();
                 watcher.note(
                         target.target(),

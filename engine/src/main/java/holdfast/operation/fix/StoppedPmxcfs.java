@@ -23,7 +23,7 @@ final class StoppedPmxcfs {
         if (plan.peers().others().isEmpty()) {
             return Optional.empty();
         }
-        Reading<Peers> now = Undoer.membership(session).map(Peers::of);
+        Reading<Peers> now = Peers.membership(session).map(Peers::of);
         List<String> gone = new ArrayList<>();
         for (Peers.Peer peer : plan.peers().others()) {
             if (now.matches(
@@ -42,8 +42,8 @@ final class StoppedPmxcfs {
         return wasMounted
                 && session.query(
                                 PmxcfsMount.FUNCTIONS + "is_unmounted /etc/pve/",
-                                Attempt.STEP_LIMIT,
-                                Attempt.OUTPUT_LIMIT)
+                                NodeScript.STEP_LIMIT,
+                                NodeScript.OUTPUT_LIMIT)
                         .ok();
     }
 }

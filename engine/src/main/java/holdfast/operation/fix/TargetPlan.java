@@ -124,18 +124,16 @@ public record TargetPlan(
     }
 
     /** Returns what the change puts at risk. Running commands or loading firewall rules can take a member down. */
-    QuorumGuard.QuorumImpact quorumImpact() {
+    QuorumImpact quorumImpact() {
         if (writesOnly() || onlyEditsKeys()) {
-            return QuorumGuard.QuorumImpact.NOTHING;
+            return QuorumImpact.NOTHING;
         }
         boolean keepsVote = leftBy.isEmpty()
                 && rescues.isEmpty()
                 && commands.stream().allMatch(PlannedCommand::keepsVote)
                 && reloads.stream().allMatch(Change.Reload::keepsVote)
                 && files.stream().map(PlannedFile::path).noneMatch(FixObstacles::risksVote);
-        return keepsVote || stage() == Stage.ACCOUNT
-                ? QuorumGuard.QuorumImpact.SERVICE
-                : QuorumGuard.QuorumImpact.MEMBER;
+        return keepsVote || stage() == Stage.ACCOUNT ? QuorumImpact.SERVICE : QuorumImpact.MEMBER;
     }
 
     /** Whether a step of this guarded plan can keep an administrator from logging in. */
@@ -159,7 +157,7 @@ public record TargetPlan(
 
     /** Whether an undo of this plan would be refused, because none of its commands can be reversed. */
     public boolean isIrreversible() {
-        return Undoer.isIrreversible(entry(Instant.EPOCH));
+        return isIrreversible(entry(Instant.EPOCH));
     }
 
     /** Returns each access that the plan ends. Those in use and the owner's services come first. */
@@ -288,5 +286,12 @@ public record TargetPlan(
                 Optional.of(stage.label()),
                 account,
                 JournaledAccessRules.of(access));
+    }
+
+    /** Whether the change consists only of reloads, and of commands that cannot be undone. */
+    static boolean isIrreversible(Entry.Planned entry) {
+        return entry.files().isEmpty()
+                && !(entry.commands().isEmpty() && entry.reloads().isEmpty())
+                && entry.commands().stream().allMatch(command -> command.undo().isBlank());
     }
 }

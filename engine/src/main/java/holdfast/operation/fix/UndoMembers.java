@@ -235,7 +235,7 @@ final class UndoMembers {
         try (RootSession session = sessions.open(node.target())) {
             RootSession.ScriptResult listed =
                     session.query("[ ! -e /etc/pve/nodes ] || ls /etc/pve/nodes", Duration.ofSeconds(20), 256 * 1024);
-            return Undoer.membership(session)
+            return Peers.membership(session)
                     .toOptional()
                     .filter(membership -> listed.ok())
                     .map(membership -> new View(

@@ -13,7 +13,6 @@ import holdfast.operation.journal.RecordedRun;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.ScriptFile;
-import holdfast.remote.probe.Source;
 import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Effect;
@@ -122,7 +121,8 @@ public final class Undoer {
                 continue;
             }
             // The rollback of an interrupted reload can still be completed.
-            if (isIrreversible(entry) && !(incomplete && entry.commands().isEmpty())) {
+            if (TargetPlan.isIrreversible(entry)
+                    && !(incomplete && entry.commands().isEmpty())) {
                 refusals.add(refused(
                         entry,
                         "this change cannot be undone: %s"
@@ -190,13 +190,6 @@ public final class Undoer {
                 entry.stage(),
                 entry.account(),
                 entry.access());
-    }
-
-    /** Whether the change consists only of reloads, and of commands that cannot be undone. */
-    static boolean isIrreversible(Entry.Planned entry) {
-        return entry.files().isEmpty()
-                && !(entry.commands().isEmpty() && entry.reloads().isEmpty())
-                && entry.commands().stream().allMatch(command -> command.undo().isBlank());
     }
 
     private static Refusal refused(Entry.Planned entry, String why, CharSequence... instead) {
@@ -321,7 +314,7 @@ public final class Undoer {
             RootSession session,
             Steps steps)
             throws NodeException, PlanException {
-        Reading<Membership> membership = membership(session);
+        Reading<Membership> membership = Peers.membership(session);
         Optional<String> inCluster = Optional.empty();
         if (membership instanceof Reading.Known<Membership>(var present)) {
             UndoMembers.requireRootLogins(present, steps.files());
@@ -485,11 +478,6 @@ public final class Undoer {
                 && entry.files().stream().noneMatch(Entry.FileChange::keptOnNode)
                 && entry.files().stream().anyMatch(file -> !file.afterDigest().equals(file.beforeDigest()))
                 && files.stream().noneMatch(PlannedFile::changes);
-    }
-
-    static Reading<Membership> membership(RootSession session) throws NodeException {
-        Source source = session.read(Membership.PROBE.commands().distinct().toList());
-        return Membership.PROBE.read(source);
     }
 
     private static Assignment named(Map<String, Assignment> nodes, String name) throws PlanException {

@@ -35,19 +35,18 @@ final class QuorumGuardTest {
                 .outputs("cluster.corosync-conf", absent("corosync.conf") + section("nodename", "pve1"))
                 .fails("cluster.members", 124, "")
                 .fails("cluster.files", 124, "");
-        assertThat(QuorumGuard.blocked(source, QuorumGuard.QuorumImpact.MEMBER).orElse("open"))
+        assertThat(QuorumGuard.blocked(source, QuorumImpact.MEMBER).orElse("open"))
                 .contains("/etc/pve is not responding");
     }
 
     private static String blockReason(String state, String member) {
-        return QuorumGuard.blocked(RecordedMember.of(state, member), QuorumGuard.QuorumImpact.MEMBER)
+        return QuorumGuard.blocked(RecordedMember.of(state, member), QuorumImpact.MEMBER)
                 .orElse("open");
     }
 
     @Test
     void standaloneNodeIsNeverBlocked() {
-        assertThat(QuorumGuard.blocked(standalone(), QuorumGuard.QuorumImpact.MEMBER))
-                .isEmpty();
+        assertThat(QuorumGuard.blocked(standalone(), QuorumImpact.MEMBER)).isEmpty();
         assertThat(QuorumGuard.cluster(standalone())).isEmpty();
     }
 
@@ -104,17 +103,17 @@ final class QuorumGuardTest {
     @Test
     void plainWriteNeedsNoSpareVote() {
         assertThat(blockReason("one-member-down", "pve1")).isNotEqualTo("open");
-        assertThat(QuorumGuard.blocked(RecordedMember.of("one-member-down", "pve1"), QuorumGuard.QuorumImpact.NOTHING))
+        assertThat(QuorumGuard.blocked(RecordedMember.of("one-member-down", "pve1"), QuorumImpact.NOTHING))
                 .isEmpty();
-        assertThat(QuorumGuard.blocked(RecordedMember.of("not-quorate", "pve1"), QuorumGuard.QuorumImpact.NOTHING))
+        assertThat(QuorumGuard.blocked(RecordedMember.of("not-quorate", "pve1"), QuorumImpact.NOTHING))
                 .isPresent();
-        assertThat(QuorumGuard.blocked(RecordedMember.of("expected-lowered", "pve1"), QuorumGuard.QuorumImpact.NOTHING))
+        assertThat(QuorumGuard.blocked(RecordedMember.of("expected-lowered", "pve1"), QuorumImpact.NOTHING))
                 .isPresent();
-        assertThat(QuorumGuard.blocked(RecordedMember.of("corosync-stopped", "pve1"), QuorumGuard.QuorumImpact.NOTHING))
+        assertThat(QuorumGuard.blocked(RecordedMember.of("corosync-stopped", "pve1"), QuorumImpact.NOTHING))
                 .isPresent();
         assertThat(QuorumGuard.blocked(
                         RecordedMember.of("quorate", "pve1").unavailable("cluster.members", "it took too long"),
-                        QuorumGuard.QuorumImpact.NOTHING))
+                        QuorumImpact.NOTHING))
                 .isPresent();
     }
 
@@ -151,12 +150,10 @@ final class QuorumGuardTest {
                                         nodelist.node.1.nodeid (u32) = 2
                                         """) + section("links", "none", 1) + finished())
                 .outputs("cluster.files", section("corosync.conf", conf) + finished());
-        assertThat(QuorumGuard.blocked(two, QuorumGuard.QuorumImpact.SERVICE)).isEmpty();
-        assertThat(QuorumGuard.blocked(two, QuorumGuard.QuorumImpact.MEMBER).orElse("open"))
-                .contains("1 of 2 votes would remain");
+        assertThat(QuorumGuard.blocked(two, QuorumImpact.SERVICE)).isEmpty();
+        assertThat(QuorumGuard.blocked(two, QuorumImpact.MEMBER).orElse("open")).contains("1 of 2 votes would remain");
         FakeSource degraded = RecordedMember.of("one-member-down", "pve1");
-        assertThat(QuorumGuard.blocked(degraded, QuorumGuard.QuorumImpact.SERVICE)
-                        .orElse("open"))
+        assertThat(QuorumGuard.blocked(degraded, QuorumImpact.SERVICE).orElse("open"))
                 .contains("1 of 3 votes would remain");
     }
 
@@ -165,7 +162,7 @@ final class QuorumGuardTest {
         assertThat(QuorumGuard.blocked(
                                 RecordedMember.of("quorate", "pve1")
                                         .unavailable("cluster.corosync-conf", "it took too long"),
-                                QuorumGuard.QuorumImpact.MEMBER)
+                                QuorumImpact.MEMBER)
                         .orElseThrow())
                 .contains("could not determine whether this node is in a cluster: ", "it took too long");
         assertThat(blockReason("corosync-stopped", "pve1"))
@@ -173,7 +170,7 @@ final class QuorumGuardTest {
         assertThat(QuorumGuard.blocked(
                                 RecordedMember.of("quorate", "pve1")
                                         .unavailable("cluster.corosync", "it took too long"),
-                                QuorumGuard.QuorumImpact.MEMBER)
+                                QuorumImpact.MEMBER)
                         .orElseThrow())
                 .contains("could not determine whether the cluster would keep quorum: it took too long");
     }
@@ -182,7 +179,7 @@ final class QuorumGuardTest {
     void hungOrLaggingClusterFileSystemBlocks() {
         assertThat(QuorumGuard.blocked(
                                 RecordedMember.of("quorate", "pve1").unavailable("cluster.members", "it took too long"),
-                                QuorumGuard.QuorumImpact.MEMBER)
+                                QuorumImpact.MEMBER)
                         .orElseThrow())
                 .contains("/etc/pve is not responding (it took too long)");
         FakeSource lagging = RecordedMember.of("quorate", "pve1");
@@ -195,7 +192,7 @@ final class QuorumGuardTest {
                 .stdout();
         assertThat(QuorumGuard.blocked(
                                 lagging.outputs("cluster.members", members.replace("\"quorate\": 1", "\"quorate\": 0")),
-                                QuorumGuard.QuorumImpact.MEMBER)
+                                QuorumImpact.MEMBER)
                         .orElseThrow())
                 .contains("corosync has quorum, but pmxcfs does not");
     }
@@ -208,15 +205,14 @@ final class QuorumGuardTest {
                 .value();
         assertThat(QuorumGuard.blocked(
                                 source.outputs("cluster.quorum", output.stdout().replace(" (local)", "")),
-                                QuorumGuard.QuorumImpact.MEMBER)
+                                QuorumImpact.MEMBER)
                         .orElseThrow())
                 .contains("corosync did not identify this node's vote");
     }
 
     @Test
     void peerThatIsShuttingDownOrBootingCountsAsAbsent() {
-        for (QuorumGuard.QuorumImpact risk :
-                new QuorumGuard.QuorumImpact[] {QuorumGuard.QuorumImpact.MEMBER, QuorumGuard.QuorumImpact.SERVICE}) {
+        for (QuorumImpact risk : new QuorumImpact[] {QuorumImpact.MEMBER, QuorumImpact.SERVICE}) {
             assertThat(QuorumGuard.blocked(withPeer("Authorized use only\nstopping\n", 1), risk)
                             .orElse("open"))
                     .endsWith("1 of 3 votes would remain, 2 are needed; pve3 is shutting down and counts as absent");
@@ -225,7 +221,7 @@ final class QuorumGuardTest {
             assertThat(QuorumGuard.blocked(withPeer("Host key verification failed.\n", 255), risk))
                     .isEmpty();
         }
-        assertThat(QuorumGuard.blocked(withPeer("stopping\n", 1), QuorumGuard.QuorumImpact.NOTHING))
+        assertThat(QuorumGuard.blocked(withPeer("stopping\n", 1), QuorumImpact.NOTHING))
                 .isEmpty();
     }
 
@@ -240,7 +236,6 @@ final class QuorumGuardTest {
     void nodeThatIsShuttingDownIsNotChanged() {
         FakeSource source =
                 RecordedMember.of("quorate", "pve1").gives("node.system-state", new Output(1, "stopping\n", ""));
-        assertThat(QuorumGuard.blocked(source, QuorumGuard.QuorumImpact.SERVICE))
-                .contains("this node is shutting down");
+        assertThat(QuorumGuard.blocked(source, QuorumImpact.SERVICE)).contains("this node is shutting down");
     }
 }

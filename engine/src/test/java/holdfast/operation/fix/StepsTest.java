@@ -173,7 +173,8 @@ final class StepsTest {
         program("base64", "echo %s >&2; exit 1".formatted(error));
         program("stat", "[ $1 = -f ] || exec /usr/bin/stat \"$@\"; echo " + freeBlocks);
 
-        assertThat(Attempt.failureMessage(put(RUN, 0, file, Optional.of("a\n")).output()))
+        assertThat(NodeScript.failureMessage(
+                        put(RUN, 0, file, Optional.of("a\n")).output()))
                 .isEqualTo("%s cannot be written%s: %s".formatted(file.getParent(), cause, error));
     }
 

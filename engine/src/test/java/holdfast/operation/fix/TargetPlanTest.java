@@ -35,13 +35,13 @@ final class TargetPlanTest {
         PlannedCommand restart = new PlannedCommand(
                 "systemctl restart fail2ban corosync", "restart", "", List.of(), Duration.ZERO, true);
 
-        assertThat(plan(List.of(restart)).quorumImpact()).isEqualTo(QuorumGuard.QuorumImpact.MEMBER);
-        assertThat(plan(List.of(restart.keepingVote(true))).quorumImpact()).isEqualTo(QuorumGuard.QuorumImpact.SERVICE);
+        assertThat(plan(List.of(restart)).quorumImpact()).isEqualTo(QuorumImpact.MEMBER);
+        assertThat(plan(List.of(restart.keepingVote(true))).quorumImpact()).isEqualTo(QuorumImpact.SERVICE);
     }
 
     @ParameterizedTest
     @CsvSource({"true, SERVICE", "false, MEMBER"})
-    void declarationOfAReloadDecidesAndIsRecorded(boolean keepsVote, QuorumGuard.QuorumImpact impact) {
+    void declarationOfAReloadDecidesAndIsRecorded(boolean keepsVote, QuorumImpact impact) {
         TargetPlan plan = plan(
                 List.of(), new Change.Reload("site-reload", "reload", "", keepsVote, List.of(), ServiceLoads.NONE));
 

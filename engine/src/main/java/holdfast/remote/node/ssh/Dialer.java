@@ -67,7 +67,7 @@ final class Dialer {
                     "DNS lookup of %s%s timed out after %s: check this machine's DNS configuration",
                     host.host(),
                     alias,
-                    SshConnector.seconds(limit));
+                    Timeouts.seconds(limit));
         }
     }
 
@@ -109,7 +109,7 @@ final class Dialer {
             } catch (TimeoutException e) {
                 last = e;
                 tried.add("%s: connection timed out after %s"
-                        .formatted(SshConnector.text(address), SshConnector.seconds(share)));
+                        .formatted(SshConnector.text(address), Timeouts.seconds(share)));
             } catch (ExecutionException e) {
                 last = e.getCause();
                 tried.add("%s: %s%s"
@@ -168,7 +168,7 @@ final class Dialer {
                     via.host().alias(),
                     host.host(),
                     host.port(),
-                    SshConnector.seconds(limit));
+                    Timeouts.seconds(limit));
         } catch (ExecutionException | IOException | IllegalStateException e) {
             if (e.getCause() instanceof SshChannelOpenException refusal
                     && refusal.getReasonCode() == SshConstants.SSH_OPEN_ADMINISTRATIVELY_PROHIBITED) {

@@ -300,7 +300,7 @@ final class HostKeyVerifier {
     private List<KnownHosts.Entry> withoutPort(HostSettings host) throws UntrustedKeyException {
         return host.port() == 22 || host.hostKeyAlias().isPresent()
                 ? List.of()
-                : entries(host, KnownHosts.nameOf(host.host(), 22));
+                : entries(host, HostSettings.knownHostsName(host.host(), 22));
     }
 
     /** A project can add plain keys, but can neither replace a key or authority of the user nor add another type. */
@@ -316,7 +316,7 @@ final class HostKeyVerifier {
 
     private boolean hasOwnKey(HostSettings host) throws UntrustedKeyException {
         List<KnownHosts.Entry> own = ownEntries(host, host.knownHostsName());
-        own.addAll(ownEntries(host, host.hostKeyAlias().orElse(KnownHosts.nameOf(host.host(), 22))));
+        own.addAll(ownEntries(host, host.hostKeyAlias().orElse(HostSettings.knownHostsName(host.host(), 22))));
         return own.stream().anyMatch(entry -> entry.marker() != KnownHosts.Marker.REVOKED);
     }
 

@@ -3,6 +3,7 @@ package holdfast.remote.node.ssh;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -116,10 +117,16 @@ record HostSettings(
 
     /** The host's name in known_hosts. */
     String knownHostsName() {
-        return hostKeyAlias.orElseGet(() -> KnownHosts.nameOf(host, port));
+        return hostKeyAlias.orElseGet(() -> knownHostsName(host, port));
     }
 
     String login() {
         return user + "@" + alias;
+    }
+
+    /** Returns a host's name in known_hosts: in lower case, with the port unless it is 22. */
+    static String knownHostsName(String host, int port) {
+        String lower = host.toLowerCase(Locale.ROOT);
+        return port == 22 ? lower : "[%s]:%d".formatted(lower, port);
     }
 }

@@ -57,12 +57,6 @@ final class KnownHosts {
 
     private record Raw(Marker marker, String hosts, String key, int line) {}
 
-    /** Returns a host's name in known_hosts: in lower case, with the port unless it is 22. */
-    static String nameOf(String host, int port) {
-        String lower = host.toLowerCase(Locale.ROOT);
-        return port == 22 ? lower : "[%s]:%d".formatted(lower, port);
-    }
-
     /** Reads a file; a missing file is treated as empty. */
     static KnownHosts read(Path file) throws IOException {
         KnownHosts known = new KnownHosts(file);

@@ -71,7 +71,7 @@ final class MatchCommands {
             return process.waitFor(limit) == 0;
         } catch (TimeoutException e) {
             throw line.error("exec timed out after %s: test the command manually, or limit it with timeout(1)"
-                    .formatted(SshConnector.seconds(limit)));
+                    .formatted(Timeouts.seconds(limit)));
         } catch (IOException e) {
             throw line.error("exec failed to start: " + e.getMessage());
         }

@@ -68,7 +68,7 @@ final class SshConnection implements Connection {
                                 + holdfast.base.text.Clean.line(channel.getExitSignal(), 20);
             }
         } catch (TimeoutException e) {
-            ended = "the command timed out after " + SshConnector.seconds(command.deadline());
+            ended = "the command timed out after " + Timeouts.seconds(command.deadline());
         } catch (InterruptedException e) {
             ended = "interrupted";
             interrupted = true;
@@ -126,7 +126,7 @@ final class SshConnection implements Connection {
                     Phase.PROBE,
                     "%s: the command did not start within %s",
                     context.host.login(),
-                    SshConnector.seconds(command.deadline()));
+                    Timeouts.seconds(command.deadline()));
         } catch (InterruptedException e) {
             close(channel);
             Thread.currentThread().interrupt();

@@ -26,7 +26,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -118,7 +117,7 @@ public final class SshConnector implements Connector, HostKeyScanner {
         } catch (TimeoutException e) {
             throw new SshConfigException(
                     "CanonicalizeHostname: DNS lookup of %s timed out after %s: check this machine's DNS configuration"
-                            .formatted(name, seconds(limit)));
+                            .formatted(name, Timeouts.seconds(limit)));
         }
     }
 
@@ -609,12 +608,12 @@ public final class SshConnector implements Connector, HostKeyScanner {
     private static String keyExchangeTimeout(ConnectionContext context, Duration limit) {
         HostSettings host = context.host;
         if (context.proxyErrors != null) {
-            return context.explained(
-                            "%s: the SSH key exchange timed out after %s".formatted(host.alias(), seconds(limit)))
+            return context.explained("%s: the SSH key exchange timed out after %s"
+                            .formatted(host.alias(), Timeouts.seconds(limit)))
                     + "; test it with ssh, or allow more time with --timeout";
         }
         return "%s port %d accepted the connection, but the SSH key exchange timed out after %s"
-                .formatted(host.alias(), host.port(), seconds(limit));
+                .formatted(host.alias(), host.port(), Timeouts.seconds(limit));
     }
 
     private ConnectionContext authenticate(HostSettings host, ClientSession session, ConnectionContext secured)
@@ -639,7 +638,7 @@ public final class SshConnector implements Connector, HostKeyScanner {
                             Phase.AUTHENTICATE,
                             "authentication as %s timed out after %s: on Proxmox VE, a hung /etc/pve (which contains root's authorized_keys) can cause this; check pve-cluster from the node's console",
                             host.login(),
-                            seconds(limit))
+                            Timeouts.seconds(limit))
                     .causedBy(Optional.of(LoginFailure.HUNG));
         } catch (ExecutionException | IOException e) {
             String abortReason = secured.abortReason();
@@ -748,12 +747,6 @@ public final class SshConnector implements Connector, HostKeyScanner {
         InetAddress ip = address.getAddress();
         String host = ip == null ? address.getHostString() : ip.getHostAddress();
         return host.indexOf(':') >= 0 ? "[%s]:%d".formatted(host, address.getPort()) : host + ":" + address.getPort();
-    }
-
-    static String seconds(Duration duration) {
-        return duration.toMillis() % 1000 == 0
-                ? duration.toSeconds() + " s"
-                : String.format(Locale.ROOT, "%.1f s", duration.toMillis() / 1000.0);
     }
 
     private synchronized SshTransport transport() {

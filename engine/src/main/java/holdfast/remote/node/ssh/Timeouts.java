@@ -1,6 +1,7 @@
 package holdfast.remote.node.ssh;
 
 import java.time.Duration;
+import java.util.Locale;
 
 /**
  * The timeouts for each phase of a login.
@@ -35,5 +36,11 @@ public record Timeouts(Duration resolve, Duration connect, Duration authenticate
 
     private static Duration scale(Duration duration, double factor) {
         return Duration.ofMillis(Math.max(1, Math.round(duration.toMillis() * factor)));
+    }
+
+    static String seconds(Duration duration) {
+        return duration.toMillis() % 1000 == 0
+                ? duration.toSeconds() + " s"
+                : String.format(Locale.ROOT, "%.1f s", duration.toMillis() / 1000.0);
     }
 }
