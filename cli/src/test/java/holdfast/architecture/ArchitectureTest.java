@@ -118,7 +118,7 @@ final class ArchitectureTest {
                     "java.io..",
                     "java.nio.file..",
                     "java.net.http..",
-                    "holdfast.audit.poll..",
+                    "holdfast.audit.query..",
                     "holdfast.audit.scan..",
                     "holdfast.remote.session..",
                     "holdfast.output.report..")
@@ -236,7 +236,7 @@ final class ArchitectureTest {
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(
-                    "holdfast.audit.poll..",
+                    "holdfast.audit.query..",
                     "holdfast.audit.scan..",
                     "holdfast.remote.session..",
                     "holdfast.output.report..",

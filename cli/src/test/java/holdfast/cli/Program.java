@@ -10,7 +10,7 @@ import holdfast.operation.journal.JournalDirectory;
 import holdfast.remote.node.Connection;
 import holdfast.remote.node.Connector;
 import holdfast.remote.node.NodeException;
-import holdfast.remote.node.ssh.Timeouts;
+import holdfast.remote.node.ssh.config.Timeouts;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.lang.reflect.InvocationTargetException;

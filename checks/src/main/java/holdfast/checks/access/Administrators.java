@@ -2,15 +2,25 @@ package holdfast.checks.access;
 
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.base.text.Plural.count;
-import static holdfast.checks.access.Access.failFor;
-import static holdfast.checks.access.Access.names;
+import static holdfast.checks.access.common.Access.failFor;
+import static holdfast.checks.access.common.Access.names;
 
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.Member;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Clean;
-import holdfast.checks.access.Access.Violation;
+import holdfast.checks.access.common.Access;
+import holdfast.checks.access.common.Access.Violation;
+import holdfast.checks.access.common.AccessCheck;
+import holdfast.checks.access.common.Observed;
+import holdfast.checks.access.common.PveumAdvice;
+import holdfast.checks.access.common.ViolationId;
+import holdfast.checks.access.fix.AdvisedRemedy;
+import holdfast.checks.access.fix.FixBlockers;
+import holdfast.checks.access.fix.ListedPermissions;
+import holdfast.checks.access.fix.Losses;
+import holdfast.checks.access.fix.PermissionSimulation;
 import holdfast.model.access.AccessList;
 import holdfast.model.access.Permissions.HeldRole;
 import holdfast.model.access.Principal;

@@ -1,5 +1,6 @@
 package holdfast.checks.access;
 
+import holdfast.checks.access.common.Access;
 import holdfast.model.access.Principal;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyKeys;

@@ -2,13 +2,16 @@ package holdfast.checks.access;
 
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
-import static holdfast.checks.access.Access.names;
+import static holdfast.checks.access.common.Access.names;
 
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.Member;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.Verdict;
+import holdfast.checks.access.common.Access;
+import holdfast.checks.access.common.AccessCheck;
+import holdfast.checks.access.common.Observed;
 import holdfast.model.access.ClusterAccess;
 import holdfast.model.policy.Policy;
 import java.util.List;

@@ -1,9 +1,12 @@
 package holdfast.checks.access;
 
-import static holdfast.checks.access.Access.names;
+import static holdfast.checks.access.common.Access.names;
 
 import holdfast.audit.check.Severity;
 import holdfast.checks.access.GuestReach.GuestPrivilege;
+import holdfast.checks.access.common.Access;
+import holdfast.checks.access.common.PveumAdvice;
+import holdfast.checks.access.common.ViolationId;
 import holdfast.model.access.AccessList;
 import holdfast.model.access.AccessList.TokenEntry;
 import holdfast.model.access.Permissions.HeldRole;

@@ -1,5 +1,7 @@
 package holdfast.checks.access;
 
+import holdfast.checks.access.common.Access;
+import holdfast.checks.access.common.ViolationId;
 import holdfast.model.access.Permissions;
 import holdfast.model.access.Principal;
 import holdfast.model.access.UserConfig;

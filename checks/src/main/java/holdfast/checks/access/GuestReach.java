@@ -1,5 +1,6 @@
 package holdfast.checks.access;
 
+import holdfast.checks.access.common.Access;
 import holdfast.model.access.Permissions.EffectivePermissions;
 import holdfast.model.access.Permissions.HeldRole;
 import holdfast.model.access.Principal;

@@ -1,5 +1,7 @@
 package holdfast.checks.access;
 
+import holdfast.checks.access.common.Access;
+import holdfast.checks.access.common.ViolationId;
 import holdfast.model.access.Permissions.EffectivePermissions;
 import holdfast.model.access.Permissions.HeldRole;
 import holdfast.model.access.Principal;

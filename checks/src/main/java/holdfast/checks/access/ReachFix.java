@@ -1,6 +1,12 @@
 package holdfast.checks.access;
 
 import holdfast.base.text.Clean;
+import holdfast.checks.access.common.Access;
+import holdfast.checks.access.fix.AdvisedRemedy;
+import holdfast.checks.access.fix.FixBlockers;
+import holdfast.checks.access.fix.ListedPermissions;
+import holdfast.checks.access.fix.Losses;
+import holdfast.checks.access.fix.PermissionSimulation;
 import holdfast.model.access.AccessList;
 import holdfast.model.access.Principal;
 import holdfast.model.access.Privileges;

@@ -7,6 +7,7 @@ import holdfast.audit.check.Severity;
 import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
+import holdfast.checks.access.common.Access;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.cached.Review;

@@ -2,13 +2,15 @@ package holdfast.checks.access;
 
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.base.text.Plural.count;
-import static holdfast.checks.access.Access.names;
+import static holdfast.checks.access.common.Access.names;
 
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Member;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
+import holdfast.checks.access.common.Access;
+import holdfast.checks.access.common.AccessCheck;
 import holdfast.model.access.AccessLog;
 import holdfast.model.access.LogPath;
 import holdfast.model.access.UserConfig;

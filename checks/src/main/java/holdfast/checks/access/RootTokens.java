@@ -1,16 +1,22 @@
 package holdfast.checks.access;
 
 import static holdfast.audit.check.Verdict.pass;
-import static holdfast.checks.access.Access.day;
-import static holdfast.checks.access.Access.failFor;
-import static holdfast.checks.access.Access.line;
-import static holdfast.checks.access.Access.violation;
+import static holdfast.checks.access.common.Access.day;
+import static holdfast.checks.access.common.Access.failFor;
+import static holdfast.checks.access.common.Access.line;
+import static holdfast.checks.access.common.Access.violation;
 
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.Member;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
-import holdfast.checks.access.Access.Violation;
+import holdfast.checks.access.common.Access;
+import holdfast.checks.access.common.Access.Violation;
+import holdfast.checks.access.common.AccessCheck;
+import holdfast.checks.access.common.Observed;
+import holdfast.checks.access.common.PveumAdvice;
+import holdfast.checks.access.common.ViolationId;
+import holdfast.checks.access.fix.AdvisedRemedy;
 import holdfast.model.access.UserConfig;
 import holdfast.model.access.UserConfig.Token;
 import holdfast.model.policy.Policy;

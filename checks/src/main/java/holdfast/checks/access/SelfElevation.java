@@ -1,13 +1,18 @@
 package holdfast.checks.access;
 
 import static holdfast.audit.check.Verdict.pass;
-import static holdfast.checks.access.Access.failFor;
+import static holdfast.checks.access.common.Access.failFor;
 
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.Member;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
-import holdfast.checks.access.Access.Violation;
+import holdfast.checks.access.common.Access;
+import holdfast.checks.access.common.Access.Violation;
+import holdfast.checks.access.common.AccessCheck;
+import holdfast.checks.access.common.Observed;
+import holdfast.checks.access.common.PveumAdvice;
+import holdfast.checks.access.common.ViolationId;
 import holdfast.model.access.Principal;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEntry;

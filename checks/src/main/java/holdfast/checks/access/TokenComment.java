@@ -1,5 +1,6 @@
 package holdfast.checks.access;
 
+import holdfast.checks.access.common.PveumAdvice;
 import holdfast.model.access.AccessList;
 import holdfast.model.access.AccessList.TokenEntry;
 import holdfast.model.access.Pveum;

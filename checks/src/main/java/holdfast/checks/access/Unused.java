@@ -1,14 +1,16 @@
 package holdfast.checks.access;
 
 import static holdfast.audit.check.Verdict.pass;
-import static holdfast.checks.access.Access.failFor;
-import static holdfast.checks.access.Access.line;
-import static holdfast.checks.access.Access.names;
-import static holdfast.checks.access.Access.violation;
+import static holdfast.checks.access.common.Access.failFor;
+import static holdfast.checks.access.common.Access.line;
+import static holdfast.checks.access.common.Access.names;
+import static holdfast.checks.access.common.Access.violation;
 
 import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
+import holdfast.checks.access.common.Access;
+import holdfast.checks.access.common.ViolationId;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.cached.ApiUsageHistory;

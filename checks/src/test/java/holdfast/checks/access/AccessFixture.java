@@ -24,7 +24,7 @@ import java.util.TreeMap;
 public final class AccessFixture {
 
     /** Returns the time this many days after the fixed test time, in seconds since 1970. */
-    static long in(int days) {
+    public static long in(int days) {
         return FakeSource.NOW.getEpochSecond() + days * 86_400L;
     }
 
@@ -149,7 +149,7 @@ public final class AccessFixture {
         }
     }
 
-    AccessFixture version(String installed) {
+    public AccessFixture version(String installed) {
         version = installed;
         return this;
     }
@@ -167,7 +167,7 @@ public final class AccessFixture {
     }
 
     /** Sets domains.cfg. */
-    AccessFixture realms(String text) {
+    public AccessFixture realms(String text) {
         realms = text;
         return this;
     }
@@ -178,7 +178,7 @@ public final class AccessFixture {
         return this;
     }
 
-    AccessFixture tokenPolicy(String properties) {
+    public AccessFixture tokenPolicy(String properties) {
         sections.put("token-policy", section("token-policy", properties));
         return this;
     }
@@ -188,7 +188,7 @@ public final class AccessFixture {
         return this;
     }
 
-    AccessFixture passwords(String lines) {
+    public AccessFixture passwords(String lines) {
         sections.put("passwords", section("passwords", lines));
         return this;
     }
@@ -238,7 +238,7 @@ public final class AccessFixture {
     }
 
     /** Makes this node the given member of a quorate cluster of the given size. */
-    AccessFixture member(int number, int of) {
+    public AccessFixture member(int number, int of) {
         return member(number, of, true);
     }
 

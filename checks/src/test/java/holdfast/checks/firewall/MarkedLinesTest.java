@@ -9,7 +9,7 @@ import holdfast.base.text.Cidr;
 import holdfast.checks.Queries;
 import holdfast.checks.firewall.FirewallLines.Kind;
 import holdfast.model.policy.InputPolicy;
-import holdfast.operation.fix.Planner;
+import holdfast.operation.fix.planning.Planner;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.EditException;

@@ -1,7 +1,7 @@
 package holdfast.cli.access;
 
-import holdfast.audit.poll.AccessRun;
-import holdfast.audit.poll.WhatIf;
+import holdfast.audit.query.AccessRun;
+import holdfast.audit.query.WhatIf;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.problem.Problems;
 import holdfast.base.text.Clean;

@@ -1,6 +1,6 @@
 package holdfast.cli.access;
 
-import holdfast.audit.poll.FailedLoginsPoll;
+import holdfast.audit.query.FailedLoginsPoll;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
 import holdfast.cli.arguments.NotRepeated;

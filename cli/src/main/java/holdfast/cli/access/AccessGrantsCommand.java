@@ -1,6 +1,6 @@
 package holdfast.cli.access;
 
-import holdfast.audit.poll.AccessPoll;
+import holdfast.audit.query.AccessPoll;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;

@@ -1,7 +1,7 @@
 package holdfast.cli.access;
 
-import holdfast.audit.poll.AccessPoll;
-import holdfast.audit.poll.ActivityPoll;
+import holdfast.audit.query.AccessPoll;
+import holdfast.audit.query.ActivityPoll;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Cidr;
 import holdfast.cli.arguments.NotRepeated;

@@ -1,6 +1,6 @@
 package holdfast.cli.access;
 
-import holdfast.audit.poll.AccessRun;
+import holdfast.audit.query.AccessRun;
 import holdfast.base.problem.ExitCode;
 import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.OutputFile;

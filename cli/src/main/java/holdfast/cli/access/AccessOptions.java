@@ -1,7 +1,7 @@
 package holdfast.cli.access;
 
-import holdfast.audit.poll.AccessPoll;
-import holdfast.audit.poll.AccessRun;
+import holdfast.audit.query.AccessPoll;
+import holdfast.audit.query.AccessRun;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.options.Connections;

@@ -1,8 +1,8 @@
 package holdfast.cli.access;
 
-import holdfast.audit.poll.AccessPoll;
-import holdfast.audit.poll.AccessRun;
-import holdfast.audit.poll.WhatIf;
+import holdfast.audit.query.AccessPoll;
+import holdfast.audit.query.AccessRun;
+import holdfast.audit.query.WhatIf;
 import holdfast.base.text.Clean;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;

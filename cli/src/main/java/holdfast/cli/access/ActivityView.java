@@ -1,6 +1,6 @@
 package holdfast.cli.access;
 
-import holdfast.audit.poll.AccessPoll;
+import holdfast.audit.query.AccessPoll;
 import holdfast.base.text.Clean;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;

@@ -4,7 +4,7 @@ import holdfast.audit.check.CheckRegistry;
 import holdfast.checks.Catalogue;
 import holdfast.operation.journal.JournalDirectory;
 import holdfast.remote.node.Connector;
-import holdfast.remote.node.ssh.Timeouts;
+import holdfast.remote.node.ssh.config.Timeouts;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;

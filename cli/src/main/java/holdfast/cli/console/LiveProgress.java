@@ -3,7 +3,7 @@ package holdfast.cli.console;
 import holdfast.audit.scan.Progress;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
-import holdfast.operation.fix.RolloutListener;
+import holdfast.operation.fix.apply.RolloutListener;
 import holdfast.remote.node.Phase;
 import java.time.Duration;
 import java.util.Comparator;

@@ -1,7 +1,7 @@
 package holdfast.cli.firewall;
 
-import holdfast.audit.poll.FirewallPoll;
-import holdfast.audit.poll.FirewallPoll.Decision;
+import holdfast.audit.query.FirewallPoll;
+import holdfast.audit.query.FirewallPoll.Decision;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;

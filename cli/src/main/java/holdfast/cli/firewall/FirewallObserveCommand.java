@@ -20,7 +20,7 @@ import holdfast.cli.operation.JournaledRun;
 import holdfast.cli.options.DurationConverter;
 import holdfast.cli.options.StoreOptions;
 import holdfast.inventory.Host;
-import holdfast.operation.fix.Share;
+import holdfast.operation.fix.apply.Share;
 import holdfast.operation.journal.Entry.State;
 import holdfast.operation.observe.ObservationPlan;
 import java.io.PrintStream;

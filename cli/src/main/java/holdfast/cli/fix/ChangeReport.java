@@ -16,7 +16,7 @@ import holdfast.cli.options.ReportFile;
 import holdfast.cli.options.RunOptions;
 import holdfast.cli.scan.ConsoleView;
 import holdfast.cli.scan.HostArguments;
-import holdfast.operation.fix.Plan;
+import holdfast.operation.fix.plan.Plan;
 import holdfast.operation.journal.Entry.State;
 import holdfast.output.report.ReportFormat;
 import holdfast.output.report.ReportModel;

@@ -7,7 +7,7 @@ import holdfast.audit.result.PlanDocument;
 import holdfast.audit.result.Run;
 import holdfast.audit.scan.Scan;
 import holdfast.base.problem.ExitCode;
-import holdfast.operation.fix.Plan;
+import holdfast.operation.fix.plan.Plan;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;

@@ -5,12 +5,12 @@ import holdfast.cli.console.TypedCommand;
 import holdfast.cli.operation.Confirmation;
 import holdfast.cli.operation.FleetContext;
 import holdfast.cli.operation.JournaledRun;
-import holdfast.operation.fix.InventoryLogins;
-import holdfast.operation.fix.Plan;
-import holdfast.operation.fix.Rollout;
-import holdfast.operation.fix.Serial;
-import holdfast.operation.fix.Share;
-import holdfast.operation.fix.TargetPlan;
+import holdfast.operation.fix.apply.Rollout;
+import holdfast.operation.fix.apply.Serial;
+import holdfast.operation.fix.apply.Share;
+import holdfast.operation.fix.login.InventoryLogins;
+import holdfast.operation.fix.plan.Plan;
+import holdfast.operation.fix.plan.TargetPlan;
 import java.time.Duration;
 import java.util.List;
 

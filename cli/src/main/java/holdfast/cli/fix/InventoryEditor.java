@@ -11,7 +11,7 @@ import holdfast.inventory.Host;
 import holdfast.inventory.HostEntryText;
 import holdfast.inventory.Inventory;
 import holdfast.inventory.LoginFile;
-import holdfast.operation.fix.InventoryLogins;
+import holdfast.operation.fix.login.InventoryLogins;
 import holdfast.remote.remedy.EditException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

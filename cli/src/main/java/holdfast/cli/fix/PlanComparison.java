@@ -5,7 +5,7 @@ import holdfast.audit.result.PlanDocument;
 import holdfast.audit.result.PlanDocument.Kind;
 import holdfast.audit.result.PlanDocument.Line;
 import holdfast.audit.result.PlanDocument.Target;
-import holdfast.operation.fix.Stage;
+import holdfast.operation.fix.plan.Stage;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;

@@ -2,10 +2,10 @@ package holdfast.cli.fix;
 
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.result.PlanDocument.Remark;
-import holdfast.operation.fix.Plan;
-import holdfast.operation.fix.PlannedCheck;
-import holdfast.operation.fix.Refusal;
-import holdfast.operation.fix.TargetPlan;
+import holdfast.operation.fix.plan.Plan;
+import holdfast.operation.fix.plan.PlannedCheck;
+import holdfast.operation.fix.plan.Refusal;
+import holdfast.operation.fix.plan.TargetPlan;
 import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.UndoScript;

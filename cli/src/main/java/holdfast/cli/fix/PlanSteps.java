@@ -2,12 +2,12 @@ package holdfast.cli.fix;
 
 import holdfast.model.accounts.PlannedLoss;
 import holdfast.model.policy.PolicyKeys;
-import holdfast.operation.fix.PasswordLogins;
-import holdfast.operation.fix.PlannedCheck;
-import holdfast.operation.fix.PlannedCommand;
-import holdfast.operation.fix.PlannedFile;
-import holdfast.operation.fix.Stage;
-import holdfast.operation.fix.TargetPlan;
+import holdfast.operation.fix.node.PasswordLogins;
+import holdfast.operation.fix.plan.PlannedCheck;
+import holdfast.operation.fix.plan.PlannedCommand;
+import holdfast.operation.fix.plan.PlannedFile;
+import holdfast.operation.fix.plan.Stage;
+import holdfast.operation.fix.plan.TargetPlan;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -9,7 +9,7 @@ import holdfast.base.text.Plural;
 import holdfast.cli.console.UsageError;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
-import holdfast.operation.fix.Plan;
+import holdfast.operation.fix.plan.Plan;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -7,7 +7,7 @@ import holdfast.cli.console.UsageError;
 import holdfast.cli.options.DurationConverter;
 import holdfast.model.access.Principal;
 import holdfast.model.access.TemporaryRole;
-import holdfast.operation.fix.Share;
+import holdfast.operation.fix.apply.Share;
 import holdfast.operation.grant.TemporaryGrant;
 import java.security.SecureRandom;
 import java.time.Duration;

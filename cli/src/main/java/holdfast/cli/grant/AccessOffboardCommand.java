@@ -10,7 +10,7 @@ import holdfast.cli.console.ProgramName;
 import holdfast.cli.console.UsageError;
 import holdfast.model.access.Principal;
 import holdfast.model.access.UserConfig;
-import holdfast.operation.fix.Share;
+import holdfast.operation.fix.apply.Share;
 import holdfast.operation.grant.LinuxRemoval;
 import holdfast.operation.grant.NextCommands;
 import holdfast.operation.grant.Offboarding;

@@ -1,6 +1,6 @@
 package holdfast.cli.grant;
 
-import holdfast.audit.poll.AccessPoll;
+import holdfast.audit.query.AccessPoll;
 import holdfast.audit.scan.Progress;
 import holdfast.base.problem.ExitCode;
 import holdfast.cli.access.AccessOptions;
@@ -15,7 +15,7 @@ import holdfast.cli.operation.JournaledRun;
 import holdfast.inventory.Assignment;
 import holdfast.inventory.Host;
 import holdfast.model.record.NodeRecord;
-import holdfast.operation.fix.Share;
+import holdfast.operation.fix.apply.Share;
 import holdfast.operation.grant.AccessChange;
 import holdfast.operation.grant.AccessPlan;
 import holdfast.operation.grant.FollowUp;

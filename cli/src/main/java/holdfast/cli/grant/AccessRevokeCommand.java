@@ -2,7 +2,7 @@ package holdfast.cli.grant;
 
 import holdfast.base.text.Clean;
 import holdfast.cli.console.UsageError;
-import holdfast.operation.fix.Share;
+import holdfast.operation.fix.apply.Share;
 import holdfast.operation.grant.GrantRevocation;
 import java.util.Optional;
 import java.util.concurrent.Callable;

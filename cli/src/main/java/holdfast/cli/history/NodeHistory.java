@@ -1,6 +1,6 @@
 package holdfast.cli.history;
 
-import holdfast.audit.poll.RecordsPoll;
+import holdfast.audit.query.RecordsPoll;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;

@@ -2,10 +2,10 @@ package holdfast.cli.maintain;
 
 import holdfast.base.text.Clean;
 import holdfast.cli.console.Notices;
-import holdfast.operation.maintenance.Maintenance;
-import holdfast.operation.maintenance.NodeOutcome;
 import holdfast.operation.maintenance.Pacing;
 import holdfast.operation.maintenance.Step;
+import holdfast.operation.maintenance.run.Maintenance;
+import holdfast.operation.maintenance.run.NodeOutcome;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;

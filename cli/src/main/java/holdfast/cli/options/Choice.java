@@ -4,7 +4,7 @@ import holdfast.audit.check.Severity;
 import holdfast.base.problem.Problems;
 import holdfast.cli.console.InvalidOptionValueException;
 import holdfast.output.report.ReportFormat;
-import holdfast.remote.node.ssh.HostKeys;
+import holdfast.remote.node.ssh.config.HostKeys;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.LinkedHashMap;

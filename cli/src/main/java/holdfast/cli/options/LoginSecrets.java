@@ -6,7 +6,7 @@ import holdfast.cli.console.LoginPrompts;
 import holdfast.cli.console.UsageError;
 import holdfast.remote.node.Secret;
 import holdfast.remote.node.ssh.CredentialException;
-import holdfast.remote.node.ssh.Prompter;
+import holdfast.remote.node.ssh.config.Prompter;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;

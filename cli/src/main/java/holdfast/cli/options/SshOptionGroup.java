@@ -11,7 +11,7 @@ import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
 import holdfast.inventory.Host;
 import holdfast.inventory.Login;
-import holdfast.remote.node.ssh.HostKeys;
+import holdfast.remote.node.ssh.config.HostKeys;
 import holdfast.remote.session.TimeFactor;
 import java.nio.file.Files;
 import java.nio.file.Path;

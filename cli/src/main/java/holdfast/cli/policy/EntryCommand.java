@@ -25,7 +25,7 @@ import holdfast.model.policy.PolicyKeys;
 import holdfast.model.policy.PolicyTarget;
 import holdfast.model.policy.ShortRemovals;
 import holdfast.model.policy.ValueSyntax;
-import holdfast.operation.fix.PlannedFile;
+import holdfast.operation.fix.plan.PlannedFile;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;

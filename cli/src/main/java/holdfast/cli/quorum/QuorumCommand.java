@@ -1,9 +1,9 @@
 package holdfast.cli.quorum;
 
-import holdfast.audit.poll.CephPoll;
-import holdfast.audit.poll.QuorumPoll;
-import holdfast.audit.poll.QuorumRun;
-import holdfast.audit.poll.StartPoll;
+import holdfast.audit.query.CephPoll;
+import holdfast.audit.query.QuorumPoll;
+import holdfast.audit.query.QuorumRun;
+import holdfast.audit.query.StartPoll;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Names;

@@ -1,6 +1,6 @@
 package holdfast.cli.quorum;
 
-import holdfast.audit.poll.QuorumRun;
+import holdfast.audit.query.QuorumRun;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.cli.console.StepPrinter;

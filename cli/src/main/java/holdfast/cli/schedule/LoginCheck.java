@@ -10,7 +10,7 @@ import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Phase;
 import holdfast.remote.node.Secret;
 import holdfast.remote.node.Target;
-import holdfast.remote.node.ssh.Prompter;
+import holdfast.remote.node.ssh.config.Prompter;
 import holdfast.remote.session.Parallel;
 import holdfast.remote.session.RootSession;
 import holdfast.remote.session.Sessions;

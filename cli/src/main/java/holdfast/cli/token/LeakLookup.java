@@ -1,6 +1,6 @@
 package holdfast.cli.token;
 
-import holdfast.audit.poll.AccessPoll;
+import holdfast.audit.query.AccessPoll;
 import holdfast.model.access.Principal;
 import holdfast.model.access.UserConfig;
 import holdfast.operation.token.Leaks;

@@ -1,6 +1,6 @@
 package holdfast.cli.token;
 
-import holdfast.audit.poll.AccessPoll;
+import holdfast.audit.query.AccessPoll;
 import holdfast.audit.result.Run;
 import holdfast.audit.result.Series;
 import holdfast.base.problem.ExitCode;

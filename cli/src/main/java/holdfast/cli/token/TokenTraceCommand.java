@@ -1,6 +1,6 @@
 package holdfast.cli.token;
 
-import holdfast.audit.poll.AccessPoll;
+import holdfast.audit.query.AccessPoll;
 import holdfast.base.problem.ExitCode;
 import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.UsageError;

@@ -1,6 +1,6 @@
 package holdfast.cli.token;
 
-import holdfast.audit.poll.AccessPoll;
+import holdfast.audit.query.AccessPoll;
 import holdfast.operation.token.Trace;
 import holdfast.output.report.TokenReport;
 import holdfast.remote.probe.Probe;

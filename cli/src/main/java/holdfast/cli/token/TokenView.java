@@ -1,6 +1,6 @@
 package holdfast.cli.token;
 
-import holdfast.audit.poll.AccessPoll;
+import holdfast.audit.query.AccessPoll;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.cli.access.AccessView;
@@ -43,7 +43,7 @@ final class TokenView {
 
     /** Prints every token with its owner, status and permissions. */
     void list(AccessPoll.Result polled, Map<AccessPoll.OfCluster, List<TokenRow>> rows, Instant now) {
-        lines.unplaced(new holdfast.audit.poll.AccessRun(now, 0, polled));
+        lines.unplaced(new holdfast.audit.query.AccessRun(now, 0, polled));
         boolean first = true;
         for (AccessPoll.OfCluster cluster : polled.clusters()) {
             if (!first) {

@@ -16,27 +16,27 @@ import holdfast.lab.container.RealCluster;
 import holdfast.lab.container.RealNode;
 import holdfast.model.policy.Policies;
 import holdfast.model.policy.Policy;
-import holdfast.operation.fix.InventoryLogins;
-import holdfast.operation.fix.OperatorGuard;
-import holdfast.operation.fix.OperatorVerifier;
-import holdfast.operation.fix.Outcome;
-import holdfast.operation.fix.Plan;
-import holdfast.operation.fix.Planner;
-import holdfast.operation.fix.Rollout;
-import holdfast.operation.fix.RolloutListener;
-import holdfast.operation.fix.Serial;
-import holdfast.operation.fix.Share;
-import holdfast.operation.fix.SinceRun;
+import holdfast.operation.fix.apply.OperatorVerifier;
+import holdfast.operation.fix.apply.Rollout;
+import holdfast.operation.fix.apply.RolloutListener;
+import holdfast.operation.fix.apply.Serial;
+import holdfast.operation.fix.apply.Share;
+import holdfast.operation.fix.guard.OperatorGuard;
+import holdfast.operation.fix.login.InventoryLogins;
+import holdfast.operation.fix.plan.Outcome;
+import holdfast.operation.fix.plan.Plan;
+import holdfast.operation.fix.planning.Planner;
+import holdfast.operation.fix.undo.SinceRun;
 import holdfast.operation.journal.Entry;
 import holdfast.operation.journal.JournalException;
 import holdfast.remote.node.Connector;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Phase;
 import holdfast.remote.node.Target;
-import holdfast.remote.node.ssh.SshConfigException;
 import holdfast.remote.node.ssh.SshConnector;
-import holdfast.remote.node.ssh.SshEnvironment;
-import holdfast.remote.node.ssh.SshOptions;
+import holdfast.remote.node.ssh.config.SshConfigException;
+import holdfast.remote.node.ssh.config.SshEnvironment;
+import holdfast.remote.node.ssh.config.SshOptions;
 import holdfast.remote.session.RootSession;
 import holdfast.remote.session.Sessions;
 import java.io.IOException;
@@ -213,7 +213,7 @@ final class RealFix {
                 Optional.empty()));
         entries.addAll(run.journal);
         try (SshConnector connector = connector()) {
-            return new holdfast.operation.fix.Undoer(
+            return new holdfast.operation.fix.undo.Undoer(
                             sessions(connector), InventoryLogins.READ_ONLY, List::of, SinceRun.UNKNOWN, note -> {})
                     .plan(
                             new holdfast.operation.journal.RecordedRun(run.id, entries, false),

@@ -8,7 +8,7 @@ import holdfast.lab.container.RealCluster;
 import holdfast.lab.container.RealNode;
 import holdfast.lab.container.Release;
 import holdfast.lab.container.SharedCluster;
-import holdfast.operation.fix.Outcome;
+import holdfast.operation.fix.plan.Outcome;
 import holdfast.operation.journal.Entry.State;
 import holdfast.operation.journal.JournalException;
 import java.io.IOException;

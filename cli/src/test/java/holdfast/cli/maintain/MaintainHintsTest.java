@@ -3,9 +3,9 @@ package holdfast.cli.maintain;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.operation.maintenance.MaintainedNode;
-import holdfast.operation.maintenance.NodeOutcome;
 import holdfast.operation.maintenance.Remark;
 import holdfast.operation.maintenance.Step;
+import holdfast.operation.maintenance.run.NodeOutcome;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

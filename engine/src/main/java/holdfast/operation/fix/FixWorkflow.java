@@ -2,6 +2,20 @@ package holdfast.operation.fix;
 
 import holdfast.audit.scan.Scan;
 import holdfast.inventory.Assignment;
+import holdfast.operation.fix.guard.KeyRemovals;
+import holdfast.operation.fix.guard.OperatorGuard;
+import holdfast.operation.fix.guard.OutsideLogins;
+import holdfast.operation.fix.login.InventoryLogins;
+import holdfast.operation.fix.plan.Outcome;
+import holdfast.operation.fix.plan.Plan;
+import holdfast.operation.fix.plan.Refusal;
+import holdfast.operation.fix.plan.TargetPlan;
+import holdfast.operation.fix.planning.Disputes;
+import holdfast.operation.fix.planning.EndedAccess;
+import holdfast.operation.fix.planning.ManualEdits;
+import holdfast.operation.fix.planning.OffboardedUsers;
+import holdfast.operation.fix.planning.Planner;
+import holdfast.operation.fix.planning.PolicyDifferences;
 import holdfast.operation.journal.Entry;
 import holdfast.remote.cached.AccessLedger;
 import holdfast.remote.session.Sessions;
@@ -51,7 +65,7 @@ public record FixWorkflow(
         /** Returns the command that completes this run on the nodes that it could not change. */
         String retryCommand(Scan.Result scan);
 
-        /** Shows the plan, prompts, and passes it to a {@link Rollout}. A dry run or a declined plan has no outcomes. */
+        /** Shows the plan, prompts, and passes it to a {@code Rollout}. A dry run or a declined plan has no outcomes. */
         A promptAndApply(Planned planned) throws InterruptedException;
     }
 

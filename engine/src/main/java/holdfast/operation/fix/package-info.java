@@ -1,4 +1,4 @@
-/** Plans fixes, applies them with a rollback timer, verifies them, and undoes them. */
+/** The stages of {@code holdfast fix}, in their order. The packages below this one plan, guard, apply and undo a fix. */
 @NullMarked
 package holdfast.operation.fix;
 

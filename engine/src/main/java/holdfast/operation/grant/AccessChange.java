@@ -1,6 +1,6 @@
 package holdfast.operation.grant;
 
-import holdfast.audit.poll.AccessPoll;
+import holdfast.audit.query.AccessPoll;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.session.Sessions;
 import java.util.List;

@@ -1,7 +1,7 @@
 package holdfast.operation.grant;
 
 import holdfast.model.access.AccessImpact;
-import holdfast.operation.fix.TargetPlan;
+import holdfast.operation.fix.plan.TargetPlan;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

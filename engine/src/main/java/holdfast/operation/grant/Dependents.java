@@ -1,6 +1,6 @@
 package holdfast.operation.grant;
 
-import holdfast.audit.poll.AccessPoll;
+import holdfast.audit.query.AccessPoll;
 import holdfast.model.access.AccessList;
 import holdfast.model.access.ClusterAccess;
 import holdfast.model.access.Principal;

@@ -1,6 +1,6 @@
 package holdfast.operation.grant;
 
-import holdfast.audit.poll.AccessPoll;
+import holdfast.audit.query.AccessPoll;
 import holdfast.base.text.Shell;
 import holdfast.model.access.AccessEdits;
 import holdfast.model.access.AccessFiles;
@@ -11,8 +11,8 @@ import holdfast.model.access.Pveum;
 import holdfast.model.access.TemporaryRole;
 import holdfast.model.access.UserConfig;
 import holdfast.model.quorum.MemberState;
-import holdfast.operation.fix.DirectPlans;
-import holdfast.operation.fix.PlannedCommand;
+import holdfast.operation.fix.plan.PlannedCommand;
+import holdfast.operation.fix.planning.DirectPlans;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.session.Sessions;

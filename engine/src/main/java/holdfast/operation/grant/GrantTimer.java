@@ -4,7 +4,7 @@ import holdfast.base.text.Shell;
 import holdfast.model.access.TemporaryRole;
 import holdfast.model.proxmox.DiskFlush;
 import holdfast.model.proxmox.PmxcfsMount;
-import holdfast.operation.fix.PlannedCommand;
+import holdfast.operation.fix.plan.PlannedCommand;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.remedy.Effect;
 

@@ -1,6 +1,6 @@
 package holdfast.operation.grant;
 
-import holdfast.audit.poll.AccessPoll;
+import holdfast.audit.query.AccessPoll;
 import holdfast.base.text.Shell;
 import holdfast.model.access.Principal;
 

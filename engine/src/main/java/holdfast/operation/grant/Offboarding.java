@@ -1,6 +1,6 @@
 package holdfast.operation.grant;
 
-import holdfast.audit.poll.AccessPoll;
+import holdfast.audit.query.AccessPoll;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
 import holdfast.model.access.AccessFiles;
@@ -13,8 +13,8 @@ import holdfast.model.access.UserConfig;
 import holdfast.model.accounts.NodeKeys;
 import holdfast.model.quorum.MemberState;
 import holdfast.model.record.UnfinishedOffboarding;
-import holdfast.operation.fix.DirectPlans;
-import holdfast.operation.fix.PlannedCommand;
+import holdfast.operation.fix.plan.PlannedCommand;
+import holdfast.operation.fix.planning.DirectPlans;
 import holdfast.operation.grant.WritableCluster.Member;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;

@@ -1,7 +1,7 @@
 package holdfast.operation.grant;
 
-import holdfast.audit.poll.AccessPoll;
-import holdfast.audit.poll.ActivityPoll;
+import holdfast.audit.query.AccessPoll;
+import holdfast.audit.query.ActivityPoll;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
 import holdfast.model.access.Activity;

@@ -1,6 +1,6 @@
 package holdfast.operation.grant;
 
-import holdfast.audit.poll.AccessPoll;
+import holdfast.audit.query.AccessPoll;
 import holdfast.base.problem.Problems;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
@@ -14,8 +14,8 @@ import holdfast.model.access.TemporaryRole;
 import holdfast.model.access.UserConfig;
 import holdfast.model.proxmox.Membership;
 import holdfast.model.quorum.MemberState;
-import holdfast.operation.fix.DirectPlans;
-import holdfast.operation.fix.PlannedCommand;
+import holdfast.operation.fix.plan.PlannedCommand;
+import holdfast.operation.fix.planning.DirectPlans;
 import holdfast.operation.grant.WritableCluster.Member;
 import holdfast.operation.token.ApiCall;
 import holdfast.remote.probe.ClockOffset;

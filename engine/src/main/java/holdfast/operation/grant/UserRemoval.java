@@ -11,7 +11,7 @@ import holdfast.model.access.UserConfig;
 import holdfast.model.access.UserConfig.Grant;
 import holdfast.model.access.UserConfig.Group;
 import holdfast.model.access.UserConfig.User;
-import holdfast.operation.fix.PlannedCommand;
+import holdfast.operation.fix.plan.PlannedCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,15 +1,15 @@
 package holdfast.operation.grant;
 
-import holdfast.audit.poll.AccessPoll;
-import holdfast.audit.poll.WritableMember;
+import holdfast.audit.query.AccessPoll;
+import holdfast.audit.query.WritableMember;
 import holdfast.base.text.Clean;
 import holdfast.inventory.Assignment;
 import holdfast.model.access.ClusterAccess;
 import holdfast.model.proxmox.Membership;
 import holdfast.model.quorum.MemberState;
-import holdfast.operation.fix.DirectPlans;
-import holdfast.operation.fix.PlannedCommand;
-import holdfast.operation.fix.TargetPlan;
+import holdfast.operation.fix.plan.PlannedCommand;
+import holdfast.operation.fix.plan.TargetPlan;
+import holdfast.operation.fix.planning.DirectPlans;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Source;

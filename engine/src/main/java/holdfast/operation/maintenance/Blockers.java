@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * @param suspended the state of each paused VM
  * @param isBusy whether a task is running on the node
  */
-record Blockers(
+public record Blockers(
         MaintainedNode node,
         MaintenanceRequest request,
         NodeStatus status,
@@ -117,7 +117,7 @@ record Blockers(
     }
 
     /** Proxmox VE refuses to shut down a paused VM, or powers it off at once (qemu-server, API2/Qemu.pm). */
-    static List<String> suspended(List<GuestMove> moves, Map<String, String> states) {
+    public static List<String> suspended(List<GuestMove> moves, Map<String, String> states) {
         return moves.stream()
                 .filter(move -> move.action() == GuestMove.Action.SHUTDOWN && states.containsKey(move.guest()))
                 .map(move -> "%s cannot move, and cannot shut down while it is %s; stop it, or resume it: qm resume %d"

@@ -26,7 +26,7 @@ import tools.jackson.databind.json.JsonMapper;
  */
 public record CephRecovery(List<String> faults, List<String> unavailable, Set<String> down, Set<String> flags) {
 
-    static final CephRecovery ABSENT = new CephRecovery(List.of(), List.of(), Set.of(), Set.of());
+    public static final CephRecovery ABSENT = new CephRecovery(List.of(), List.of(), Set.of(), Set.of());
 
     /** With any of these, Ceph does not become clean after an OSD has restarted. */
     private static final List<String> BLOCKING = List.of("norecover", "nobackfill", "noup");
@@ -36,7 +36,7 @@ public record CephRecovery(List<String> faults, List<String> unavailable, Set<St
             Set.of("active", "clean", "scrubbing", "deep", "snaptrim", "snaptrim_wait");
 
     /** A destroyed OSD has no UUID after its state (Ceph, OSDMap.cc). */
-    static final String OSD_COLUMNS =
+    public static final String OSD_COLUMNS =
             "awk '/^flags / { print } /^osd\\./ { print $1, $2, $3, ($NF ~ /exists/ ? $NF : $(NF - 1)) }'";
 
     /** The JSON form of the OSD map is too large for big clusters. */
@@ -53,7 +53,7 @@ public record CephRecovery(List<String> faults, List<String> unavailable, Set<St
                     Output::stdout),
             CephRecovery::parse);
 
-    static CephRecovery parse(String statusJson, String osdLines) {
+    public static CephRecovery parse(String statusJson, String osdLines) {
         JsonNode status;
         try {
             status = JsonMapper.shared().readTree(statusJson);
@@ -135,12 +135,12 @@ public record CephRecovery(List<String> faults, List<String> unavailable, Set<St
     }
 
     /** Returns those of these OSDs that have no {@code noout} flag of their own. */
-    List<String> withoutNoout(List<String> osds) {
+    public List<String> withoutNoout(List<String> osds) {
         return osds.stream().filter(osd -> !flags.contains("noout " + osd)).toList();
     }
 
     /** Describes the flags with which Ceph would not recover from a restart of these OSDs. */
-    List<String> blockingFlags(List<String> osds) {
+    public List<String> blockingFlags(List<String> osds) {
         return osds.isEmpty() ? List.of() : blocking(flags, osds);
     }
 

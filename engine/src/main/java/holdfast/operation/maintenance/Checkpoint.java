@@ -13,12 +13,12 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** The step that a node has reached, and everything needed to continue or abort from there. */
-record Checkpoint(Step step, Map<String, List<String>> values) {
+public record Checkpoint(Step step, Map<String, List<String>> values) {
 
-    static final Checkpoint EMPTY = new Checkpoint(Step.GATE, Map.of());
+    public static final Checkpoint EMPTY = new Checkpoint(Step.GATE, Map.of());
 
     /** Journals store the labels of these keys. */
-    enum Key {
+    public enum Key {
         /** The ID of the run that began the maintenance. */
         ORIGIN,
         /** How many runs of this maintenance preceded this one. */
@@ -101,48 +101,48 @@ record Checkpoint(Step step, Map<String, List<String>> values) {
         LOGS
     }
 
-    Checkpoint {
+    public Checkpoint {
         values = Collections.unmodifiableMap(new TreeMap<>(values));
     }
 
-    List<String> get(Key key) {
+    public List<String> get(Key key) {
         return values.getOrDefault(MaintenanceRequest.label(key), List.of());
     }
 
-    boolean has(Key key) {
+    public boolean has(Key key) {
         return !get(key).isEmpty();
     }
 
-    Checkpoint with(Key key, Collection<String> list) {
+    public Checkpoint with(Key key, Collection<String> list) {
         Map<String, List<String>> changed = new TreeMap<>(values);
         changed.put(MaintenanceRequest.label(key), List.copyOf(list));
         changed.values().removeIf(List::isEmpty);
         return new Checkpoint(step, changed);
     }
 
-    Checkpoint with(Key key, boolean isSet) {
+    public Checkpoint with(Key key, boolean isSet) {
         return with(key, isSet ? List.of("true") : List.of());
     }
 
-    Checkpoint adding(Key key, Collection<String> more) {
+    public Checkpoint adding(Key key, Collection<String> more) {
         return with(
                 key, Stream.concat(get(key).stream(), more.stream()).distinct().toList());
     }
 
-    Optional<String> first(Key key) {
+    public Optional<String> first(Key key) {
         return get(key).stream().findFirst();
     }
 
-    Checkpoint at(Step other) {
+    public Checkpoint at(Step other) {
         return new Checkpoint(other, values);
     }
 
-    List<GuestMove> guests() {
+    public List<GuestMove> guests() {
         return get(Key.GUESTS).stream().map(GuestMove::parse).toList();
     }
 
     /** Describes what holdfast has set and not cleared yet, given the guests that are not known to run on the node. */
-    List<String> stillSet(List<String> away) {
+    public List<String> stillSet(List<String> away) {
         List<String> set = new ArrayList<>();
         if (has(Key.HA_MAINTENANCE)) {
             set.add("HA maintenance mode");
@@ -156,11 +156,11 @@ record Checkpoint(Step step, Map<String, List<String>> values) {
         return set;
     }
 
-    Entry.Checkpoint entry(Instant at, String target) {
+    public Entry.Checkpoint entry(Instant at, String target) {
         return new Entry.Checkpoint(at, target, step.label(), values);
     }
 
-    static Checkpoint of(Entry.Checkpoint entry) {
+    public static Checkpoint of(Entry.Checkpoint entry) {
         return new Checkpoint(MaintenanceRequest.constant(Step.class, entry.step()), entry.values());
     }
 }

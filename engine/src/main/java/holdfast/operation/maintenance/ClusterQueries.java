@@ -1,9 +1,9 @@
 package holdfast.operation.maintenance;
 
-import holdfast.audit.poll.CephPoll;
-import holdfast.audit.poll.QuorumPoll;
-import holdfast.audit.poll.QuorumRun;
-import holdfast.audit.poll.StartPoll;
+import holdfast.audit.query.CephPoll;
+import holdfast.audit.query.QuorumPoll;
+import holdfast.audit.query.QuorumRun;
+import holdfast.audit.query.StartPoll;
 import holdfast.audit.scan.Progress;
 import holdfast.inventory.Assignment;
 import holdfast.model.proxmox.ClusterFiles;
@@ -33,7 +33,7 @@ public final class ClusterQueries {
 
     private static final HighAvailability NO_HA =
             new HighAvailability(Optional.empty(), Map.of(), List.of(), Map.of(), false, 0);
-    static final String REFUSES_LOGIN =
+    public static final String REFUSES_LOGIN =
             "responds, but refuses the login, as is normal during a shutdown or boot; if that lasts, check pve-cluster, which root's keys need";
 
     private static final int FORKS = 100;
@@ -156,7 +156,7 @@ public final class ClusterQueries {
         }
     }
 
-    static NodeException explained(String node, NodeException e) {
+    public static NodeException explained(String node, NodeException e) {
         String summary = switch (e.phase()) {
             case WAIT, RESOLVE, CONNECT -> "does not respond";
             case AUTHENTICATE -> REFUSES_LOGIN;

@@ -21,12 +21,12 @@ public record ClusterStatus(CephRecovery ceph, Map<String, String> running, High
     private static final String START_AGENT = "start it on that member: systemctl enable --now pve-ha-crm pve-ha-lrm";
 
     /** Returns why Ceph is not clean. */
-    List<String> faults() {
+    public List<String> faults() {
         return ceph.faults();
     }
 
     /** Describes the HA resources that are being moved, started, stopped or recovered. */
-    List<String> haActivity() {
+    public List<String> haActivity() {
         List<String> activity = new ArrayList<>();
         for (HighAvailability.Service service : ha.services()) {
             String state = "HA resource %s is in state %s".formatted(service.id(), service.state());
@@ -63,7 +63,7 @@ public record ClusterStatus(CephRecovery ceph, Map<String, String> running, High
     }
 
     /** Whether HA is to run this guest, which does not run yet. */
-    boolean isStarting(String guest) {
+    public boolean isStarting(String guest) {
         return !running.containsKey(guest)
                 && ha.services().stream()
                         .anyMatch(service ->
@@ -71,7 +71,7 @@ public record ClusterStatus(CephRecovery ceph, Map<String, String> running, High
     }
 
     /** Returns the members on which HA may place guests. */
-    List<String> online() {
+    public List<String> online() {
         return ha.nodes().keySet().stream()
                 .filter(member -> "online".equals(ha.nodes().get(member)))
                 .toList();

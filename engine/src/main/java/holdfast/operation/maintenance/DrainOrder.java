@@ -10,8 +10,8 @@ import java.util.stream.Stream;
  * @param beforeHa the moves before HA maintenance mode is enabled
  * @param byHa the guests that HA then moves
  */
-record DrainOrder(List<GuestMove> beforeHa, List<GuestMove> byHa, List<GuestMove> afterHa) {
-    static DrainOrder of(List<GuestMove> inStartOrder) {
+public record DrainOrder(List<GuestMove> beforeHa, List<GuestMove> byHa, List<GuestMove> afterHa) {
+    public static DrainOrder of(List<GuestMove> inStartOrder) {
         // The sort is stable, so the guests that are interrupted keep their shutdown order.
         List<GuestMove> own = inStartOrder.reversed().stream()
                 .filter(move -> !move.isMovedByHa())
@@ -30,7 +30,7 @@ record DrainOrder(List<GuestMove> beforeHa, List<GuestMove> byHa, List<GuestMove
                 own.subList(early, own.size()));
     }
 
-    List<GuestMove> all() {
+    public List<GuestMove> all() {
         return Stream.of(beforeHa, byHa, afterHa).flatMap(List::stream).toList();
     }
 }

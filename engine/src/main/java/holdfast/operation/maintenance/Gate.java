@@ -15,16 +15,16 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /** Decides whether a node may be maintained, and what happens to each of its guests. Changes nothing. */
-record Gate(Operations operations, MaintenanceRequest request) {
+public record Gate(Operations operations, MaintenanceRequest request) {
 
-    static final String BOOTS = "host.boots";
-    static final String COROSYNC = "cluster.config";
-    static final String MEMBER_LOGIN = "cluster.member-login";
-    static final String RUNNING = "updates.running";
+    public static final String BOOTS = "host.boots";
+    public static final String COROSYNC = "cluster.config";
+    public static final String MEMBER_LOGIN = "cluster.member-login";
+    public static final String RUNNING = "updates.running";
     private static final String REPOSITORIES = "updates.possible";
 
     /** Returns the plan to show before a run. Tasks are not considered, because the run waits for them. */
-    NodePlan preview(MaintainedNode node, Consumer<String> progress) throws InterruptedException {
+    public NodePlan preview(MaintainedNode node, Consumer<String> progress) throws InterruptedException {
         try {
             Optional<String> holder = operations.lockHolder(node);
             if (holder.isPresent()) {
@@ -64,7 +64,7 @@ record Gate(Operations operations, MaintenanceRequest request) {
     }
 
     /** Returns the reasons against taking the node down that can disappear without the operator. */
-    List<String> unready(MaintainedNode node) throws NodeException, InterruptedException {
+    public List<String> unready(MaintainedNode node) throws NodeException, InterruptedException {
         ClusterStatus cluster = operations.cluster(node);
         NodeStatus status = operations.status(node.name());
         List<String> reasons = new ArrayList<>(cluster.faults());
@@ -77,7 +77,7 @@ record Gate(Operations operations, MaintenanceRequest request) {
         return reasons.isEmpty() ? operations.obstacles(node) : reasons;
     }
 
-    boolean hasWork(MaintainedNode node, Simulation simulation) throws NodeException, InterruptedException {
+    public boolean hasWork(MaintainedNode node, Simulation simulation) throws NodeException, InterruptedException {
         if (hasWork(simulation, Optional.empty())) {
             return true;
         }
@@ -93,7 +93,8 @@ record Gate(Operations operations, MaintenanceRequest request) {
     }
 
     /** Plans the node with the findings of {@link #readiness}, or of a complete scan. */
-    NodePlan plan(MaintainedNode node, Simulation simulation, List<OpenFinding> scanned, Consumer<String> progress)
+    public NodePlan plan(
+            MaintainedNode node, Simulation simulation, List<OpenFinding> scanned, Consumer<String> progress)
             throws NodeException, InterruptedException {
         NodeStatus status = operations.status(node.name());
         List<OpenFinding> findings =
@@ -210,7 +211,7 @@ record Gate(Operations operations, MaintenanceRequest request) {
         return warnings;
     }
 
-    List<OpenFinding> readiness(MaintainedNode node) throws NodeException, InterruptedException {
+    public List<OpenFinding> readiness(MaintainedNode node) throws NodeException, InterruptedException {
         return operations.scan(node, this::decidesPlan);
     }
 
@@ -224,17 +225,17 @@ record Gate(Operations operations, MaintenanceRequest request) {
     }
 
     /** Runs the checks that say whether the node's services would start again, and whether it would rejoin its cluster. */
-    List<OpenFinding> beforeRestart(MaintainedNode node) throws NodeException, InterruptedException {
+    public List<OpenFinding> beforeRestart(MaintainedNode node) throws NodeException, InterruptedException {
         return operations.scan(node, Set.of(BOOTS, COROSYNC)::contains);
     }
 
     /** Also says whether a reboot is needed. */
-    List<OpenFinding> beforeReboot(MaintainedNode node) throws NodeException, InterruptedException {
+    public List<OpenFinding> beforeReboot(MaintainedNode node) throws NodeException, InterruptedException {
         return operations.scan(node, Set.of(BOOTS, COROSYNC, RUNNING)::contains);
     }
 
     /** Returns the reasons against a reboot. A boot loader that gets no updates still boots. */
-    static List<String> bootObstacles(List<OpenFinding> findings) {
+    public static List<String> bootObstacles(List<OpenFinding> findings) {
         return findings.stream()
                 .filter(finding -> finding.check().equals(BOOTS))
                 .filter(finding -> !OpenFinding.areAllWarnings(finding.faults()))
@@ -243,7 +244,7 @@ record Gate(Operations operations, MaintenanceRequest request) {
     }
 
     /** Returns the reasons against an upgrade, which can restart sshd and the other services. */
-    static List<String> upgradeObstacles(List<OpenFinding> findings) {
+    public static List<String> upgradeObstacles(List<OpenFinding> findings) {
         return findings.stream()
                 .filter(finding -> finding.check().equals(BOOTS))
                 .filter(finding -> finding.faults().stream().anyMatch(OpenFinding::preventsRestart))
@@ -252,7 +253,7 @@ record Gate(Operations operations, MaintenanceRequest request) {
     }
 
     /** Returns the reasons against restarting the node's corosync, as a reboot and some upgrades do. */
-    static List<OpenFinding> rejoinObstacles(MaintainedNode node, List<OpenFinding> findings) {
+    public static List<OpenFinding> rejoinObstacles(MaintainedNode node, List<OpenFinding> findings) {
         return findings.stream()
                 .filter(finding -> finding.check().equals(COROSYNC))
                 .filter(finding -> finding.faults().isEmpty()
@@ -266,17 +267,17 @@ record Gate(Operations operations, MaintenanceRequest request) {
                 .anyMatch(fault -> fault.key().equals("no-proxmox-repository"));
     }
 
-    static List<String> bootWarnings(List<OpenFinding> findings) {
+    public static List<String> bootWarnings(List<OpenFinding> findings) {
         return findings.stream().flatMap(finding -> finding.faults().stream()).anyMatch(OpenFinding::isWarning)
                 ? List.of(bootWarning("GRUB on the EFI system partition gets no updates; see the check " + BOOTS))
                 : List.of();
     }
 
-    static String bootWarning(String message) {
+    public static String bootWarning(String message) {
         return "boot loader: " + message;
     }
 
-    Optional<String> rebootReason(NodeStatus status, List<OpenFinding> findings) {
+    public Optional<String> rebootReason(NodeStatus status, List<OpenFinding> findings) {
         return switch (request.reboot()) {
             case NEVER -> Optional.empty();
             case ALWAYS -> Optional.of("--reboot always");
@@ -285,7 +286,7 @@ record Gate(Operations operations, MaintenanceRequest request) {
     }
 
     /** Describes the reboot that an upgrade in place leaves to a later run. */
-    static List<String> pendingReboot(NodeStatus status, List<OpenFinding> findings) {
+    public static List<String> pendingReboot(NodeStatus status, List<OpenFinding> findings) {
         String hint =
                 status.isController() ? "; holdfast is running on this node, so reboot it from another machine" : "";
         return rebootNeeded(status, findings).map(reason -> reason + hint).stream()
@@ -302,7 +303,7 @@ record Gate(Operations operations, MaintenanceRequest request) {
     }
 
     /** Describes the tasks that the run waits for. Only a reboot ends those of a Backup Server. */
-    List<String> tasks(MaintainedNode node) throws NodeException, InterruptedException {
+    public List<String> tasks(MaintainedNode node) throws NodeException, InterruptedException {
         List<String> tasks = new ArrayList<>(operations.tasks(node));
         if (request.mayReboot()) {
             tasks.addAll(operations.backupServerTasks(node.name()));
@@ -310,7 +311,7 @@ record Gate(Operations operations, MaintenanceRequest request) {
         return tasks;
     }
 
-    static List<String> osds(Collection<String> daemons) {
+    public static List<String> osds(Collection<String> daemons) {
         return daemons.stream()
                 .filter(daemon -> daemon.matches("osd\\.\\d+"))
                 .sorted()

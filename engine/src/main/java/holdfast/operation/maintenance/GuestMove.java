@@ -36,7 +36,8 @@ public record GuestMove(String guest, boolean managed, StartupOrder startup, Cou
     public record Stays(MoveObstacle obstacle) implements Course {}
 
     /** As Proxmox VE starts guests. Among equals, those that are shut down leave last and return first. */
-    static final Comparator<GuestMove> START_ORDER = Comparator.<GuestMove>comparingLong(move -> move.startup.order())
+    public static final Comparator<GuestMove> START_ORDER = Comparator.<GuestMove>comparingLong(
+                    move -> move.startup.order())
             .thenComparing(move -> move.action() != Action.SHUTDOWN)
             .thenComparingLong(move -> Job.id(move.guest));
 
@@ -51,11 +52,11 @@ public record GuestMove(String guest, boolean managed, StartupOrder startup, Cou
         SHUTDOWN
     }
 
-    GuestMove to(String member, Map<String, Long> copied) {
+    public GuestMove to(String member, Map<String, Long> copied) {
         return new GuestMove(guest, managed, startup, new Moves(member, copied, true));
     }
 
-    GuestMove stayingAway() {
+    public GuestMove stayingAway() {
         return course instanceof Moves moves
                 ? new GuestMove(guest, managed, startup, new Moves(moves.member(), moves.disks(), false))
                 : this;
@@ -96,11 +97,11 @@ public record GuestMove(String guest, boolean managed, StartupOrder startup, Cou
         return managed && action() != Action.SHUTDOWN;
     }
 
-    Job.Migrate migration(String member, MaintenanceRequest request) {
+    public Job.Migrate migration(String member, MaintenanceRequest request) {
         return new Job.Migrate(guest, member, interrupts() ? shutdownLimit(request) : Duration.ZERO);
     }
 
-    String approval() {
+    public String approval() {
         return MaintenanceRequest.label(action()) + " " + guest;
     }
 
@@ -125,7 +126,7 @@ public record GuestMove(String guest, boolean managed, StartupOrder startup, Cou
     }
 
     /** Returns why the request does not permit this move. */
-    Optional<String> refusal(MaintenanceRequest request) {
+    public Optional<String> refusal(MaintenanceRequest request) {
         if (action() == Action.RESTART && !request.restartContainers()) {
             return Optional.of(
                     "%s is a running container, which needs a restart migration; allow that with --restart-containers"
@@ -168,7 +169,7 @@ public record GuestMove(String guest, boolean managed, StartupOrder startup, Cou
     }
 
     /** Returns the entry of a journal. */
-    String text() {
+    public String text() {
         List<String> options = new ArrayList<>(List.of(managed ? "ha" : "-", startup.text()));
         new TreeMap<>(disks()).forEach((storage, bytes) -> options.add(COPIES + storage + ":" + bytes));
         if (!returns()) {
@@ -182,7 +183,7 @@ public record GuestMove(String guest, boolean managed, StartupOrder startup, Cou
     }
 
     /** A journal has only the text of an obstacle. The decisions that depend on its kind are made before it is written. */
-    static GuestMove parse(String text) {
+    public static GuestMove parse(String text) {
         String[] words = text.split(" ", 4);
         List<String> options = List.of(words[2].split(","));
         Map<String, Long> disks = options.stream()

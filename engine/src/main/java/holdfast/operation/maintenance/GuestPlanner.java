@@ -1,8 +1,8 @@
 package holdfast.operation.maintenance;
 
-import holdfast.audit.poll.QuorumPoll;
-import holdfast.audit.poll.QuorumRun;
-import holdfast.audit.poll.StartPoll;
+import holdfast.audit.query.QuorumPoll;
+import holdfast.audit.query.QuorumRun;
+import holdfast.audit.query.StartPoll;
 import holdfast.base.text.Shell;
 import holdfast.model.proxmox.GuestConfig;
 import holdfast.model.proxmox.GuestPlacement;
@@ -34,7 +34,7 @@ import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
 /** Decides where a node's running guests go, with the rules of {@code holdfast quorum} and Proxmox VE's own checks. */
-record GuestPlanner(ClusterQueries clusters, NodeShell shell) {
+public record GuestPlanner(ClusterQueries clusters, NodeShell shell) {
 
     /** Each query starts a Perl program on a node that still runs its guests. */
     private static final int QUERIES = 3;
@@ -143,7 +143,7 @@ record GuestPlanner(ClusterQueries clusters, NodeShell shell) {
      *
      * @param home the space that is left on that node; reduced by this guest's disks
      */
-    static GuestMove returning(GuestMove move, String target, List<Disk> disks, Map<String, Long> home) {
+    public static GuestMove returning(GuestMove move, String target, List<Disk> disks, Map<String, Long> home) {
         Map<String, Long> left = new HashMap<>(home);
         disks.forEach(disk -> left.merge(disk.storage(), disk.allocated() - disk.bytes(), Long::sum));
         for (Disk disk : disks) {

@@ -27,7 +27,7 @@ public record HaScheduling(boolean balancesLoad, boolean rebalancesOnStart) {
             Duration.ofSeconds(20),
             output -> parse(Sections.parse(output.stdout()).required("crs")));
 
-    static HaScheduling parse(String crs) {
+    public static HaScheduling parse(String crs) {
         List<String> options = List.of(crs.strip().toLowerCase(Locale.ROOT).split("\\s*,\\s*"));
         // The basic scheduler does not balance.
         boolean measuresLoad = options.contains("ha=static") || options.contains("ha=dynamic");

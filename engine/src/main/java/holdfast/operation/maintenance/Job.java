@@ -42,7 +42,7 @@ public sealed interface Job {
                 Pattern.compile("can't lock file '\\S*/pve-migrate-\\d+' - got timeout");
 
         /** Whether Proxmox VE's error says that the migration never began, because it did not get the guest's lock. */
-        static boolean lackedLock(String error) {
+        public static boolean lackedLock(String error) {
             return LOCK_TIMEOUT.matcher(error).find();
         }
 

@@ -12,7 +12,7 @@ import java.util.Optional;
 public record Kernels(String running, Optional<String> next) {
 
     /** Says how to recover a node that has not returned from a reboot with these kernels. */
-    String bootAdvice() {
+    public String bootAdvice() {
         String console = "look at the node's console, and resume the run when the node is up";
         if (running.isEmpty() || next.orElse(running).equals(running)) {
             return console;

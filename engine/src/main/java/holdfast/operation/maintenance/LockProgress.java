@@ -14,7 +14,7 @@ import tools.jackson.databind.node.ObjectNode;
  *
  * @param member the name of the node in its cluster
  */
-record LockProgress(String member, Checkpoint checkpoint) {
+public record LockProgress(String member, Checkpoint checkpoint) {
 
     private static final String GUEST = "(vm|ct):\\d{1,9}";
     private static final String WORKS = "(up|carrier|storage) \\S+|port \\S+ \\S+";
@@ -42,7 +42,7 @@ record LockProgress(String member, Checkpoint checkpoint) {
             Map.entry(Checkpoint.Key.UNFINISHED, "\\S+"));
 
     /** Returns one line of JSON, in ASCII. */
-    String text() {
+    public String text() {
         ObjectNode json = JsonMapper.shared()
                 .createObjectNode()
                 .put("member", member)
@@ -58,7 +58,7 @@ record LockProgress(String member, Checkpoint checkpoint) {
     }
 
     /** Parses text from a node; empty if it is invalid. Other keys are ignored. */
-    static Optional<LockProgress> parse(String text) {
+    public static Optional<LockProgress> parse(String text) {
         try {
             JsonNode json = JsonMapper.shared().readTree(text);
             Checkpoint checkpoint = Checkpoint.EMPTY.at(

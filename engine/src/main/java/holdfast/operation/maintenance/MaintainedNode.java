@@ -24,22 +24,22 @@ public record MaintainedNode(String name, String member, String cluster, List<St
     }
 
     /** The node with only these other members. */
-    MaintainedNode withPeers(List<String> present) {
+    public MaintainedNode withPeers(List<String> present) {
         return new MaintainedNode(name, member, cluster, present, present.size() < peers.size());
     }
 
     /** The inventory names of all members, beginning with this node. */
-    List<String> members() {
+    public List<String> members() {
         return Stream.concat(Stream.of(name), peers.stream()).toList();
     }
 
     /** The node alone, for queries that must not include the other members. */
-    MaintainedNode withoutPeers() {
+    public MaintainedNode withoutPeers() {
         return new MaintainedNode(name, member, cluster, List.of());
     }
 
     /** Identifies the cluster. Names of clusters need not be unique. */
-    Set<String> lane() {
+    public Set<String> lane() {
         return Set.copyOf(members());
     }
 }

@@ -39,7 +39,7 @@ public record MaintenanceRequest(
         List<String> assumedMounts) {
 
     /** How long a service may take to restart. */
-    static final Duration RESTARTING = Duration.ofMinutes(1);
+    public static final Duration RESTARTING = Duration.ofMinutes(1);
 
     /** Where the run stops for each node, until it is resumed. */
     public enum Pause {
@@ -68,12 +68,12 @@ public record MaintenanceRequest(
         return reboot != Reboot.NEVER || command.isPresent() || pause == Pause.DRAINED;
     }
 
-    boolean assumesStart(String guest) {
+    public boolean assumesStart(String guest) {
         return assumedStarts.contains(String.valueOf(Job.id(guest)));
     }
 
     /** How long to wait for a condition that holds soon or not at all. */
-    Duration briefly() {
+    public Duration briefly() {
         return Collections.min(List.of(RESTARTING, waitLimit));
     }
 
@@ -86,7 +86,7 @@ public record MaintenanceRequest(
         return Enum.valueOf(type, label.toUpperCase(Locale.ROOT).replace('-', '_'));
     }
 
-    Checkpoint addTo(Checkpoint saved) {
+    public Checkpoint addTo(Checkpoint saved) {
         return saved.with(
                         Checkpoint.Key.REQUEST,
                         List.of(
@@ -109,7 +109,7 @@ public record MaintenanceRequest(
                 .with(Checkpoint.Key.ASSUMED_MOUNTS, assumedMounts);
     }
 
-    static MaintenanceRequest of(Checkpoint saved) {
+    public static MaintenanceRequest of(Checkpoint saved) {
         List<String> values = saved.get(Checkpoint.Key.REQUEST);
         return new MaintenanceRequest(
                 Boolean.parseBoolean(values.get(0)),

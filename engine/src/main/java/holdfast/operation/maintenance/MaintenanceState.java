@@ -1,6 +1,6 @@
 package holdfast.operation.maintenance;
 
-import holdfast.operation.fix.Recorder;
+import holdfast.operation.fix.apply.Recorder;
 import holdfast.operation.journal.Entry;
 import holdfast.operation.journal.JournalDirectory;
 import holdfast.operation.journal.JournalException;
@@ -24,7 +24,7 @@ public final class MaintenanceState {
     public static final String COMMAND = "maintain";
 
     /** The target of the checkpoints that describe the run instead of a node. */
-    static final String RUN = "";
+    public static final String RUN = "";
 
     private final Map<String, Checkpoint> checkpoints;
 
@@ -71,7 +71,8 @@ public final class MaintenanceState {
     }
 
     /** The state of a run that aborts another machine's maintenance of these nodes. */
-    static MaintenanceState aborting(String run, MaintenanceRequest request, Map<MaintainedNode, Checkpoint> reached) {
+    public static MaintenanceState aborting(
+            String run, MaintenanceRequest request, Map<MaintainedNode, Checkpoint> reached) {
         Map<String, Checkpoint> checkpoints = new LinkedHashMap<>();
         checkpoints.put(
                 RUN,
@@ -153,7 +154,7 @@ public final class MaintenanceState {
     }
 
     /** Returns the state after these journal entries. */
-    static MaintenanceState replay(List<Entry> entries) {
+    public static MaintenanceState replay(List<Entry> entries) {
         Map<String, Checkpoint> checkpoints = new LinkedHashMap<>();
         for (Entry entry : entries) {
             if (entry instanceof Entry.Checkpoint checkpoint) {
@@ -196,7 +197,7 @@ public final class MaintenanceState {
         return step(node) == Step.GATE && checkpoint(node.name()).has(Checkpoint.Key.PACKAGES);
     }
 
-    Set<String> locksLeft() {
+    public Set<String> locksLeft() {
         return Set.copyOf(checkpoint(RUN).get(Checkpoint.Key.LOCK_LEFT));
     }
 
@@ -227,12 +228,12 @@ public final class MaintenanceState {
         return checkpoint(node.name()).step();
     }
 
-    Checkpoint checkpoint(String target) {
+    public Checkpoint checkpoint(String target) {
         return checkpoints.getOrDefault(target, Checkpoint.EMPTY);
     }
 
     /** Writes the initial checkpoints. The run's own comes last, so that an incomplete plan cannot be resumed. */
-    void record(Recorder journal, Instant at) throws JournalException {
+    public void record(Recorder journal, Instant at) throws JournalException {
         for (MaintainedNode node : nodes()) {
             journal.add(checkpoint(node.name()).entry(at, node.name()));
         }

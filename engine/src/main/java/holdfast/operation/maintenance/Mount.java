@@ -20,7 +20,7 @@ import java.util.TreeMap;
  * @param outlivesServer whether it is the node's own NFS export, and a shutdown may stop the server first
  */
 public record Mount(String point, boolean isMountedAtBoot, boolean responds, boolean outlivesServer) {
-    static final String ROOT = "/";
+    public static final String ROOT = "/";
 
     /** Returns a probe for the directory storages, by their IDs, for these absolute paths, and for the node's own exports. */
     static Probe<Map<String, Mount>> probe(Collection<String> paths) {

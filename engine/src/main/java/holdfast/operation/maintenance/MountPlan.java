@@ -16,7 +16,7 @@ import java.util.TreeSet;
  * @param manual those of their mount points that nothing is known to mount at boot
  * @param ownExports the mount points of the node's own NFS exports that can delay its shutdown
  */
-record MountPlan(List<MountUse> uses, List<String> manual, List<String> ownExports) {
+public record MountPlan(List<MountUse> uses, List<String> manual, List<String> ownExports) {
     static final MountPlan NONE = new MountPlan(List.of(), List.of(), List.of());
 
     static MountPlan read(Operations operations, MaintainedNode node, GuestPlan guests) throws NodeException {
@@ -114,7 +114,7 @@ record MountPlan(List<MountUse> uses, List<String> manual, List<String> ownExpor
     }
 
     /** Returns the checkpoint with these mounts. No guest has to wait for a manual mount that none of them needs. */
-    Checkpoint record(Checkpoint state, MaintenanceRequest request) {
+    public Checkpoint record(Checkpoint state, MaintenanceRequest request) {
         List<String> late = manual.stream()
                 .filter(point -> !isNeededBeforeStart(point, request))
                 .toList();

@@ -8,13 +8,13 @@ import java.util.List;
  *
  * @param user the ID of the storage, or a guest such as {@code vm:100}
  */
-record MountUse(String user, String point) {
-    boolean isGuest() {
+public record MountUse(String user, String point) {
+    public boolean isGuest() {
         return user.contains(":");
     }
 
     /** Names the users of a mount point. */
-    static String users(List<MountUse> uses, String point) {
+    public static String users(List<MountUse> uses, String point) {
         return Plural.list(
                 uses.stream()
                         .filter(use -> use.point.equals(point))
@@ -28,7 +28,7 @@ record MountUse(String user, String point) {
         return user + " " + point;
     }
 
-    static MountUse parse(String text) {
+    public static MountUse parse(String text) {
         String[] words = text.split(" ", 2);
         return new MountUse(words[0], words[1]);
     }

@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Set;
 
 /** Refuses an upgrade in place that would restart the node's network. */
-final class NetworkPackages {
+public final class NetworkPackages {
 
     private NetworkPackages() {}
 
-    static List<String> refusal(Operations operations, MaintainedNode node, Simulation simulation)
+    public static List<String> refusal(Operations operations, MaintainedNode node, Simulation simulation)
             throws NodeException {
         Set<String> inUse = operations.networkPackages(node.name());
         List<String> changed = simulation.changes().stream()

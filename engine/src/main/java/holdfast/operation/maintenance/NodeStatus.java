@@ -33,17 +33,17 @@ public record NodeStatus(
         Set<String> controllerGuests) {
 
     /** Whether a Ceph daemon neither runs nor starts here. */
-    boolean isDead(String daemon) {
+    public boolean isDead(String daemon) {
         return !cephDaemons.contains(daemon) && !cephUnits.contains(daemon);
     }
 
     /** Returns why another cluster needs this node now. */
-    List<String> neededElsewhere() {
+    public List<String> neededElsewhere() {
         return quorumServer.map(QuorumServer::obstacles).orElse(List.of());
     }
 
     /** Returns why the node is not completely up. */
-    List<String> notUp() {
+    public List<String> notUp() {
         return system.equals("running") || system.equals("degraded")
                 ? List.of()
                 : List.of("systemd reports '%s'".formatted(system));

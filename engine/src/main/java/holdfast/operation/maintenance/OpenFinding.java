@@ -18,12 +18,12 @@ import java.util.Optional;
  */
 public record OpenFinding(
         String check, boolean failed, boolean severe, String message, List<FaultEntry> faults, List<String> advice) {
-    OpenFinding(String check, boolean failed, boolean severe, String message, List<FaultEntry> faults) {
+    public OpenFinding(String check, boolean failed, boolean severe, String message, List<FaultEntry> faults) {
         this(check, failed, severe, message, faults, List.of());
     }
 
     /** Returns empty for a result that does not concern a maintenance. */
-    static Optional<OpenFinding> of(Finding finding) {
+    public static Optional<OpenFinding> of(Finding finding) {
         if (finding.status() == Finding.Status.FAIL || finding.status() == Finding.Status.UNKNOWN) {
             return Optional.of(ofUnwaived(finding));
         }
@@ -72,7 +72,7 @@ public record OpenFinding(
         return !faults.isEmpty() && faults.stream().allMatch(OpenFinding::isWarning);
     }
 
-    static boolean isWarning(FaultEntry fault) {
+    public static boolean isWarning(FaultEntry fault) {
         return hasImpact(fault, BootFaultKind.Impact.WARNING);
     }
 
@@ -92,16 +92,16 @@ public record OpenFinding(
         return isOwn || fault.key().equals(Rejoin.SHARED_KEY);
     }
 
-    String key() {
+    public String key() {
         return check + (failed ? " fail" : " unknown");
     }
 
-    String describe() {
+    public String describe() {
         return "%s %s: %s".formatted(check, failed ? "fails" : "is unknown", message);
     }
 
     /** Describes the finding, with each step of its repair on a line of its own. */
-    String withRepair() {
+    public String withRepair() {
         return advice.isEmpty() ? describe() : describe() + "\nto repair it: " + String.join("\n", advice);
     }
 }

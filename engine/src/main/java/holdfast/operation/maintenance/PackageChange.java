@@ -41,7 +41,7 @@ public record PackageChange(String name, String before, String after) {
      *
      * @throws IllegalArgumentException if it is incomplete or has an action that is not recognized
      */
-    static List<PackageChange> simulated(String output) {
+    public static List<PackageChange> simulated(String output) {
         if (!SUMMARY.matcher(output).find()) {
             throw new IllegalArgumentException("apt-get printed no summary");
         }
@@ -83,7 +83,7 @@ public record PackageChange(String name, String before, String after) {
     }
 
     /** Returns why holdfast does not make this change. */
-    Optional<String> refusal() {
+    public Optional<String> refusal() {
         if (after.isEmpty() && ESSENTIAL.contains(name)) {
             return Optional.of(
                     "the upgrade would remove %s; correct the repositories, and check with: apt-get --simulate dist-upgrade"
@@ -105,7 +105,7 @@ public record PackageChange(String name, String before, String after) {
     }
 
     /** Whether an earlier upgrade left the package unconfigured. */
-    boolean isUnfinished() {
+    public boolean isUnfinished() {
         return before.equals(after);
     }
 
@@ -124,11 +124,11 @@ public record PackageChange(String name, String before, String after) {
                                 : "%s %s -> %s".formatted(name, before, after);
     }
 
-    String text() {
+    public String text() {
         return String.join(" ", name, before, after);
     }
 
-    static PackageChange parse(String text) {
+    public static PackageChange parse(String text) {
         String[] words = text.split(" ", -1);
         return new PackageChange(words[0], words[1], words[2]);
     }

@@ -23,7 +23,7 @@ public record QuorumServer(List<String> obstacles) {
      *
      * @return empty if the service is not running
      */
-    static Optional<QuorumServer> parse(String text) {
+    public static Optional<QuorumServer> parse(String text) {
         if (text.isBlank()) {
             return Optional.empty();
         }

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  */
 public record Simulation(List<PackageChange> changes, List<String> keptBack, List<String> removals) {
 
-    static final Simulation NOTHING = new Simulation(List.of(), List.of(), List.of());
+    public static final Simulation NOTHING = new Simulation(List.of(), List.of(), List.of());
 
     private static final Pattern KEPT_BACK = Pattern.compile(
             "(?m)^The following (?:packages have been kept back|upgrades have been deferred.*):((?:\\n .*)+)");
@@ -114,23 +114,23 @@ public record Simulation(List<PackageChange> changes, List<String> keptBack, Lis
     }
 
     /** Returns the removals that the request does not allow. */
-    List<String> removals(MaintenanceRequest request) {
+    public List<String> removals(MaintenanceRequest request) {
         return removals.stream()
                 .filter(name -> !request.allowedRemovals().contains(name))
                 .toList();
     }
 
     /** Returns why holdfast does not run this upgrade, whatever the options. */
-    List<String> refusals() {
+    public List<String> refusals() {
         return changes.stream().flatMap(change -> change.refusal().stream()).toList();
     }
 
-    static String approval(String removed) {
+    public static String approval(String removed) {
         return "remove " + removed;
     }
 
     /** Returns the refusal of these removals; empty if there are none. */
-    static List<String> refusal(List<String> removals, String why) {
+    public static List<String> refusal(List<String> removals, String why) {
         return removals.isEmpty()
                 ? List.of()
                 : List.of("the upgrade would remove %s, and %s; correct the repositories, or add: %s"

@@ -248,7 +248,7 @@ public final class SshOperations implements Operations {
     }
 
     /** Whether a guest has failed migration tasks, and each of them timed out on the guest's migration lock. */
-    static boolean onlyLackedLock(String guest, List<JsonNode> failedTasks) {
+    public static boolean onlyLackedLock(String guest, List<JsonNode> failedTasks) {
         List<String> errors = failedTasks.stream()
                 .filter(task -> guest.endsWith(":" + task.path("id").asString("")))
                 .filter(task -> Set.of("qmigrate", "vzmigrate", "qmstart", "vzstart")
@@ -269,7 +269,7 @@ public final class SshOperations implements Operations {
                 node.members(), member -> tasks(member, member.equals(node.name()), shell.call(member, "tasks")));
     }
 
-    static List<String> tasks(String member, boolean all, String output) throws NodeException {
+    public static List<String> tasks(String member, boolean all, String output) throws NodeException {
         if (output.startsWith("fix ")) {
             return List.of("run %s holds the lock on %s"
                     .formatted(output.substring(4).lines().findFirst().orElse(""), member));

@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Decides which of the things that a guest lacks for a planned start are refusals, and which are warnings. */
-final class StartForecast {
-    final List<String> refusals = new ArrayList<>();
+public final class StartForecast {
+    public final List<String> refusals = new ArrayList<>();
     final List<String> warnings = new ArrayList<>();
     private final InactiveStorages inactive = new InactiveStorages();
     private final MaintainedNode node;
@@ -27,7 +27,7 @@ final class StartForecast {
      * @param here the result of the node itself
      * @param elsewhere those of the other members, which the choice of the targets has already considered
      */
-    StartForecast(
+    public StartForecast(
             MaintainedNode node,
             MaintenanceRequest request,
             List<GuestMove> moves,

@@ -22,7 +22,7 @@ public enum Step {
     }
 
     /** An upgrade in place has only the steps that leave the guests alone. */
-    Step next(boolean inPlace) {
+    public Step next(boolean inPlace) {
         List<Step> all = inPlace ? List.of(GATE, UPGRADE, REJOIN, SCAN, DONE) : List.of(values());
         return all.get(all.indexOf(this) + 1);
     }

@@ -1,6 +1,6 @@
 package holdfast.operation.maintenance;
 
-import holdfast.audit.poll.QuorumRun;
+import holdfast.audit.query.QuorumRun;
 import holdfast.inventory.Assignment;
 import holdfast.model.quorum.MemberState;
 import holdfast.remote.node.NodeException;

@@ -1,4 +1,4 @@
-/** Drains, upgrades and reboots nodes, one member of a cluster at a time. */
+/** What a maintenance reads from nodes, decides before it takes one down, and records. The package {@code run} performs it. */
 @NullMarked
 package holdfast.operation.maintenance;
 

@@ -1,6 +1,6 @@
 package holdfast.operation.token;
 
-import holdfast.audit.poll.AccessPoll;
+import holdfast.audit.query.AccessPoll;
 import holdfast.base.text.Cidr;
 import holdfast.model.access.AccessLog;
 import holdfast.remote.cached.ApiUsageHistory;

@@ -1,6 +1,6 @@
 package holdfast.operation.token;
 
-import holdfast.audit.poll.WritableMember;
+import holdfast.audit.query.WritableMember;
 import holdfast.audit.scan.Progress;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
@@ -14,8 +14,8 @@ import holdfast.model.proxmox.DiskFlush;
 import holdfast.model.proxmox.PmxcfsMount;
 import holdfast.model.record.NodeRecord;
 import holdfast.operation.access.AccountChanges;
-import holdfast.operation.fix.ConfigWatch;
-import holdfast.operation.fix.Recorder;
+import holdfast.operation.fix.apply.ConfigWatch;
+import holdfast.operation.fix.apply.Recorder;
 import holdfast.operation.journal.Entry;
 import holdfast.operation.journal.JournalException;
 import holdfast.remote.cached.ConfigChange;

@@ -1,6 +1,6 @@
 package holdfast.output.report;
 
-import holdfast.audit.poll.AccessRun;
+import holdfast.audit.query.AccessRun;
 import holdfast.model.access.AccessMatrix;
 import holdfast.model.access.ClusterAccess;
 import holdfast.model.access.UserConfig;

@@ -1,8 +1,8 @@
 package holdfast.output.report;
 
-import holdfast.audit.poll.AccessPoll;
-import holdfast.audit.poll.AccessRun;
-import holdfast.audit.poll.WhatIf;
+import holdfast.audit.query.AccessPoll;
+import holdfast.audit.query.AccessRun;
+import holdfast.audit.query.WhatIf;
 import holdfast.base.text.Clean;
 import holdfast.base.yaml.YamlWriter;
 import holdfast.model.access.AccessImpact;

@@ -1,6 +1,6 @@
 package holdfast.output.report;
 
-import holdfast.audit.poll.FailedLoginsPoll;
+import holdfast.audit.query.FailedLoginsPoll;
 import holdfast.base.text.Clean;
 import holdfast.model.access.FailedLogins;
 import holdfast.remote.probe.Reading;

@@ -1,6 +1,6 @@
 package holdfast.output.report;
 
-import holdfast.audit.poll.FirewallPoll;
+import holdfast.audit.query.FirewallPoll;
 import holdfast.base.text.Clean;
 import java.util.List;
 import java.util.Locale;

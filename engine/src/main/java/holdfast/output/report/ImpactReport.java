@@ -1,6 +1,6 @@
 package holdfast.output.report;
 
-import holdfast.audit.poll.WhatIf;
+import holdfast.audit.query.WhatIf;
 import holdfast.base.text.Clean;
 import holdfast.model.access.AccessImpact;
 import holdfast.model.access.Principal;

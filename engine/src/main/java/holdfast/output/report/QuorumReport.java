@@ -1,6 +1,6 @@
 package holdfast.output.report;
 
-import holdfast.audit.poll.QuorumRun;
+import holdfast.audit.query.QuorumRun;
 import holdfast.base.text.Clean;
 import holdfast.model.proxmox.Guest;
 import holdfast.model.proxmox.HighAvailability;

@@ -1,6 +1,6 @@
 package holdfast.output.report;
 
-import holdfast.audit.poll.AccessPoll;
+import holdfast.audit.query.AccessPoll;
 import holdfast.base.text.Clean;
 import holdfast.model.access.Principal;
 import holdfast.operation.token.Diagnosis;

@@ -3,8 +3,8 @@ package holdfast.model.netfilter;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.audit.poll.FirewallPoll;
-import holdfast.audit.poll.FirewallPoll.Decision;
+import holdfast.audit.query.FirewallPoll;
+import holdfast.audit.query.FirewallPoll.Decision;
 import holdfast.base.text.Cidr;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Sections;

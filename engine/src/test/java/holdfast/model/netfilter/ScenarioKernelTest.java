@@ -3,8 +3,8 @@ package holdfast.model.netfilter;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import holdfast.audit.poll.FirewallPoll;
-import holdfast.audit.poll.FirewallPoll.Decision;
+import holdfast.audit.query.FirewallPoll;
+import holdfast.audit.query.FirewallPoll.Decision;
 import holdfast.base.text.Cidr;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Sections;

@@ -2,7 +2,7 @@ package holdfast.model.netfilter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.audit.poll.FirewallPoll.Decision;
+import holdfast.audit.query.FirewallPoll.Decision;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;

@@ -3,7 +3,7 @@ package holdfast.remote.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.remote.node.Phase;
-import holdfast.remote.node.ssh.Timeouts;
+import holdfast.remote.node.ssh.config.Timeouts;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

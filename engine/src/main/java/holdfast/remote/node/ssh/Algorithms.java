@@ -1,6 +1,7 @@
 package holdfast.remote.node.ssh;
 
 import holdfast.base.text.Glob;
+import holdfast.remote.node.ssh.config.SshPatterns;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;

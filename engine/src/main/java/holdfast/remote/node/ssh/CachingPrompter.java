@@ -1,6 +1,8 @@
 package holdfast.remote.node.ssh;
 
 import holdfast.remote.node.Secret;
+import holdfast.remote.node.ssh.config.HostSettings;
+import holdfast.remote.node.ssh.config.Prompter;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;

@@ -3,6 +3,8 @@ package holdfast.remote.node.ssh;
 import holdfast.base.text.Clean;
 import holdfast.remote.node.LoginFailure;
 import holdfast.remote.node.Secret;
+import holdfast.remote.node.ssh.config.HostSettings;
+import holdfast.remote.node.ssh.config.SshConfigs;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

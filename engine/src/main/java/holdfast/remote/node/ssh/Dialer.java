@@ -2,6 +2,9 @@ package holdfast.remote.node.ssh;
 
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Phase;
+import holdfast.remote.node.ssh.config.HostSettings;
+import holdfast.remote.node.ssh.config.LocalEnd;
+import holdfast.remote.node.ssh.config.Timeouts;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;

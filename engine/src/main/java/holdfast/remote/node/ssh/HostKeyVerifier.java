@@ -5,6 +5,8 @@ import holdfast.base.text.Glob;
 import holdfast.base.text.Reasons;
 import holdfast.base.text.Shell;
 import holdfast.remote.node.ScannedHostKeys;
+import holdfast.remote.node.ssh.config.HostKeys;
+import holdfast.remote.node.ssh.config.HostSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,7 @@
 package holdfast.remote.node.ssh;
 
 import holdfast.base.text.Clean;
+import holdfast.remote.node.ssh.config.HostSettings;
 import holdfast.remote.probe.LoginTest;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;

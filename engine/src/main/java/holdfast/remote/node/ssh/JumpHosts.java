@@ -3,6 +3,10 @@ package holdfast.remote.node.ssh;
 import holdfast.base.text.Shell;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Phase;
+import holdfast.remote.node.ssh.config.HostSettings;
+import holdfast.remote.node.ssh.config.SshConfigException;
+import holdfast.remote.node.ssh.config.SshConfigs;
+import holdfast.remote.node.ssh.config.SshDestination;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -16,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * The jump hosts of a run, with one connection each that stays open until the run ends. An unreachable jump host is not
  * retried for every node behind it.
  */
-final class JumpHosts {
+public final class JumpHosts {
 
     private final Opener opener;
 
@@ -111,7 +115,7 @@ final class JumpHosts {
     }
 
     /** Returns the jump hosts on the route to a host, nearest first. */
-    static List<HostSettings> chain(HostSettings target, SshConfigs configs)
+    public static List<HostSettings> chain(HostSettings target, SshConfigs configs)
             throws SshConfigException, InterruptedException {
         List<HostSettings> chain = new ArrayList<>();
         extend(chain, target, target.jumps(), configs, 0);

@@ -1,5 +1,6 @@
 package holdfast.remote.node.ssh;
 
+import holdfast.remote.node.ssh.config.SshPatterns;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

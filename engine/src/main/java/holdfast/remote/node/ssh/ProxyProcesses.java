@@ -1,5 +1,6 @@
 package holdfast.remote.node.ssh;
 
+import holdfast.remote.node.ssh.config.SshEnvironment;
 import holdfast.remote.probe.ScriptFile;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;

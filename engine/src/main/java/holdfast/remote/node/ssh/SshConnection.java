@@ -7,6 +7,7 @@ import holdfast.remote.node.Execution;
 import holdfast.remote.node.HostKey;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Phase;
+import holdfast.remote.node.ssh.config.Timeouts;
 import holdfast.remote.probe.OfferedAlgorithms;
 import java.io.IOException;
 import java.io.OutputStream;

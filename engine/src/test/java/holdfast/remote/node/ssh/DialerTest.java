@@ -3,6 +3,12 @@ package holdfast.remote.node.ssh;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.remote.node.Target;
+import holdfast.remote.node.ssh.config.HostKeys;
+import holdfast.remote.node.ssh.config.HostSettings;
+import holdfast.remote.node.ssh.config.MatchCommands;
+import holdfast.remote.node.ssh.config.SshConfigContext;
+import holdfast.remote.node.ssh.config.SshConfigs;
+import holdfast.remote.node.ssh.config.SshEnvironment;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.SocketAddress;

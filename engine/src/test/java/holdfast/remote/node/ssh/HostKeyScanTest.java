@@ -13,6 +13,8 @@ import holdfast.remote.node.ScannedHostKeys.Known;
 import holdfast.remote.node.ScannedHostKeys.NotKnown;
 import holdfast.remote.node.ScannedHostKeys.Refused;
 import holdfast.remote.node.ScannedHostKeys.Shown;
+import holdfast.remote.node.ssh.config.HostKeys;
+import holdfast.remote.node.ssh.config.Timeouts;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;

@@ -2,6 +2,11 @@ package holdfast.remote.node.ssh;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.remote.node.ssh.config.MatchCommands;
+import holdfast.remote.node.ssh.config.Prompter;
+import holdfast.remote.node.ssh.config.SshConfigContext;
+import holdfast.remote.node.ssh.config.SshConfigs;
+import holdfast.remote.node.ssh.config.SshEnvironment;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;

@@ -2,6 +2,9 @@ package holdfast.remote.node.ssh;
 
 import holdfast.remote.node.Command;
 import holdfast.remote.node.Target;
+import holdfast.remote.node.ssh.config.Prompter;
+import holdfast.remote.node.ssh.config.SshEnvironment;
+import holdfast.remote.node.ssh.config.SshOptions;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -23,7 +26,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Assumptions;
 
 /** A directory with keys, a real sshd on loopback, and matching client options. */
-final class OpenSsh implements AutoCloseable {
+public final class OpenSsh implements AutoCloseable {
 
     static final Path SSHD = Path.of("/usr/sbin/sshd");
 
@@ -215,7 +218,7 @@ final class OpenSsh implements AutoCloseable {
         return target("127.0.0.1", port);
     }
 
-    static Target target(String host, int port) {
+    public static Target target(String host, int port) {
         return new Target(
                 "pve1",
                 host,

@@ -4,6 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.base.text.Shell;
 import holdfast.remote.node.Target;
+import holdfast.remote.node.ssh.config.HostSettings;
+import holdfast.remote.node.ssh.config.MatchCommands;
+import holdfast.remote.node.ssh.config.SshConfigContext;
+import holdfast.remote.node.ssh.config.SshConfigException;
+import holdfast.remote.node.ssh.config.SshConfigs;
+import holdfast.remote.node.ssh.config.SshDestination;
+import holdfast.remote.node.ssh.config.SshEnvironment;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,5 +1,0 @@
-/** Queries of many nodes for the commands other than scan: access, failed logins, firewall, quorum and Ceph. */
-@NullMarked
-package holdfast.audit.poll;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,258 @@
+package holdfast.operation.fix.node;
+
+import holdfast.base.text.Cidr;
+import holdfast.base.text.Clean;
+import holdfast.operation.fix.plan.Peers;
+import holdfast.remote.remedy.Service;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * One function of a node that a change must not break.
+ *
+ * @param what the function, as a noun phrase
+ * @param call the function of {@code health.sh} that tests it, and its arguments
+ */
+public record HealthItem(String what, List<String> call) {
+
+    /** Not a function of {@code health.sh}: the controller connects to this SSH port itself. */
+    public static final String FROM_CONTROLLER = "controller";
+
+    public static final String THROUGH_NETWORK = "test_network";
+
+    private static final int MAX_CONNECTIONS = 8;
+    private static final int MAX_GUESTS = 3;
+    private static final Pattern SOCKET = Pattern.compile("\\[?(?:::ffff:)?([^\\]%]+)]?(?:%[^:]+)?:(\\d{1,5})");
+
+    public HealthItem {
+        call = List.copyOf(call);
+    }
+
+    /** Whether it tests a client of this service. */
+    public boolean needs(Service service) {
+        return switch (call.getFirst()) {
+            case "test_ssh", "test_ssh_both_directions", THROUGH_NETWORK, FROM_CONTROLLER -> service == Service.SSHD;
+            case "test_proxy" -> service == Service.PVEPROXY;
+            default -> false;
+        };
+    }
+
+    /** Returns the two members of a test of the logins in both directions, which is the same on either of them. */
+    public Optional<Set<String>> memberPair() {
+        return call.getFirst().equals("test_ssh_both_directions")
+                ? Optional.of(Set.of(call.get(1) + " " + call.get(2), call.get(3) + " " + call.get(4)))
+                : Optional.empty();
+    }
+
+    private static HealthItem of(String what, String... call) {
+        return new HealthItem(what, List.of(call));
+    }
+
+    /**
+     * Returns the items of one node.
+     *
+     * @param discovered the untrusted output of the discovery in {@code health.sh}
+     * @param bothDirections whether to also test from the other members, because they are not tested themselves
+     */
+    public static List<HealthItem> all(String node, Peers peers, String discovered, boolean bothDirections) {
+        List<HealthItem> items = new ArrayList<>();
+        peers.address().ifPresent(own -> cluster(items, peers, own, bothDirections));
+        lines(discovered, "network")
+                .flatMap(words -> Cidr.enclosing(String.join(" ", words)).stream())
+                .distinct()
+                .limit(2)
+                .forEach(network -> items.addAll(throughNetwork(network.text(), peers)));
+        items.add(of("writing to /etc/pve on " + node, "test_writable"));
+        if (lines(discovered, "ceph").findAny().isPresent()) {
+            items.add(of("a new Ceph connection from " + node, "test_ceph"));
+        }
+        items.addAll(connections(node, peers, discovered));
+        String sessionPort = NodeScript.value(discovered, "came-in-by").orElse("");
+        lines(discovered, "listens")
+                .filter(words -> words.size() == 2 && words.get(1).equals("sshd"))
+                .flatMap(words -> Socket.parse(words.get(0)).stream())
+                .filter(socket -> !socket.isLoopback() && !socket.port().equals(sessionPort))
+                .map(socket -> of(
+                        "a connection from this machine to SSH port %s of %s".formatted(socket.port(), node),
+                        FROM_CONTROLLER,
+                        sessionPort,
+                        socket.port()))
+                .distinct()
+                .limit(MAX_CONNECTIONS)
+                .forEach(items::add);
+        if (lines(discovered, "nat").findAny().isPresent()) {
+            items.add(of("NAT for guests on " + node, "test_nat"));
+        }
+        lines(discovered, "guest")
+                .filter(words -> words.size() == 1 && words.get(0).matches("veth\\d{1,9}i\\d{1,3}"))
+                .limit(MAX_GUESTS)
+                .forEach(words -> items.add(of(
+                        "the outbound connection of the guest at %s on %s".formatted(words.get(0), node),
+                        "test_guest",
+                        words.get(0))));
+        return items;
+    }
+
+    private static void cluster(List<HealthItem> items, Peers peers, String own, boolean bothDirections) {
+        String self = peers.name();
+        items.add(of("quorum on " + self, "test_quorum"));
+        for (Peers.Peer peer : peers.others()) {
+            items.add(
+                    bothDirections
+                            ? of(
+                                    "root login between %s and %s".formatted(self, peer.name()),
+                                    "test_ssh_both_directions",
+                                    peer.name(),
+                                    peer.address(),
+                                    self,
+                                    own)
+                            : of(
+                                    "root login from %s to %s".formatted(self, peer.name()),
+                                    "test_ssh",
+                                    peer.name(),
+                                    peer.address()));
+        }
+        if (!peers.others().isEmpty()) {
+            items.add(loginToItself(peers));
+        }
+        for (Peers.Peer peer : peers.others()) {
+            items.add(proxy(self, own, peer.name()));
+            if (bothDirections) {
+                items.add(proxy(peer.name(), peer.address(), self));
+            }
+        }
+    }
+
+    /** Tests the next member in the ring, in each direction. More logins at once would exceed sshd's MaxStartups. */
+    private static List<HealthItem> throughNetwork(String network, Peers peers) {
+        if (peers.others().isEmpty() || peers.address().isEmpty()) {
+            return List.of();
+        }
+        Peers.Peer next = peers.others().getFirst();
+        return List.of(
+                of(
+                        "root login from %s through %s".formatted(peers.name(), network),
+                        THROUGH_NETWORK,
+                        network,
+                        next.name(),
+                        next.address()),
+                of(
+                        "root login to %s through %s".formatted(peers.name(), network),
+                        THROUGH_NETWORK,
+                        network,
+                        next.name(),
+                        next.address(),
+                        peers.name(),
+                        peers.address().get()));
+    }
+
+    /** {@code pvecm qdevice setup} logs in to every member, including the one that it runs on. */
+    public static HealthItem loginToItself(Peers peers) {
+        return of(
+                "root login from %s to itself".formatted(peers.name()),
+                "test_ssh",
+                peers.name(),
+                peers.address().orElse(""));
+    }
+
+    private static HealthItem proxy(String from, String address, String to) {
+        return of(
+                "API proxying from %s to %s".formatted(from, to),
+                "test_proxy",
+                from,
+                (address.contains(":") ? "[" + address + "]" : address) + ":8006",
+                to);
+    }
+
+    /** New connections from other members: to Ceph's daemons on each address, and to services that a member is using. */
+    private static List<HealthItem> connections(String node, Peers peers, String discovered) {
+        List<HealthItem> items = new ArrayList<>();
+        if (peers.others().isEmpty()) {
+            return items;
+        }
+        Set<String> covered = new HashSet<>();
+        Set<String> cephPorts = new HashSet<>();
+        lines(discovered, "listens")
+                .filter(words -> words.size() == 2 && words.get(1).matches("ceph-(mon|osd|mds)"))
+                .forEach(words -> Socket.parse(words.get(0))
+                        .filter(socket -> !socket.isLoopback())
+                        .ifPresent(socket -> {
+                            cephPorts.add(socket.port());
+                            if (covered.add(words.get(1) + socket.address())) {
+                                Peers.Peer from = peers.others()
+                                        .get(items.size() % peers.others().size());
+                                items.add(tcp(from, words.get(1), node, socket.on(peers)));
+                            }
+                        }));
+        lines(discovered, "client").filter(words -> words.size() == 2).forEach(words -> {
+            Optional<String> client = Socket.parse(words.get(1) + ":0").map(Socket::address);
+            Socket.parse(words.get(0))
+                    .filter(socket -> !socket.isManaged() && !cephPorts.contains(socket.port()))
+                    .ifPresent(socket -> peers.others().stream()
+                            .filter(peer ->
+                                    client.filter(peer.address()::equals).isPresent())
+                            .filter(peer -> covered.add(socket.port()))
+                            .forEach(peer -> items.add(tcp(peer, "the service", node, socket))));
+        });
+        return items.subList(0, Math.min(items.size(), MAX_CONNECTIONS));
+    }
+
+    private static HealthItem tcp(Peers.Peer from, String service, String node, Socket socket) {
+        return of(
+                "a connection from %s to %s on %s (%s, port %s)"
+                        .formatted(from.name(), service, node, socket.address(), socket.port()),
+                "test_tcp",
+                from.name(),
+                from.address(),
+                socket.address(),
+                socket.port());
+    }
+
+    private static Stream<List<String>> lines(String output, String key) {
+        return output.lines()
+                .map(line -> List.of(Clean.line(line, 200).split(" ")))
+                .filter(words -> !words.isEmpty() && words.getFirst().equals("@" + key))
+                .map(words -> words.subList(1, words.size()));
+    }
+
+    /** An address and port as {@code ss} prints them. The address is an IP literal, or empty for all addresses. */
+    private record Socket(String address, String port) {
+
+        static Optional<Socket> parse(String text) {
+            Matcher match = SOCKET.matcher(text);
+            if (!match.matches()) {
+                return Optional.empty();
+            }
+            String address = match.group(1);
+            if (List.of("*", "0.0.0.0", "::").contains(address)) {
+                return Optional.of(new Socket("", match.group(2)));
+            }
+            return address.matches("[0-9a-fA-F.:]+") && Cidr.address(address).isPresent()
+                    ? Optional.of(new Socket(address, match.group(2)))
+                    : Optional.empty();
+        }
+
+        Socket on(Peers peers) {
+            return address.isEmpty() ? new Socket(peers.address().orElse(""), port) : this;
+        }
+
+        boolean isLoopback() {
+            return address.startsWith("127.") || address.equals("::1");
+        }
+
+        /** SSH and the API have tests of their own. Consoles and migrations accept one connection only. */
+        boolean isManaged() {
+            int number = Integer.parseInt(port);
+            return number == 22
+                    || number == 8006
+                    || (5900 <= number && number <= 5999)
+                    || (60_000 <= number && number <= 60_050);
+        }
+    }
+}

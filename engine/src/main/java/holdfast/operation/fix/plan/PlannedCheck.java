@@ -1,0 +1,43 @@
+package holdfast.operation.fix.plan;
+
+import holdfast.audit.check.Check;
+import holdfast.audit.result.Finding;
+import holdfast.model.accounts.PlannedLoss;
+import holdfast.remote.probe.Source;
+import holdfast.remote.remedy.Change;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * A failed check that a plan fixes, and that verifies the plan.
+ *
+ * @param check the check
+ * @param finding its result before the fix
+ * @param node the inventory name of the node where it failed
+ * @param guarded whether its remedy can cut off access
+ * @param evaluatedFirst whether it can be evaluated before anything takes effect
+ * @param settle how long the fix may need to take effect
+ * @param changes the steps of its remedy
+ * @param losses each access that the fix ends, with its users
+ * @param members the data of the cluster's members from which the fix was planned
+ */
+public record PlannedCheck(
+        Check<?> check,
+        Finding finding,
+        String node,
+        boolean guarded,
+        boolean evaluatedFirst,
+        Duration settle,
+        List<Change> changes,
+        List<PlannedLoss> losses,
+        List<Source> members) {
+
+    /** Whether the check must pass afterward. */
+    public boolean isComplete() {
+        return changes.stream().noneMatch(Change.Incomplete.class::isInstance);
+    }
+
+    public List<String> ends() {
+        return losses.stream().map(PlannedLoss::text).toList();
+    }
+}

@@ -1,0 +1,208 @@
+package holdfast.operation.fix.planning;
+
+import com.github.difflib.DiffUtils;
+import com.github.difflib.algorithm.myers.MyersDiffWithLinearSpace;
+import com.github.difflib.patch.AbstractDelta;
+import com.github.difflib.patch.DeltaType;
+import holdfast.operation.fix.planning.ConfigSections.Line;
+import holdfast.operation.fix.planning.ConfigSections.Section;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * The lines that were added to a file which holdfast renders from a template. A changed value of one of holdfast's own
+ * lines is no addition.
+ *
+ * @param added in the order of the file
+ * @param isIntact whether all of holdfast's own lines are unchanged
+ */
+record AddedLines(String path, String text, List<Line> added, boolean isIntact) {
+
+    /** One confirmed run that wrote the file. A missing file is an empty text. */
+    record Write(String before, String after, boolean isUndo) {}
+
+    /**
+     * Finds the added lines.
+     *
+     * @param writes oldest first, beginning with the one that created the file
+     * @param rendered what holdfast would write, which shows the place of a line that occurs several times
+     */
+    static AddedLines of(String path, String text, List<Write> writes, String rendered) {
+        List<Line> lines = ConfigSections.lines(path, text);
+        Map<String, Integer> introduced = introduced(path, writes);
+        // For each setting, the number of holdfast's lines that are no longer there.
+        Map<String, Integer> missing = new HashMap<>();
+        Map<String, Integer> left = new HashMap<>(introduced);
+        for (Line line : ConfigSections.lines(path, writes.getLast().after())) {
+            if (take(left, line.identity()) && !line.isComment()) {
+                missing.merge(line.setting(), 1, Integer::sum);
+            }
+        }
+        List<Line> foreign = new ArrayList<>();
+        for (Line line : alignedFirst(lines, ConfigSections.lines(path, rendered))) {
+            if (take(introduced, line.identity())) {
+                take(missing, line.setting());
+            } else {
+                foreign.add(line);
+            }
+        }
+        boolean isIntact = missing.values().stream().allMatch(count -> count == 0);
+        foreign.sort(Comparator.comparingInt(Line::number));
+        List<Line> added = new ArrayList<>();
+        for (Line line : foreign) {
+            boolean isHeader = line.words().equals(line.context());
+            if (line.isComment() || isHeader || !take(missing, line.setting())) {
+                added.add(line);
+            }
+        }
+        return new AddedLines(path, text, added, isIntact);
+    }
+
+    /** Counts the lines that a fix has put into the file. A line that a fix has only kept was there before it. */
+    private static Map<String, Integer> introduced(String path, List<Write> writes) {
+        Map<String, Integer> introduced = new HashMap<>();
+        for (Write write : writes) {
+            if (!write.isUndo()) {
+                Map<String, Integer> before = counts(path, write.before());
+                counts(path, write.after()).forEach((identity, count) -> {
+                    if (count > before.getOrDefault(identity, 0)) {
+                        introduced.merge(identity, count, Math::max);
+                    }
+                });
+            }
+        }
+        return introduced;
+    }
+
+    private static Map<String, Integer> counts(String path, String text) {
+        Map<String, Integer> counts = new HashMap<>();
+        ConfigSections.lines(path, text).forEach(line -> counts.merge(line.identity(), 1, Integer::sum));
+        return counts;
+    }
+
+    private static boolean take(Map<String, Integer> counts, String key) {
+        int count = counts.getOrDefault(key, 0);
+        if (count > 0) {
+            counts.put(key, count - 1);
+        }
+        return count > 0;
+    }
+
+    /** Puts the lines first that have a counterpart in the other text. */
+    private static List<Line> alignedFirst(List<Line> lines, List<Line> others) {
+        List<Line> aligned = new ArrayList<>();
+        List<Line> rest = new ArrayList<>();
+        for (AbstractDelta<String> delta : compare(lines, others)) {
+            int start = delta.getSource().getPosition();
+            (delta.getType() == DeltaType.EQUAL ? aligned : rest)
+                    .addAll(lines.subList(start, start + delta.getSource().size()));
+        }
+        aligned.addAll(rest);
+        return aligned;
+    }
+
+    /** Returns the differing and the equal parts, which together cover both lists. */
+    private static List<AbstractDelta<String>> compare(List<Line> from, List<Line> to) {
+        return DiffUtils.diff(identities(from), identities(to), new MyersDiffWithLinearSpace<>(), null, true)
+                .getDeltas();
+    }
+
+    private static List<String> identities(List<Line> lines) {
+        return lines.stream().map(Line::identity).toList();
+    }
+
+    /** Returns the file without the added lines. */
+    String ownText() {
+        List<Line> own = new ArrayList<>(ConfigSections.lines(path, text));
+        own.removeAll(new HashSet<>(added));
+        return joined(own);
+    }
+
+    /** Returns the rendered text with each added line in its section, after the line that it follows now. */
+    String mergedInto(String rendered) {
+        if (added.isEmpty()) {
+            return rendered;
+        }
+        Set<Line> kept = new HashSet<>(added);
+        List<Section> merged = new ArrayList<>(ConfigSections.parse(path, rendered));
+        List<Section> sections = ConfigSections.parse(path, text);
+        Set<String> presentIds = sections.stream().map(Section::id).collect(Collectors.toSet());
+        int previous = 0;
+        for (Section present : sections) {
+            int index = merged.stream().map(Section::id).toList().indexOf(present.id());
+            if (index >= 0) {
+                Section wanted = merged.get(index);
+                merged.set(
+                        index,
+                        new Section(
+                                present.id(),
+                                merge(present.head(), wanted.head(), kept),
+                                merge(present.body(), wanted.body(), kept)));
+                previous = index;
+                continue;
+            }
+            // The template has no such section, or no longer. Its added lines still need their header.
+            List<Line> head = merge(present.head(), List.of(), kept);
+            List<Line> body = merge(present.body(), List.of(), kept);
+            if (!head.contains(present.head().getLast()) && !body.stream().allMatch(Line::isComment)) {
+                head.add(present.head().getLast());
+            }
+            merged.add(++previous, new Section(present.id(), head, body));
+            // sshd uses the first block that matches, so the successor of an own block stays above the added blocks.
+            boolean isOwn = !kept.contains(present.head().getLast());
+            while (isOwn
+                    && previous + 1 < merged.size()
+                    && !presentIds.contains(merged.get(previous + 1).id())) {
+                previous++;
+            }
+        }
+        List<Line> lines = new ArrayList<>();
+        for (Section section : merged) {
+            lines.addAll(section.head());
+            lines.addAll(section.body());
+        }
+        return joined(lines);
+    }
+
+    private static List<Line> merge(List<Line> present, List<Line> wanted, Set<Line> kept) {
+        List<Line> own = present.stream().filter(line -> !kept.contains(line)).toList();
+        // The template may now have a line that was added.
+        Set<String> adopted = new HashSet<>(identities(wanted));
+        adopted.removeAll(new HashSet<>(identities(own)));
+        // The kept lines, by the number of own lines above them.
+        Map<Integer, List<Line>> following = new HashMap<>();
+        int above = 0;
+        for (Line line : present) {
+            if (!kept.contains(line)) {
+                above++;
+            } else if (!adopted.contains(line.identity())) {
+                following.computeIfAbsent(above, key -> new ArrayList<>()).add(line);
+            }
+        }
+        List<Line> merged = new ArrayList<>(following.getOrDefault(0, List.of()));
+        for (AbstractDelta<String> delta : compare(own, wanted)) {
+            int target = delta.getTarget().getPosition();
+            boolean isEqual = delta.getType() == DeltaType.EQUAL;
+            if (!isEqual) {
+                merged.addAll(wanted.subList(target, target + delta.getTarget().size()));
+            }
+            for (int i = 0; i < delta.getSource().size(); i++) {
+                if (isEqual) {
+                    merged.add(wanted.get(target + i));
+                }
+                merged.addAll(following.getOrDefault(delta.getSource().getPosition() + i + 1, List.of()));
+            }
+        }
+        return merged;
+    }
+
+    private static String joined(List<Line> lines) {
+        return lines.stream().map(line -> line.text() + "\n").collect(Collectors.joining());
+    }
+}

@@ -1,0 +1,252 @@
+package holdfast.operation.fix.undo;
+
+import holdfast.audit.query.RecordsPoll;
+import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
+import holdfast.inventory.Assignment;
+import holdfast.model.record.NodeRecord;
+import holdfast.operation.fix.login.InventoryLogins;
+import holdfast.operation.fix.node.NodeScript;
+import holdfast.operation.fix.node.RemoteFiles;
+import holdfast.operation.fix.plan.Plan;
+import holdfast.operation.fix.plan.PlanException;
+import holdfast.operation.fix.plan.Refusal;
+import holdfast.operation.fix.plan.Stage;
+import holdfast.operation.journal.Entry;
+import holdfast.operation.journal.RecordedRun;
+import holdfast.remote.node.NodeException;
+import holdfast.remote.session.RootSession;
+import holdfast.remote.session.Sessions;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Plans the undo of a fix from the records on the nodes instead of a journal. A record supplies only files and commands
+ * for the node that holds it: the target, the node and the members in it are replaced.
+ */
+public final class UndoFromNodes {
+
+    private static final Duration LIMIT = Duration.ofSeconds(40);
+    private static final int OUTPUT_LIMIT = 24 << 20;
+
+    private final Sessions sessions;
+    private final String run;
+    private final Map<String, Assignment> nodes;
+    private final Map<String, Entry.Planned> plans = new LinkedHashMap<>();
+    private final List<Entry> outcomes = new ArrayList<>();
+    private final List<Refusal> refusals = new ArrayList<>();
+
+    private UndoFromNodes(Sessions sessions, String run, List<Assignment> nodes) {
+        this.sessions = sessions;
+        this.run = run;
+        this.nodes = Undoer.byName(nodes);
+    }
+
+    /** Returns the plan. Changes nothing. */
+    public static Plan plan(
+            Sessions sessions, String run, List<Assignment> nodes, RecordsPoll found, Consumer<String> omitted) {
+        return new UndoFromNodes(sessions, run, nodes).plan(found, omitted);
+    }
+
+    private Plan plan(RecordsPoll found, Consumer<String> omitted) {
+        found.unread()
+                .forEach((node, why) -> refuse(
+                        node,
+                        "its records could not be read: " + Clean.line(why, 400),
+                        "make sure that the node is reachable, then try again"));
+        List<RecordsPoll.OfNode> holders = found.nodes().stream()
+                .filter(node -> records(node).findAny().isPresent())
+                .toList();
+        List<String> withLogins = holders.stream()
+                .filter(node -> records(node).anyMatch(NodeRecord::changesLogins))
+                .map(RecordsPoll.OfNode::name)
+                .toList();
+        if (!withLogins.isEmpty()) {
+            refuse(
+                    Plural.list(withLogins, 5),
+                    "the run set up an administrator account or changed the inventory, so an undo without its journal could lock you out",
+                    withLogins.size() == holders.size()
+                            ? "undo it on the machine that ran it"
+                            : "the other nodes contradict this, so inspect these records, or exclude their nodes with --limit");
+        } else {
+            holders.forEach(node -> records(node).forEach(record -> add(node, record)));
+        }
+        Entry.Started started = new Entry.Started(
+                Instant.EPOCH,
+                run,
+                "fix",
+                false,
+                "",
+                "",
+                "",
+                List.of(),
+                List.of(),
+                "",
+                List.of(),
+                List.of(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
+        RecordedRun recorded = new RecordedRun(
+                run,
+                Stream.of(List.of(started), plans.values(), outcomes)
+                        .<Entry>flatMap(Collection::stream)
+                        .toList(),
+                false);
+        Plan plan = new Undoer(sessions, InventoryLogins.READ_ONLY, List::of, SinceRun.UNKNOWN, omitted)
+                .plan(recorded, Set.of(), nodes, Optional.empty());
+        refusals.addAll(plan.refusals());
+        return new Plan(
+                plan.targets().stream()
+                        .map(
+                                target -> target.noting(
+                                        "these files and commands were read from the node that they apply to, not from your journal; review them"))
+                        .toList(),
+                refusals,
+                List.of());
+    }
+
+    /** A node has at most one record for each stage. */
+    private Stream<NodeRecord> records(RecordsPoll.OfNode node) {
+        return node.records().stream()
+                .filter(record -> record.run().equals(run))
+                .collect(Collectors.toMap(NodeRecord::part, record -> record, (first, other) -> first, TreeMap::new))
+                .values()
+                .stream();
+    }
+
+    private void refuse(String target, String why, CharSequence... instead) {
+        refusals.add(new Refusal(target, "", why, List.of(instead)));
+    }
+
+    private void add(RecordsPoll.OfNode node, NodeRecord record) {
+        boolean ofCluster = !record.part().isEmpty();
+        String cluster = "cluster " + Clean.line(node.cluster().name(), 100);
+        String target =
+                !ofCluster ? node.name() : plans.containsKey(cluster) ? cluster + " on " + node.name() : cluster;
+        if (record.state() == NodeRecord.State.ROLLED_BACK) {
+            return;
+        }
+        try {
+            requireUndoable(node, record);
+            Entry.Planned read = read(node.name(), run + record.part());
+            plans.put(
+                    target,
+                    confined(
+                            read,
+                            target,
+                            node.name(),
+                            ofCluster ? node.cluster().members() : List.of()));
+            outcomes.add(new Entry.Finished(Instant.EPOCH, target, Entry.State.APPLIED, ""));
+        } catch (PlanException e) {
+            refuse(target, e.reason().why(), e.reason().instead().toArray(CharSequence[]::new));
+        } catch (NodeException e) {
+            refuse(target, "failed to query %s: %s".formatted(node.name(), Clean.line(e.why(), 400)), "try again");
+        }
+    }
+
+    private void requireUndoable(RecordsPoll.OfNode node, NodeRecord record) throws PlanException {
+        if (record.command().isEmpty()) {
+            throw new PlanException(
+                    "the record is from an older version of holdfast, and has no plan",
+                    "undo the run on the machine that ran it",
+                    "or, without a timer and verification, on %s: sh %s/%s%s/rollback --anyway"
+                            .formatted(node.name(), NodeScript.BASE, run, record.part()));
+        }
+        if (!record.command().equals("fix")) {
+            throw new PlanException(
+                    "this is a run of '%s', and only a fix can be undone from the nodes".formatted(record.command()),
+                    "to end a grant, use 'holdfast access revoke'; otherwise undo the run on the machine that ran it");
+        }
+        if (record.state() != NodeRecord.State.CONFIRMED) {
+            throw new PlanException(
+                    "the run is unfinished on %s, and normally rolls back when its timer expires"
+                            .formatted(node.name()),
+                    "if it does not, review and run the script on the node: sh %s/%s%s/rollback"
+                            .formatted(NodeScript.BASE, run, record.part()));
+        }
+        // A later fix may have written the same content again.
+        Optional<NodeRecord> undo = record.undoneBy(node.records());
+        if (undo.isPresent()) {
+            throw new PlanException(
+                    "run %s by %s has already undone this change"
+                            .formatted(undo.get().run(), undo.get().operator()),
+                    "holdfast history --from-nodes");
+        }
+        if ((!record.part().isEmpty() || record.changes().contains("cluster"))
+                && !node.cluster().notQueried().isEmpty()) {
+            throw new PlanException(
+                    "the run includes a cluster-wide change, which cannot be verified on "
+                            + Clean.line(String.join(", ", node.cluster().notQueried()), 300),
+                    "select all cluster members and make sure that each is reachable");
+        }
+    }
+
+    private Entry.Planned read(String node, String state) throws NodeException, PlanException {
+        try (RootSession session =
+                sessions.open(Objects.requireNonNull(nodes.get(node)).target())) {
+            String output = session.query(new NodeScript(state).call("recorded").text(), LIMIT, OUTPUT_LIMIT)
+                    .output();
+            Entry.Planned plan = NodeScript.value(output, "plan")
+                    .flatMap(Entry.Planned::parse)
+                    .filter(read -> read.files().stream().allMatch(UndoFromNodes::isValid))
+                    .orElseThrow(() -> new PlanException(
+                            "the record on %s is not valid".formatted(node),
+                            "inspect %s/%s on the node".formatted(NodeScript.BASE, state)));
+            // The content of such a file stays on the node, so only the node can compare it.
+            Optional<String> modified = NodeScript.value(output, "modified");
+            if (modified.isPresent() && plan.files().stream().anyMatch(Entry.FileChange::keptOnNode)) {
+                throw new PlanException(
+                        "%s has been modified since run %s and will not be overwritten"
+                                .formatted(Clean.line(modified.get(), 200), run),
+                        "resolve the conflict manually");
+            }
+            return plan;
+        }
+    }
+
+    private static boolean isValid(Entry.FileChange file) {
+        try {
+            Stream.concat(file.before().stream(), file.after().stream()).forEach(Base64.getDecoder()::decode);
+            return file.path().length() < 1000
+                    && RemoteFiles.PATH.matcher(file.path()).matches();
+        } catch (IllegalArgumentException notBase64) {
+            return false;
+        }
+    }
+
+    /** A record cannot reduce the verification. A plan shows only the purpose of a validation, so that becomes its command. */
+    private static Entry.Planned confined(Entry.Planned read, String target, String node, List<String> members) {
+        return new Entry.Planned(
+                read.at(),
+                target,
+                node,
+                members,
+                read.checks().stream()
+                        .filter(check -> check.matches("[\\w.-]{1,80}"))
+                        .toList(),
+                /* guarded= */ true,
+                read.files(),
+                read.commands(),
+                read.validations().stream()
+                        .map(one -> new Entry.Purpose(one.command(), one.command()))
+                        .toList(),
+                read.reloads(),
+                Optional.of((members.isEmpty() ? Stage.NODE : Stage.CLUSTER).label()),
+                Optional.empty(),
+                read.access());
+    }
+}

@@ -1,0 +1,142 @@
+package holdfast.operation.maintenance.run;
+
+import holdfast.audit.check.FaultEntry;
+import holdfast.base.text.Digests;
+import holdfast.base.text.Plural;
+import holdfast.model.proxmox.CephStatus;
+import holdfast.operation.maintenance.Checkpoint;
+import holdfast.operation.maintenance.MaintainedNode;
+import holdfast.operation.maintenance.MaintenanceRequest;
+import holdfast.operation.maintenance.OpenFinding;
+import holdfast.operation.maintenance.Operations;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Compares the high and critical findings of a node and its cluster before and after the maintenance. */
+record FindingComparison(MaintainedNode node, MaintenanceRequest request, Operations operations, NodeTracker tracker) {
+
+    /** How long a node may take after its return to pass its checks, such as to synchronize its clock. */
+    private static final Duration SETTLING = Duration.ofMinutes(3);
+
+    private static final FaultEntry CHECK_ITSELF = new FaultEntry("", Optional.empty());
+
+    /** Scans before the maintenance. A severe check that is unknown is repeated, because the node is still busy. */
+    List<OpenFinding> before() throws StopException, InterruptedException {
+        List<OpenFinding> findings = new ArrayList<>(tracker.retry(() -> operations.scan(node, check -> true)));
+        Set<String> unknown = severe(findings).stream()
+                .filter(finding -> !finding.failed())
+                .map(OpenFinding::check)
+                .collect(Collectors.toSet());
+        if (!unknown.isEmpty()) {
+            findings.removeIf(finding -> unknown.contains(finding.check()));
+            findings.addAll(tracker.retry(() -> operations.scan(node, unknown::contains)));
+        }
+        return findings;
+    }
+
+    private static List<OpenFinding> severe(List<OpenFinding> findings) {
+        return findings.stream().filter(OpenFinding::severe).toList();
+    }
+
+    /** Each check has one entry even without faults. Journals of older versions have none. */
+    Checkpoint record(Checkpoint state, List<OpenFinding> scanned) {
+        List<OpenFinding> findings = severe(scanned);
+        return state.with(
+                        Checkpoint.Key.FINDINGS,
+                        findings.stream().map(OpenFinding::key).toList())
+                .with(
+                        Checkpoint.Key.FAULTS,
+                        findings.stream()
+                                .flatMap(finding -> Stream.concat(Stream.of(CHECK_ITSELF), finding.faults().stream())
+                                        .map(fault -> digest(finding, withoutPort(fault))))
+                                .toList());
+    }
+
+    /** Ceph's daemons and NFS choose other ports at each start, so an open port is identified by its program. */
+    private static FaultEntry withoutPort(FaultEntry fault) {
+        return fault.key().startsWith("open-to-")
+                ? new FaultEntry(fault.key(), fault.value().map(socket -> socket.replaceFirst("^(\\w+) \\d+ ", "$1 ")))
+                : fault;
+    }
+
+    /** A guest's fault names the member that runs it, and is no new fault if the guest has stayed on another one. */
+    private String digest(OpenFinding finding, FaultEntry fault) {
+        List<String> words = new ArrayList<>(List.of(fault.toString().split("[= ]", -1)));
+        if (words.stream().anyMatch(word -> word.matches("(?:vm|ct):\\d+"))) {
+            words.removeIf(word -> word.equals(node.member()) || node.members().contains(word));
+        }
+        return Digests.sha256(finding.check() + " " + words).substring(0, 12);
+    }
+
+    /** Waits until no finding is worse than before. */
+    void require() throws StopException, InterruptedException {
+        tracker.announce("scan the node and its cluster");
+        tracker.await(Collections.min(List.of(SETTLING, request.waitLimit())), () -> {
+            List<OpenFinding> findings = severe(operations.scan(node, check -> true));
+            List<String> worse = new ArrayList<>();
+            for (OpenFinding finding : findings) {
+                worsening(finding).ifPresent(worse::add);
+            }
+            if (!worse.isEmpty()) {
+                worse.add("fix the cause, or accept the finding with 'holdfast waive', before you resume the run");
+                return worse;
+            }
+            List<String> codes = findings.stream()
+                    .flatMap(finding -> finding.faults().stream().filter(fault -> isKeyMigration(finding, fault)))
+                    .flatMap(fault -> fault.value().stream())
+                    .distinct()
+                    .toList();
+            if (!codes.isEmpty()) {
+                tracker.add(
+                        Checkpoint.Key.WARNINGS,
+                        List.of("Ceph reports %s; migrate its keys when all nodes are upgraded"
+                                .formatted(String.join(", ", codes))));
+            }
+            return List.of();
+        });
+    }
+
+    private static boolean isKeyMigration(OpenFinding finding, FaultEntry fault) {
+        return finding.check().startsWith("ceph.")
+                && fault.key().equals("health")
+                && fault.value().filter(CephStatus.KEY_MIGRATION::contains).isPresent();
+    }
+
+    /** A check that can no longer be evaluated has not passed. */
+    private Optional<String> worsening(OpenFinding finding) {
+        List<String> before = tracker.state().get(Checkpoint.Key.FINDINGS);
+        List<String> known = tracker.state().get(Checkpoint.Key.FAULTS);
+        List<FaultEntry> added = finding.faults().stream()
+                // Journals of older versions have the digests with ports.
+                .filter(fault ->
+                        !known.contains(digest(finding, withoutPort(fault))) && !known.contains(digest(finding, fault)))
+                .filter(fault -> !isKeyMigration(finding, fault) && !OpenFinding.isWarning(fault))
+                .toList();
+        if (before.contains(finding.check() + " fail")) {
+            return added.isEmpty() || !known.contains(digest(finding, CHECK_ITSELF))
+                    ? Optional.empty()
+                    : Optional.of("new fault (%s) in a check that already failed: %s"
+                            .formatted(
+                                    Plural.list(
+                                            added.stream()
+                                                    .map(FaultEntry::toString)
+                                                    .toList(),
+                                            3),
+                                    finding.describe()));
+        }
+        if (before.contains(finding.key())
+                || (added.isEmpty() && !finding.faults().isEmpty())) {
+            return Optional.empty();
+        }
+        return Optional.of((before.contains(finding.check() + " unknown")
+                        ? "a check was unknown before, so this finding may be old: "
+                        : "new finding: ")
+                + finding.describe());
+    }
+}

@@ -1,0 +1,96 @@
+package holdfast.operation.maintenance.run;
+
+import holdfast.operation.maintenance.Checkpoint;
+import holdfast.operation.maintenance.MaintainedNode;
+import holdfast.operation.maintenance.Mount;
+import holdfast.operation.maintenance.MountUse;
+import holdfast.operation.maintenance.Operations;
+import holdfast.remote.node.NodeException;
+import holdfast.remote.node.Phase;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Compares a node's mounts with those at the gate. Proxmox VE reports an empty mount point as an active storage. */
+record MountComparison(MaintainedNode node, Operations operations, NodeTracker tracker) {
+    /** A file system that a guest serves cannot be mounted before that guest has started again. */
+    void deferThoseOfGuests() throws StopException, InterruptedException {
+        List<MountUse> lost = tracker.retry(() -> lost(/* withLate= */ false));
+        tracker.add(
+                Checkpoint.Key.LATE_MOUNTS,
+                lost.stream()
+                        .map(MountUse::point)
+                        .filter(point -> !point.equals(Mount.ROOT))
+                        .toList());
+    }
+
+    List<String> differences(boolean withLate) throws NodeException {
+        try {
+            List<MountUse> lost = lost(withLate);
+            return lost.stream().map(use -> describe(use, lost)).distinct().toList();
+        } catch (NodeException e) {
+            if (e.phase() != Phase.PROBE) {
+                throw e;
+            }
+            // The operator must be able to accept this, as any other difference.
+            return List.of("the mounts cannot be read (findmnt)");
+        }
+    }
+
+    private static String describe(MountUse use, List<MountUse> lost) {
+        return use.point().equals(Mount.ROOT)
+                ? "the storage %s was on the root file system, and another mount now hides its files"
+                        .formatted(use.user())
+                : "%s is not mounted as before, or does not respond; mount it again for %s"
+                        .formatted(use.point(), MountUse.users(lost, use.point()));
+    }
+
+    /** Whether the guest needs a mount that was not required before the first guest returned. */
+    boolean hasLateMount(String guest) {
+        return recorded().anyMatch(use -> use.user().equals(guest) && isLate(use));
+    }
+
+    /** Describes the mounts that a guest needs and that are not in place. */
+    List<String> missing(String guest, boolean withLate) {
+        if (recorded().noneMatch(use -> use.user().equals(guest))) {
+            return List.of();
+        }
+        try {
+            return lost(withLate).stream()
+                    .filter(use -> use.user().equals(guest))
+                    .map(use -> use.point() + " is not mounted")
+                    .toList();
+        } catch (NodeException e) {
+            return List.of("its mounts cannot be read: " + e.why());
+        }
+    }
+
+    private Stream<MountUse> recorded() {
+        return tracker.state().get(Checkpoint.Key.MOUNTS).stream().map(MountUse::parse);
+    }
+
+    private boolean isLate(MountUse use) {
+        return tracker.state().get(Checkpoint.Key.LATE_MOUNTS).contains(use.point());
+    }
+
+    /** Returns the recorded uses whose file system is not in place now. */
+    private List<MountUse> lost(boolean withLate) throws NodeException {
+        List<MountUse> recorded =
+                recorded().filter(use -> withLate || !isLate(use)).toList();
+        if (recorded.isEmpty()) {
+            return List.of();
+        }
+        Map<String, Mount> now = operations.mounts(
+                node.name(), recorded.stream().map(MountUse::point).distinct().toList());
+        List<MountUse> lost = new ArrayList<>();
+        for (MountUse use : recorded) {
+            // A storage that was disabled or removed has no mount, and is reported as inactive.
+            Mount mount = now.get(use.isGuest() ? use.point() : use.user());
+            if (mount != null && !(mount.responds() && mount.point().equals(use.point()))) {
+                lost.add(use);
+            }
+        }
+        return lost;
+    }
+}

@@ -1,7 +1,0 @@
-package holdfast.remote.node.ssh;
-
-import java.util.function.Consumer;
-
-/** The services needed to evaluate an SSH configuration, and the receiver of its warnings. */
-record SshConfigContext(
-        SshEnvironment environment, CanonicalNames.Lookup lookup, MatchCommands commands, Consumer<String> notices) {}

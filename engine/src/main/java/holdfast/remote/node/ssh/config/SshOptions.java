@@ -1,0 +1,80 @@
+package holdfast.remote.node.ssh.config;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * The SSH options from the command line.
+ *
+ * @param configFiles the user's SSH configuration, then the system's; missing files are ignored
+ * @param hostKeys how to treat unknown host keys
+ * @param projectKnownHosts the keys of hosts for which the user has none
+ * @param timeouts the timeouts per phase
+ * @param askPassword {@code -k}: prompt for a password and allow password and keyboard-interactive authentication
+ * @param prompter prompts the user
+ * @param environment the process environment
+ * @param notices receives each distinct warning about ignored or skipped items once, on any thread
+ */
+public record SshOptions(
+        List<Path> configFiles,
+        HostKeys hostKeys,
+        Optional<Path> projectKnownHosts,
+        Timeouts timeouts,
+        boolean askPassword,
+        Prompter prompter,
+        SshEnvironment environment,
+        Consumer<String> notices) {
+
+    public SshOptions {
+        configFiles = List.copyOf(configFiles);
+    }
+
+    /** Strict host keys, standard timeouts, keys only, no prompts. */
+    public static SshOptions of(SshEnvironment environment, Consumer<String> notices) {
+        return new SshOptions(
+                defaultConfigFiles(environment),
+                HostKeys.STRICT,
+                Optional.empty(),
+                Timeouts.standard(),
+                false,
+                Prompter.none(),
+                environment,
+                notices);
+    }
+
+    /** The files that ssh reads without {@code -F}. */
+    static List<Path> defaultConfigFiles(SshEnvironment environment) {
+        return List.of(environment.sshDirectory().resolve("config"), Path.of("/etc/ssh/ssh_config"));
+    }
+
+    public SshOptions withConfigFiles(List<Path> files) {
+        return new SshOptions(
+                files, hostKeys, projectKnownHosts, timeouts, askPassword, prompter, environment, notices);
+    }
+
+    public SshOptions withHostKeys(HostKeys mode) {
+        return new SshOptions(
+                configFiles, mode, projectKnownHosts, timeouts, askPassword, prompter, environment, notices);
+    }
+
+    public SshOptions withTimeouts(Timeouts limits) {
+        return new SshOptions(
+                configFiles, hostKeys, projectKnownHosts, limits, askPassword, prompter, environment, notices);
+    }
+
+    public SshOptions withAskPassword(boolean enabled) {
+        return new SshOptions(
+                configFiles, hostKeys, projectKnownHosts, timeouts, enabled, prompter, environment, notices);
+    }
+
+    public SshOptions withPrompter(Prompter other) {
+        return new SshOptions(
+                configFiles, hostKeys, projectKnownHosts, timeouts, askPassword, other, environment, notices);
+    }
+
+    public SshOptions withProjectKnownHosts(Optional<Path> file) {
+        return new SshOptions(configFiles, hostKeys, file, timeouts, askPassword, prompter, environment, notices);
+    }
+}
