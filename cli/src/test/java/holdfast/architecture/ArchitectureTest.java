@@ -33,6 +33,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 @AnalyzeClasses(packages = "holdfast", importOptions = ArchitectureTest.MainClassesOnly.class)
@@ -57,6 +59,14 @@ final class ArchitectureTest {
             return !location.contains("/test-classes/") && !location.contains("-tests.jar");
         }
     }
+
+    private static final String[] ADD_ONS = {
+        "holdfast.operation.maintenance..",
+        "holdfast.operation.token..",
+        "holdfast.operation.grant..",
+        "holdfast.output.evidence..",
+        "holdfast.output.kubernetes.."
+    };
 
     /** The checks, and every package of holdfast that they may use. */
     private static final String[] EVALUATION = {
@@ -164,6 +174,25 @@ final class ArchitectureTest {
             .notDependOnEachOther()
             // updates.running must expect the same kernel as host.boots.
             .ignoreDependency(DescribedPredicate.alwaysTrue(), JavaClass.Predicates.type(NextKernel.class));
+
+    @ArchTest
+    static final ArchRule core_depends_on_no_add_on = noClasses()
+            .that()
+            .resideOutsideOfPackages(ADD_ONS)
+            .and()
+            .resideOutsideOfPackages("holdfast.cli..", "holdfast.checks..", "holdfast.lab..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage(ADD_ONS)
+            .because("scans and fixes must be understandable without maintenance, tokens, evidence and Kubernetes");
+
+    @ArchTest
+    static void no_package_has_more_than_sixty_files(JavaClasses all) {
+        Map<String, Long> files = all.stream()
+                .filter(JavaClass::isTopLevelClass)
+                .collect(Collectors.groupingBy(JavaClass::getPackageName, Collectors.counting()));
+        assertThat(files).allSatisfy((name, count) -> assertThat(count).as(name).isLessThanOrEqualTo(60));
+    }
 
     @ArchTest
     static final ArchRule no_package_cycles =
@@ -332,7 +361,7 @@ final class ArchitectureTest {
     static void layers_depend_only_on_the_layers_below(JavaClasses all) throws IOException {
         String page = Files.readString(Path.of("../docs/internals/architecture.md"));
         // The table in the documentation is the rule.
-        List<String> layers = page.substring(page.indexOf("## Layers"), page.indexOf("## One scan"))
+        List<String> layers = page.substring(page.indexOf("## Layers"), page.indexOf("### Where a subject lives"))
                 .lines()
                 .filter(line -> line.startsWith("| `"))
                 .map(line -> line.split("`", -1)[1])

@@ -2,7 +2,7 @@ package holdfast.cli.schedule;
 
 import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.UsageError;
-import holdfast.output.schedule.CronJob;
+import holdfast.output.kubernetes.CronJob;
 import holdfast.output.schedule.Schedule;
 import java.nio.file.Path;
 import java.time.ZoneId;

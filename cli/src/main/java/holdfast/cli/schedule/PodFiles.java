@@ -7,7 +7,7 @@ import holdfast.cli.console.UsageError;
 import holdfast.cli.options.Credentials;
 import holdfast.cli.schedule.ScanInputs.Role;
 import holdfast.cli.settings.SettingKey;
-import holdfast.output.schedule.CronJob;
+import holdfast.output.kubernetes.CronJob;
 import holdfast.output.schedule.Schedule;
 import java.io.File;
 import java.io.IOException;

@@ -16,7 +16,6 @@ import holdfast.operation.token.ApiCall;
 import holdfast.operation.token.Diagnosis;
 import holdfast.operation.token.TokenException;
 import holdfast.operation.token.TokenOperator;
-import holdfast.output.report.TokenReport;
 import holdfast.remote.node.Secret;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;

@@ -7,7 +7,6 @@ import holdfast.cli.options.FormatOption;
 import holdfast.model.access.AccessLog;
 import holdfast.operation.token.SeenFrom;
 import holdfast.operation.token.TokenRow;
-import holdfast.output.report.TokenReport;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;

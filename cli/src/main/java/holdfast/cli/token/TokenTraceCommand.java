@@ -7,7 +7,6 @@ import holdfast.cli.console.UsageError;
 import holdfast.cli.options.FormatOption;
 import holdfast.model.access.Principal;
 import holdfast.operation.token.Trace;
-import holdfast.output.report.TokenReport;
 import holdfast.remote.probe.Probe;
 import java.util.List;
 import java.util.Optional;

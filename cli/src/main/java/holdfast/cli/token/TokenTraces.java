@@ -2,7 +2,6 @@ package holdfast.cli.token;
 
 import holdfast.audit.query.AccessPoll;
 import holdfast.operation.token.Trace;
-import holdfast.output.report.TokenReport;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Source;

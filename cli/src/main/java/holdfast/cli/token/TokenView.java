@@ -15,7 +15,6 @@ import holdfast.operation.token.TokenRequest;
 import holdfast.operation.token.TokenRevoker;
 import holdfast.operation.token.TokenRow;
 import holdfast.operation.token.Trace;
-import holdfast.output.report.TokenReport;
 import holdfast.remote.probe.Reading;
 import java.time.Duration;
 import java.time.Instant;

@@ -17,7 +17,6 @@ import holdfast.lab.access.HealthyAccess;
 import holdfast.lab.access.LargeAccess;
 import holdfast.lab.embedded.SimulatedCluster;
 import holdfast.lab.embedded.SimulatedNode;
-import holdfast.output.report.TokenReport;
 import holdfast.remote.node.Command;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Phase;

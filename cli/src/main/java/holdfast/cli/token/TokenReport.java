@@ -1,4 +1,4 @@
-package holdfast.output.report;
+package holdfast.cli.token;
 
 import holdfast.audit.query.AccessPoll;
 import holdfast.base.text.Clean;
@@ -20,7 +20,7 @@ import tools.jackson.databind.node.ObjectNode;
  * Renders the output of {@code holdfast token} as {@code holdfast.token/1}. Fields may be added but are never renamed.
  * The JSON Schema is {@value #SCHEMA_RESOURCE}. The output never contains a secret.
  */
-public final class TokenReport {
+final class TokenReport {
 
     /** The schema name, used as the value of the {@code schema} field. */
     public static final String SCHEMA = "holdfast.token/1";

@@ -1,10 +1,12 @@
-package holdfast.output.schedule;
+package holdfast.output.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.gson.JsonParser;
 import holdfast.base.text.UnitArgument;
+import holdfast.output.schedule.Schedule;
+import holdfast.output.schedule.TimerSpec;
 import io.kubernetes.client.openapi.models.V1CronJob;
 import io.kubernetes.client.openapi.models.V1PersistentVolumeClaim;
 import java.nio.file.Files;

@@ -1,9 +1,10 @@
-package holdfast.output.schedule;
+package holdfast.output.kubernetes;
 
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
 import holdfast.base.text.UnitArgument;
 import holdfast.base.yaml.YamlWriter;
+import holdfast.output.schedule.Schedule;
 import java.nio.file.Path;
 import java.time.ZoneId;
 import java.util.ArrayList;
