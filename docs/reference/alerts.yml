@@ -33,13 +33,19 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: '{{ $labels.check }} (critical) fails on {{ if $labels.node }}{{ $labels.node }}{{ else }}cluster {{ $labels.cluster }}{{ end }}.'
-          description: 'To see the details and the advice, run this where the history is: holdfast scan -v --checks {{ $labels.check }}'
+          # The details of config.drift need the history. A run's ID begins with its start time.
+          description: &details >-
+            To see the details and the advice, run this
+            {{ if eq $labels.check "config.drift" }}on the scan's machine, with the scan's --store: holdfast report show -v
+            {{ with printf "holdfast_run_started_timestamp_seconds{series=%q}" $labels.series | query }}
+            {{- . | first | value | humanizeTimestamp | reReplaceAll " " "T" | reReplaceAll "[-:]" "" | printf "%.15s" }}{{ end }}
+            {{- else }}in the project's directory: holdfast scan -v --checks {{ $labels.check }}{{ end }}
       - alert: HoldfastHigh
         expr: holdfast_check_problem{severity="high", status="fail"}
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.check }} (high) fails on {{ if $labels.node }}{{ $labels.node }}{{ else }}cluster {{ $labels.cluster }}{{ end }}.'
-          description: 'To see the details and the advice, run this where the history is: holdfast scan -v --checks {{ $labels.check }}'
+          description: *details
       - alert: HoldfastNodeUnread
         expr: holdfast_node_reached == 0 unless holdfast_node_waived_offline
         labels: { severity: warning }

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  */
 public final class Archive implements AutoCloseable {
 
-    private final Optional<Store> store;
+    private Optional<Store> store;
     private final Notices notices;
     private final boolean required;
     private boolean broken;
@@ -117,6 +117,14 @@ public final class Archive implements AutoCloseable {
             // Everything added is already committed.
             notices.error(e.why());
         }
+    }
+
+    /** Continues without the database, because it cannot be written. */
+    public void abandon(String why) {
+        close();
+        store = Optional.empty();
+        broken = true;
+        error = Optional.of(why);
     }
 
     /** Returns the database. Call only if it was opened as required. */

@@ -50,6 +50,7 @@ import holdfast.cli.options.VulnerabilityOptions;
 import holdfast.inventory.Assignment;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
+import holdfast.inventory.ShardAssignment;
 import holdfast.inventory.discovery.InventoryComparison;
 import holdfast.model.access.ApiUse;
 import holdfast.output.notify.Channel;
@@ -235,9 +236,8 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
         Optional<Shard> shard = shards.shard().map(part -> part.withHosts(selected.size()));
         Run.Context context = shard.map(fullContext::of).orElse(fullContext);
         try (Archive archive = openHistory(shard.isPresent(), notices)) {
-            List<Host> hosts = shard.map(part -> archive.shards()
-                            .begin(shards.round(part, context.series()), part, selected, loaded)
-                            .of(part.number(), selected))
+            List<Host> hosts = shard.map(part ->
+                            beginShard(archive, part, selected, loaded, notices).of(part.number(), selected))
                     .orElse(selected);
             if (shard.isPresent() && hosts.isEmpty()) {
                 notices.accept(
@@ -245,10 +245,14 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
                                 .formatted(shard.get().label()));
             }
             Optional<RunLookup.ReferenceRun> earlier = Optional.ofNullable(since.since)
+                    .filter(wanted ->
+                            RunLookup.isFile(wanted) || archive.available().isPresent())
                     .flatMap(wanted -> archive.runs().reference(wanted, context.series()));
             Optional<RunLookup.ReferenceRun> reference =
                     earlier.map(found -> shard.isEmpty() ? found : found.only(hosts));
-            if (since.since != null && reference.isEmpty()) {
+            if (since.since != null
+                    && reference.isEmpty()
+                    && archive.available().isPresent()) {
                 notices.error(
                         "no earlier run of the same hosts and checks to compare with; later scans can compare with this one");
             }
@@ -280,10 +284,16 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
             }
             boolean hasAllMembers = shard.isEmpty() && scanned.omitted().isEmpty();
             // The shard that finishes last sends the notifications for the entire run.
-            boolean notified = stored.merged().isEmpty()
-                    || notify(notifier, archive, stored.merged().get(), earlier, hasAllMembers);
-            if (stored.error().isPresent()) {
-                notifier.failed(store, context.series(), stored.error().get());
+            boolean notified = true;
+            if (stored.merged().isPresent()) {
+                notified = notify(notifier, archive, stored.merged().get(), earlier, hasAllMembers);
+                if (stored.error().isPresent()) {
+                    notifier.failed(store, context.series(), stored.error().get());
+                }
+            } else if (stored.error().or(archive::error).isPresent()) {
+                // No merged run will have this shard, and its results cannot be compared with those of the entire run.
+                stored.error().ifPresent(archive::abandon);
+                notified = notify(notifier, archive, run, reference, hasAllMembers);
             }
             // Write the reports last, so that a write failure suppresses neither the result nor the notifications.
             boolean isReported = ReportFile.write(files, reported, notices);
@@ -306,9 +316,23 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
         if (!notify.isConfigured()) {
             return Archive.open(store, since.since != null, notices);
         }
-        return comparesWithStoredRun || isShard
+        return store.none() && (comparesWithStoredRun || isShard)
                 ? Archive.open(store, true, notices)
                 : Archive.forNotifications(store, notices);
+    }
+
+    private ShardAssignment beginShard(
+            Archive archive, Shard shard, List<Host> hosts, Inventory loaded, Notices notices) {
+        try {
+            return archive.shards().begin(shards.round(shard, series()), shard, hosts, loaded);
+        } catch (UsageError e) {
+            if (!notify.isConfigured()) {
+                throw e;
+            }
+            notices.error("this run will not be stored: " + e.why());
+            archive.abandon(e.why());
+            return archive.shards().begin(shards.round(shard, series()), shard, hosts, loaded);
+        }
     }
 
     private boolean notify(

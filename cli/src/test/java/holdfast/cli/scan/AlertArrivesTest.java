@@ -199,6 +199,91 @@ final class AlertArrivesTest {
         }
     }
 
+    private void changeFileOf(String node) {
+        cluster.edit(node, "config.files", text -> text.replace("bridge-fd 0", "bridge-fd 2"));
+    }
+
+    @Test
+    void scanOfOneMemberNeitherRepeatsNorEndsAWiderFailureOfTheCluster() throws IOException {
+        String nightly = "--checks config.drift";
+        String narrow = nightly + " -l pve2";
+        cluster.run("scan");
+        cluster.program().run("approve", "last", "--why", "test");
+        changeFileOf("pve2");
+        changeFileOf("pve3");
+        assertThat(scan(nightly)).hasSize(1);
+        assertThat(scan(narrow)).isEmpty();
+        assertThat(scan(nightly)).isEmpty();
+
+        cluster.restore();
+        changeFileOf("pve3");
+        assertThat(scan(narrow)).isEmpty();
+        assertThat(scan(nightly)).containsExactly("improved recorded config.drift");
+
+        changeFileOf("pve2");
+        assertThat(scan(narrow)).containsExactly("changed recorded config.drift");
+    }
+
+    @Test
+    void returningFailureOfAClusterIsSentOnceByTheNarrowerOrTheFullScan() throws IOException {
+        String nightly = "--checks access.token-expiry";
+        String narrow = nightly + " -l pve2";
+        Runnable fault = () -> List.of("pve1", "pve2", "pve3").forEach(node -> cluster.fault(node, "access.files"));
+        fault.run();
+        assertThat(scan(narrow)).hasSize(1);
+        assertThat(scan(nightly)).isEmpty();
+        cluster.restore();
+        assertThat(scan(nightly)).hasSize(1);
+        fault.run();
+
+        List<String> events = new ArrayList<>(scan(narrow));
+        events.addAll(scan(nightly));
+
+        assertThat(events).containsExactly("newly failing recorded access.token-expiry");
+    }
+
+    @Test
+    void scansOfSingleMembersRepeatNothingOfAFaultyCluster() throws IOException {
+        cluster = Replay.of(Replay.PVE8_FAULTY, directory);
+        scan("");
+
+        for (String options : List.of("-l pve1", "-l pve3", "", "-l pve1", "-l pve3", "")) {
+            assertThat(scan(options)).as(options).isEmpty();
+        }
+    }
+
+    @Test
+    void subjectCountsTheFailuresAndEqualAdviceIsPrintedOnce() throws IOException {
+        cluster = Replay.of(Replay.PVE8_FAULTY, directory);
+        scan("--checks sshd.root-login,sshd.password-authentication,time.synchronized,firewall.enabled");
+
+        assertThat(notices.getLast().path("headline").asString())
+                .isEqualTo("holdfast: HIGH: 12 failures on pve1, pve2, pve3; worst: firewall.enabled");
+        assertThat(notices.getLast().path("text").asString())
+                .contains("For sshd.password-authentication, sshd.root-login on pve1, pve2, pve3:")
+                .contains("00-holdfast-password-authentication.conf", "00-holdfast-root-login.conf")
+                .contains("holdfast fix --checks firewall.enabled,time.synchronized ")
+                .containsOnlyOnce("keep a root session open")
+                .containsOnlyOnce("holdfast fix");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"part", "entry"})
+    void shardThatCannotBeStoredSendsItsFailures(String table) throws IOException, SQLException {
+        Path history = directory.resolve("history.db");
+        String options = FIREWALL + " --shard 1/1 --store " + history;
+        scan(options);
+        try (Connection database = DriverManager.getConnection("jdbc:sqlite:" + history);
+                Statement statement = database.createStatement()) {
+            statement.execute(
+                    "CREATE TRIGGER full BEFORE INSERT ON %s BEGIN SELECT RAISE(FAIL, 'full'); END".formatted(table));
+        }
+        stopFirewall();
+
+        assertThat(scan(options)).containsExactly(FAILING, "history not written");
+        assertThat(last.code()).isEqualTo(3);
+    }
+
     @Test
     void advisedCommandsKeepTheLimit() throws IOException {
         cluster = Replay.of(Replay.PVE8_FAULTY, directory);
@@ -270,12 +355,13 @@ final class AlertArrivesTest {
                 .containsExactly("run failed");
     }
 
-    @Test
-    void historyThatCannotBeCreatedStopsNoNotification() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"", " --since last", " --since approved", " --since 20260101T", " --shard 1/1"})
+    void historyThatCannotBeCreatedStopsNoNotification(String option) throws IOException {
         Path file = Files.createFile(directory.resolve("file"));
         stopFirewall();
 
-        assertThat(scan(FIREWALL + " --store " + file.resolve("history.db")))
+        assertThat(scan(FIREWALL + option + " --store " + file.resolve("history.db")))
                 .containsExactly(FAILING, "history not written");
         assertThat(last.code()).isEqualTo(3);
     }

@@ -158,6 +158,58 @@ final class OfflineMemberTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void failureOnTheMemberAndOnAnotherIsUnchangedByAPowerCycle(boolean isWaived) throws IOException {
+        if (isWaived) {
+            Files.writeString(
+                    policy,
+                    "waivers:\n  - {check: config.drift, nodes: ['*'], reason: r, owner: o, expires: 2099-01-01}\n");
+        }
+        expect(0, WAIVE);
+        approveConfiguration();
+        String nightly = "scan --checks config.drift --since last --fail-on-drift any" + channel();
+        changeFileOf("pve1");
+        changeFileOf("pve3");
+        run(nightly);
+        Files.deleteIfExists(sent);
+
+        switchOff();
+        assertThat(run(nightly).out()).doesNotContain("improved");
+        run(nightly);
+        cluster.restore();
+        changeFileOf("pve1");
+        changeFileOf("pve3");
+        run(nightly);
+        assertThat(sent).doesNotExist();
+
+        // The member's fault remains.
+        switchOff();
+        run(nightly);
+        cluster.restore();
+        switchOff();
+        run(nightly);
+        assertThat(sent).doesNotExist();
+
+        changeFileOf("pve2");
+        run(nightly);
+        assertThat(sent).content().contains("pve2");
+    }
+
+    @Test
+    void failureOfAMemberThatTheEarlierRunLackedIsNotSaidToBeNew() {
+        expect(0, WAIVE);
+        switchOff();
+        run(SCAN);
+        cluster.restore();
+        cluster.fault("pve3", "time.");
+
+        Invocation scan = run(SCAN + " --since last --fail-on-drift --format json");
+
+        assertThat(scan.code()).isEqualTo(1);
+        assertThat(scan.out()).contains("may be older: the earlier run did not read this node");
+    }
+
     @Test
     void failureThatWasFoundWithoutTheMemberEndsWithoutIt() throws IOException {
         expect(0, WAIVE);

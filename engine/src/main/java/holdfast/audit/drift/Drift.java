@@ -228,12 +228,21 @@ public record Drift(Baseline since, List<Difference> differences, List<String> r
             // A fault on a member that has been powered off since is neither fixed nor accepted.
             Set<String> unconfirmed = new LinkedHashSet<>();
             for (Finding finding : later.findings()) {
-                boolean hasLessData = finding.undetermined() || !later.members().containsAll(earlier.members());
-                if (hasLessData && after.lacksOfflineMember(finding) && hasFailed(earlier, finding.check())) {
+                boolean hasFewerMembers = !later.members().containsAll(earlier.members());
+                boolean hasLessData = finding.undetermined() || hasFewerMembers;
+                if ((hasLessData && after.lacksOfflineMember(finding) && hasFailed(earlier, finding.check()))
+                        || (hasFewerMembers && after.hasOfflineMember() && hasFewerFaults(earlier, finding))) {
                     unconfirmed.add(finding.check());
                 }
             }
             findings(later.name(), true, without(unconfirmed, earlier), without(unconfirmed, later), true, true);
+        }
+
+        private static boolean hasFewerFaults(ClusterResult earlier, Finding finding) {
+            return earlier.findings().stream()
+                    .filter(former -> former.check().equals(finding.check()) && former.status() == finding.status())
+                    .anyMatch(former -> finding.severity().compareTo(former.severity()) <= 0
+                            && new FaultChange(former.basis(), finding.basis()).isImprovement());
         }
 
         private static boolean hasFailed(ClusterResult cluster, String check) {
@@ -293,7 +302,10 @@ public record Drift(Baseline since, List<Difference> differences, List<String> r
                                                     : former.severity()),
                                     Optional.of(former),
                                     Optional.of(finding),
-                                    message(kind, former, finding))));
+                                    kind == Difference.Kind.FAILING && !wasReadable
+                                            ? finding.message()
+                                                    + " (may be older: the earlier run did not read this node)"
+                                            : message(kind, former, finding))));
                 }
             }
             if (sameChecks) {

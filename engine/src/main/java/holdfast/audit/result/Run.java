@@ -185,7 +185,12 @@ public record Run(
     /** Whether a cluster's finding is unknown or partial while a member is off on purpose. */
     public boolean lacksOfflineMember(Finding finding) {
         return (finding.isWaivedAsOffline() && finding.undetermined())
-                || (finding.gap().isPartial() && nodes.stream().anyMatch(NodeResult::isWaivedAsOffline));
+                || (finding.gap().isPartial() && hasOfflineMember());
+    }
+
+    /** Whether a member is off on purpose. */
+    public boolean hasOfflineMember() {
+        return nodes.stream().anyMatch(NodeResult::isWaivedAsOffline);
     }
 
     public Counts counts() {

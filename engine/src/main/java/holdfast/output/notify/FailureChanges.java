@@ -118,16 +118,19 @@ final class FailureChanges {
                 .findFirst();
     }
 
-    /** Whether the latest earlier run has a fault or an unknown result for this cluster's check without having read other members. */
-    boolean wasFoundOnSameMembers(AlertCondition.Key key, Run run) {
+    /** Returns the latest earlier run's fault or unknown result for this cluster's check, unless that run read other members. */
+    Optional<Finding> foundOnSameMembers(AlertCondition.Key key, Run run) {
         if (runs().isEmpty()) {
-            return false;
+            return Optional.empty();
         }
         Run former = runs().getLast();
-        return members(key.subject(), run).containsAll(members(key.subject(), former))
-                && AlertCondition.findings(former, key.subject())
-                        .filter(finding -> finding.check().equals(key.check()) && !former.lacksOfflineMember(finding))
-                        .anyMatch(finding -> finding.failing() || finding.undetermined());
+        if (!members(key.subject(), run).containsAll(members(key.subject(), former))) {
+            return Optional.empty();
+        }
+        return AlertCondition.findings(former, key.subject())
+                .filter(finding -> finding.check().equals(key.check()) && !former.lacksOfflineMember(finding))
+                .filter(finding -> finding.failing() || finding.undetermined())
+                .findFirst();
     }
 
     private static List<String> members(AlertCondition.Scope subject, Run run) {

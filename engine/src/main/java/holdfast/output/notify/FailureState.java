@@ -1,9 +1,12 @@
 package holdfast.output.notify;
 
 import holdfast.audit.check.ConfigNotes;
+import holdfast.audit.check.Severity;
 import holdfast.audit.result.Basis;
 import holdfast.audit.result.ConfigFindings;
+import holdfast.audit.result.FaultChange;
 import holdfast.audit.result.Finding;
+import holdfast.audit.result.Fingerprint;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -74,6 +77,21 @@ final class FailureState {
         return state.lines()
                 .filter(line -> !line.startsWith(CHANGE) || received.contains(line.substring(CHANGE.length())))
                 .collect(Collectors.joining("\n", "", "\n" + CHANGE + NO_CHANGE));
+    }
+
+    /** Whether a failure is known to have no fault that the other lacks, and no higher severity. */
+    static boolean isPartOf(String state, String other) {
+        FaultChange change = new FaultChange(basis(other), basis(state));
+        return change.isKnown()
+                && !change.hasNewFault()
+                && !change.hasRecurred()
+                && severity(state).compareTo(severity(other)) <= 0
+                && changes(other).containsAll(changes(state))
+                && waivedOnlyIn(other, state).isEmpty();
+    }
+
+    private static Severity severity(String state) {
+        return Fingerprint.severity(fingerprint(state)).orElse(Severity.LOW);
     }
 
     /** Returns the subjects that are waived in one state and open in the other. */

@@ -78,10 +78,15 @@ public final class FleetState {
                             .isEmpty()) {
                 return;
             }
-            if (state.equals(ENDED)) {
+            String replacement = AlertCondition.Key.of(text)
+                            .filter(key -> isWiderFailure(key, state, own))
+                            .isPresent()
+                    ? current.getOrDefault(text, ENDED)
+                    : state;
+            if (replacement.equals(ENDED)) {
                 received.remove(text);
             } else {
-                received.put(text, state);
+                received.put(text, replacement);
             }
         });
         return received;
@@ -128,6 +133,17 @@ public final class FleetState {
         }
         // Two scans whose results differ would otherwise contradict each other in every run.
         return !dependsOnSelection(key) || !fingerprint(own, key).equals(fingerprint(current, key));
+    }
+
+    /** Whether another scan has reported a failure of which this selection sees only a part, or nothing. */
+    private boolean isWiderFailure(AlertCondition.Key key, String state, Map<String, String> own) {
+        boolean isFailure = key.kind() == AlertCondition.Kind.FAILING || key.kind() == AlertCondition.Kind.WAIVED;
+        String now = current.getOrDefault(key.text(), "");
+        return isFailure
+                && dependsOnSelection(key)
+                && !state.equals(ENDED)
+                && !fingerprint(own, key).equals(Optional.of(FailureState.fingerprint(state)))
+                && (now.isEmpty() || FailureState.isPartOf(now, state));
     }
 
     /** One series can fail to start while another succeeds. */

@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
@@ -74,6 +75,7 @@ public record Notice(
     private static final int MAX_ROUTINE_LINES = 100;
     private static final int MAX_ADVICE = 2000;
     private static final int MAX_NAMED_CHECKS = 3;
+    private static final int MAX_PLACES = 4;
 
     public Notice {
         events = List.copyOf(events);
@@ -184,7 +186,7 @@ public record Notice(
                 List.of());
     }
 
-    /** Returns the worst event, and the numbers of the others. */
+    /** Returns the worst event, and the numbers of the others. Failures of several checks are counted first. */
     public String headline() {
         if (events.isEmpty()) {
             return counts.map(known -> "holdfast: summary: %s, %s"
@@ -197,28 +199,58 @@ public record Notice(
                     .orElse("holdfast: test notification");
         }
         Notification.Event worst = new EventLines(events, causes, TextFormat.PLAIN).root(events.getFirst());
-        Map<Boolean, List<Notification.Event>> same = events.stream()
-                .collect(Collectors.partitioningBy(event -> event.check().equals(worst.check())
+        List<Notification.Event> ofCheck = events.stream()
+                .filter(event -> event.check().equals(worst.check())
                         && event.isLike(worst)
-                        && event.severity().equals(worst.severity())));
-        List<String> names = same.getOrDefault(true, List.of()).stream()
-                .filter(event -> event.kind() != AlertCondition.Kind.RUN_FAILED
-                        && event.kind() != AlertCondition.Kind.MAINTENANCE)
-                .map(event -> Clean.line(event.subject().displayName(), 60))
+                        && event.severity().equals(worst.severity()))
                 .toList();
+        List<Notification.Event> alike = events.stream().filter(worst::isLike).toList();
+        boolean countsFailures =
+                worst.kind() == AlertCondition.Kind.FAILING && worst.isWorse() && alike.size() > ofCheck.size();
         Map<String, Integer> others = new LinkedHashMap<>();
-        same.getOrDefault(false, List.of()).forEach(event -> others.merge(event.description(), 1, Integer::sum));
-        return "holdfast: " + EventLines.severity(worst) + worst.description()
-                + (names.isEmpty()
-                        ? ""
-                        : ": " + (worst.check().isEmpty() ? "" : Clean.line(worst.check(), 80) + " on ")
-                                + Plural.list(names, 2))
+        Set<Notification.Event> named = Set.copyOf(countsFailures ? alike : ofCheck);
+        events.stream()
+                .filter(event -> !named.contains(event))
+                .forEach(event -> others.merge(event.description(), 1, Integer::sum));
+        return "holdfast: "
+                + (countsFailures ? countedFailures(alike, ofCheck) : namedEvent(worst, ofCheck))
                 + worst.news().subjectSuffix()
                 + (others.isEmpty()
                         ? ""
                         : others.entrySet().stream()
                                 .map(other -> other.getValue() + " " + other.getKey())
                                 .collect(Collectors.joining(", ", " (also ", ")")));
+    }
+
+    private static String namedEvent(Notification.Event worst, List<Notification.Event> same) {
+        String what = EventLines.severity(worst) + worst.description();
+        if (worst.kind() == AlertCondition.Kind.RUN_FAILED || worst.kind() == AlertCondition.Kind.MAINTENANCE) {
+            return what;
+        }
+        return what + ": " + (worst.check().isEmpty() ? "" : Clean.line(worst.check(), 80) + " on ") + places(same);
+    }
+
+    /** The severity comes first, because a mail client cuts a long subject. */
+    private static String countedFailures(List<Notification.Event> all, List<Notification.Event> worst) {
+        Notification.Event first = all.getFirst();
+        String noun = first.detail() == Notification.Detail.OPEN
+                ? "failure"
+                : first.change() == Notification.Change.BEGAN ? "new failure" : "changed failure";
+        return "%s: %s on %s; worst: %s%s"
+                .formatted(
+                        EventLines.severity(first).strip(),
+                        Plural.count(all.size(), noun),
+                        places(all),
+                        Clean.line(worst.getFirst().check(), 80),
+                        places(worst).equals(places(all)) ? "" : " on " + places(worst));
+    }
+
+    private static String places(List<Notification.Event> events) {
+        List<String> names = events.stream()
+                .map(event -> Clean.line(event.subject().displayName(), 60))
+                .distinct()
+                .toList();
+        return Plural.list(names, names.size() > MAX_PLACES ? 2 : MAX_PLACES);
     }
 
     /** Returns the human-readable text: the headline, a line for each of the first events, and the origin. */

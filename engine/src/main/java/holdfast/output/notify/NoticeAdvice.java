@@ -1,8 +1,8 @@
 package holdfast.output.notify;
 
-import holdfast.audit.result.Finding;
 import holdfast.audit.result.Run;
 import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
 import holdfast.output.notify.Notification.Event;
 import holdfast.remote.remedy.Advice;
@@ -11,41 +11,67 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
- * What to do about one check of a notice. It needs no history, because the reader may use another machine.
+ * What to do about some checks of a notice. It needs no history, because the reader may use another machine.
  *
- * @param place the first node or cluster on which the check fails
+ * @param places the nodes or clusters that have this advice
+ * @param steps empty if {@code fix} repairs the checks
  */
-public record NoticeAdvice(String check, String place, List<Advice> steps) {
+public record NoticeAdvice(List<String> checks, List<String> places, List<Advice> steps) {
 
     private static final int MAX_CHECKS = 5;
+    private static final int MAX_PLACES = 5;
 
     /** Returns the advice for the worst failures that no other event explains. */
     static List<NoticeAdvice> of(List<Event> events, Map<Event, Event> causes, Run run) {
         Map<String, NoticeAdvice> byCheck = new LinkedHashMap<>();
         for (Event event : events) {
             boolean isCause = event.kind() == AlertCondition.Kind.FAILING && !causes.containsKey(event);
+            boolean hasRoom = byCheck.size() < MAX_CHECKS || byCheck.containsKey(event.check());
             // The changes of config.drift are in the notice, with the command that approves them.
-            if (isCause && event.isWorse() && event.news().isEmpty() && byCheck.size() < MAX_CHECKS) {
-                of(event, run).ifPresent(advice -> byCheck.putIfAbsent(event.check(), advice));
+            if (isCause && event.isWorse() && event.news().isEmpty() && hasRoom) {
+                of(event, run).ifPresent(advice -> byCheck.merge(event.check(), advice, NoticeAdvice::withPlacesOf));
             }
         }
-        return List.copyOf(byCheck.values());
+        Map<List<?>, NoticeAdvice> byFirstStep = new LinkedHashMap<>();
+        for (NoticeAdvice advice : byCheck.values()) {
+            List<?> key = List.of(advice.places, advice.steps.stream().limit(1).toList());
+            byFirstStep.merge(key, advice, NoticeAdvice::followedBy);
+        }
+        return List.copyOf(byFirstStep.values());
     }
 
     private static Optional<NoticeAdvice> of(Event event, Run run) {
         return AlertCondition.findings(run, event.subject())
                 .filter(finding -> finding.check().equals(event.check()))
+                .filter(finding -> finding.fixable()
+                        || !Advice.recommended(finding.steps()).isEmpty())
                 .findFirst()
-                .map(finding -> new NoticeAdvice(event.check(), event.subject().displayName(), steps(finding)))
-                .filter(advice -> !advice.steps.isEmpty());
+                .map(finding -> new NoticeAdvice(
+                        List.of(event.check()),
+                        List.of(event.subject().displayName()),
+                        finding.fixable() ? List.of() : Advice.recommended(finding.steps())));
     }
 
-    private static List<Advice> steps(Finding finding) {
-        return finding.fixable()
-                ? List.of(Advice.holdfast("", "fix --checks " + Shell.word(finding.check())))
-                : Advice.recommended(finding.steps());
+    private NoticeAdvice withPlacesOf(NoticeAdvice other) {
+        return steps.equals(other.steps) ? new NoticeAdvice(checks, joined(places, other.places), steps) : this;
+    }
+
+    /** Only the steps that both start with are omitted, because a later one, such as a reload, must keep its position. */
+    private NoticeAdvice followedBy(NoticeAdvice other) {
+        int common = 0;
+        while (common < Math.min(steps.size(), other.steps.size())
+                && steps.get(common).equals(other.steps.get(common))) {
+            common++;
+        }
+        return new NoticeAdvice(
+                joined(checks, other.checks), places, joined(steps, other.steps.subList(common, other.steps.size())));
+    }
+
+    private static <T> List<T> joined(List<T> first, List<T> second) {
+        return Stream.concat(first.stream(), second.stream()).toList();
     }
 
     /**
@@ -55,8 +81,11 @@ public record NoticeAdvice(String check, String place, List<Advice> steps) {
      */
     Optional<String> text(String options, TextFormat format) {
         List<String> lines = new ArrayList<>();
-        lines.add(format.quote("For %s on %s:".formatted(Clean.line(check, 80), Clean.line(place, 80))));
-        for (Advice step : steps) {
+        lines.add(format.quote("For %s on %s:"
+                .formatted(
+                        Clean.line(String.join(", ", checks), 400), Clean.line(Plural.list(places, MAX_PLACES), 400))));
+        Advice fix = Advice.holdfast("", "fix --checks " + Shell.word(String.join(",", checks)));
+        for (Advice step : steps.isEmpty() ? List.of(fix) : steps) {
             String instruction = step.layout().instruction();
             String command = step.layout().command();
             if (!instruction.isEmpty()) {

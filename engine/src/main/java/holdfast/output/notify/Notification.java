@@ -272,10 +272,11 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
         Map<String, String> after = new LinkedHashMap<>();
         for (AlertCondition condition : now) {
             AlertCondition.Key own = new AlertCondition.Key(condition.kind(), condition.subject(), condition.check());
-            boolean wasFaultUnderWaiver = condition.kind() == AlertCondition.Kind.WAIVED
-                    && !before.getOrDefault(condition.key(), "").isEmpty();
-            if (wasFaultUnderWaiver && mayPersistOffline(own, run, failures)) {
-                // The state that was last delivered is kept below.
+            String former = before.getOrDefault(condition.key(), "");
+            boolean wasFaultUnderWaiver = condition.kind() == AlertCondition.Kind.WAIVED && !former.isEmpty();
+            if ((wasFaultUnderWaiver && mayPersistOffline(own, former, run, failures))
+                    || lacksFaultsOfOfflineMember(own, condition.state(), former, run, failures)) {
+                after.put(condition.key(), former);
                 continue;
             }
             after.put(condition.key(), condition.state());
@@ -289,14 +290,13 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
             if (events.size() == earlierEvents) {
                 after.put(condition.key(), FailureState.withoutUnsent(condition.state(), received));
             }
-            partlyWaived(condition, before.getOrDefault(condition.key(), ""), run)
-                    .ifPresent(event -> add(events, event, wanted));
+            partlyWaived(condition, former, run).ifPresent(event -> add(events, event, wanted));
         }
         RunCoverage known = RunCoverage.of(run, now);
         before.forEach((key, state) -> {
             if (!after.containsKey(key)) {
                 Optional<AlertCondition.Key> missing = AlertCondition.Key.of(key);
-                ConditionStatus status = missing.filter(one -> !mayPersistOffline(one, run, failures))
+                ConditionStatus status = missing.filter(one -> !mayPersistOffline(one, state, run, failures))
                         .map(known::statusOf)
                         .orElse(ConditionStatus.NOT_KNOWN);
                 switch (status) {
@@ -311,12 +311,30 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
     }
 
     /** Whether the cause of a cluster's earlier condition may be on a member that is off on purpose. */
-    private static boolean mayPersistOffline(AlertCondition.Key key, Run run, FailureChanges failures) {
+    private static boolean mayPersistOffline(
+            AlertCondition.Key key, String received, Run run, FailureChanges failures) {
         return key.subject().scope().equals("cluster")
                 && finding(key, run)
                         .filter(run::lacksOfflineMember)
-                        .filter(finding -> finding.undetermined() || !failures.wasFoundOnSameMembers(key, run))
+                        .filter(finding -> finding.undetermined()
+                                || failures.foundOnSameMembers(key, run)
+                                        .filter(found -> found.undetermined()
+                                                || found.fingerprint().equals(FailureState.fingerprint(received)))
+                                        .isEmpty())
                         .isPresent();
+    }
+
+    /** Whether a cluster's failure differs from the received one only because a member is off on purpose. */
+    private static boolean lacksFaultsOfOfflineMember(
+            AlertCondition.Key key, String state, String received, Run run, FailureChanges failures) {
+        return key.subject().scope().equals("cluster")
+                && !state.equals(received)
+                && run.hasOfflineMember()
+                && FailureState.isPartOf(state, received)
+                && FailureState.waivedOnlyIn(state, received).isEmpty()
+                && failures.foundOnSameMembers(key, run)
+                        .filter(found -> !found.fingerprint().equals(FailureState.fingerprint(state)))
+                        .isEmpty();
     }
 
     private static Optional<Event> event(

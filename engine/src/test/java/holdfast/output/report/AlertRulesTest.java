@@ -33,14 +33,28 @@ final class AlertRulesTest {
                       - exp_labels: {series: a, node: pve1, cluster: c, check: sshd.root-login, severity: warning, status: fail}
                         exp_annotations:
                           summary: sshd.root-login (high) fails on pve1.
-                          description: 'To see the details and the advice, run this where the history is: holdfast scan -v --checks sshd.root-login'
+                          description: "To see the details and the advice, run this in the project's directory: holdfast scan -v --checks sshd.root-login"
                   - eval_time: 2m
                     alertname: HoldfastCritical
                     exp_alerts:
                       - exp_labels: {series: a, cluster: c, check: cluster.quorum, severity: critical, status: fail}
                         exp_annotations:
                           summary: cluster.quorum (critical) fails on cluster c.
-                          description: 'To see the details and the advice, run this where the history is: holdfast scan -v --checks cluster.quorum'
+                          description: "To see the details and the advice, run this in the project's directory: holdfast scan -v --checks cluster.quorum"
+              - interval: 1m
+                input_series:
+                  - series: holdfast_check_problem{series="a",cluster="c",check="config.drift",severity="high",status="fail"}
+                    values: 1x5
+                  - series: holdfast_run_started_timestamp_seconds{series="a"}
+                    values: 1798791838.7x5
+                alert_rule_test:
+                  - eval_time: 2m
+                    alertname: HoldfastHigh
+                    exp_alerts:
+                      - exp_labels: {series: a, cluster: c, check: config.drift, severity: warning, status: fail}
+                        exp_annotations:
+                          summary: config.drift (high) fails on cluster c.
+                          description: "To see the details and the advice, run this on the scan's machine, with the scan's --store: holdfast report show -v 20270101T082358"
               - interval: 1m
                 input_series:
                   - series: holdfast_run_finished_timestamp_seconds{series="a"}
