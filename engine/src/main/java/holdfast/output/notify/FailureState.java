@@ -80,14 +80,14 @@ final class FailureState {
     }
 
     /** Whether a failure is known to have no fault that the other lacks, and no higher severity. */
-    static boolean isPartOf(String state, String other) {
-        FaultChange change = new FaultChange(basis(other), basis(state));
+    static boolean isPartOf(String part, String all) {
+        FaultChange change = new FaultChange(basis(all), basis(part));
         return change.isKnown()
                 && !change.hasNewFault()
                 && !change.hasRecurred()
-                && severity(state).compareTo(severity(other)) <= 0
-                && changes(other).containsAll(changes(state))
-                && waivedOnlyIn(other, state).isEmpty();
+                && severity(part).compareTo(severity(all)) <= 0
+                && changes(all).containsAll(changes(part))
+                && waivedOnlyIn(all, part).isEmpty();
     }
 
     private static Severity severity(String state) {
