@@ -1,0 +1,41 @@
+package holdfast.format;
+
+import java.util.Optional;
+
+/** The kinds of data that holdfast stores, each with the version that this build writes. */
+public enum StoredFormat {
+    HISTORY("history", 7),
+
+    NOTIFICATION_STATE("notification state", 1),
+
+    JOURNAL("journal", 1),
+
+    NODE_RECORD("record", 1),
+
+    SAVED_PLAN("saved plan", 1),
+
+    POLICY("policy", 1);
+
+    private final String noun;
+    private final int version;
+
+    StoredFormat(String noun, int version) {
+        this.noun = noun;
+        this.version = version;
+    }
+
+    /** Returns the version that this build writes. */
+    public int version() {
+        return version;
+    }
+
+    /** Returns why data of the given version cannot be read, and what to do; empty unless it is newer than this build. */
+    public Optional<String> refusal(long stored) {
+        if (stored <= version) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                "the %s has format version %d, but this holdfast reads only up to version %d; upgrade holdfast on this machine"
+                        .formatted(noun, stored, version));
+    }
+}
