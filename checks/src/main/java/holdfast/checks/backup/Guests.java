@@ -281,7 +281,16 @@ public final class Guests implements Check.OfCluster<Guests.Facts> {
                 .advice(advice);
     }
 
-    private static List<String> steps(Guest guest, ExcludedDisk disk) {
+    private static List<CharSequence> steps(Guest guest, ExcludedDisk disk) {
+        if (disk.kind().equals("share")) {
+            String subject = guest.serviceId() + " " + disk.disk();
+            return List.of(
+                    "back up the data of raw mounts and virtiofs shares with another tool, or move it to a disk of the guest",
+                    Advice.holdfast(
+                            "to accept that backups skip %s of %s".formatted(disk.disk(), guest.serviceId()),
+                            "waive backup.guests --subject %s --until 90d --why 'needs no backup by vzdump'"
+                                    .formatted(Shell.quote(subject))));
+        }
         String include = disk.kind().equals("bind")
                 ? "back up the data of bind mounts with another tool, or move it to a volume with backup=1"
                 : "set backup=1 on these disks, and back up the guests again";

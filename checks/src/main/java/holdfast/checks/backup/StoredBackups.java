@@ -98,7 +98,8 @@ record StoredBackups(
      *
      * @param kind {@code system} for {@code backup=0} on a VM's boot disk or on all its disks, {@code data} for
      *     {@code backup=0} on another disk, {@code default} for a container's mount point without the option,
-     *     {@code "bind"} for a writable bind or device mount point on the node's own disks
+     *     {@code "bind"} for a writable bind or device mount point on the node's own disks, {@code share} for a
+     *     raw mount or virtiofs share of them, which has no backup option
      * @param options a mount point's configuration without {@code backup}, or an empty string
      * @param isProtected whether the container's protection flag prevents changes to the mount point
      */
@@ -107,6 +108,7 @@ record StoredBackups(
             return switch (kind) {
                 case "default" -> "has no backup option, so vzdump skips it";
                 case "bind" -> "is a bind or device mount point, so vzdump skips it";
+                case "share" -> "is on the node's own disks, and vzdump skips it";
                 default -> "has backup=0";
             };
         }
@@ -131,6 +133,7 @@ record StoredBackups(
                     "backup \\S+ \\d{1,9} \\d{1,12} [01]",
                     "defect \\S+ \\d{1,9} (?:empty|type|foreign|unopened|future|corrupt)(?: \\d{1,12})?",
                     "excluded \\d{1,9} \\w+ (?:system|data|default|bind)(?: .+)?",
+                    "shared \\d{1,9} [\\w.]+ /[!-~]*",
                     "(?:silent|host|unplaced) \\S+ .*",
                     "made \\d{1,9} \\d{1,12}",
                     "(?:known|protected) \\d{1,9}")
@@ -187,6 +190,16 @@ record StoredBackups(
                 .forEach(row -> created.merge(
                         Integer.valueOf(row[1]), second(row[2]), BinaryOperator.maxBy(Comparator.naturalOrder())));
         Set<String> protectedGuests = rows.apply("protected").map(row -> row[1]).collect(Collectors.toSet());
+        Stream<ExcludedDisk> disks = rows.apply("excluded")
+                .map(row -> new ExcludedDisk(
+                        Integer.parseInt(row[1]),
+                        row[2],
+                        row[3],
+                        row.length > 4 ? row[4] : "",
+                        protectedGuests.contains(row[1])));
+        Stream<ExcludedDisk> shares = rows.apply("shared")
+                .map(row -> new ExcludedDisk(
+                        Integer.parseInt(row[1]), row[2] + "=" + row[3], "share", "", /* isProtected= */ false));
         return new StoredBackups(
                 rows.apply("storage")
                         .map(row ->
@@ -202,14 +215,7 @@ record StoredBackups(
                                 row[3],
                                 row.length > 4 ? Optional.of(second(row[4])) : Optional.empty()))
                         .toList(),
-                rows.apply("excluded")
-                        .map(row -> new ExcludedDisk(
-                                Integer.parseInt(row[1]),
-                                row[2],
-                                row[3],
-                                row.length > 4 ? row[4] : "",
-                                protectedGuests.contains(row[1])))
-                        .toList(),
+                Stream.concat(disks, shares).toList(),
                 byStorage(rows.apply("silent")),
                 byStorage(rows.apply("host")),
                 byStorage(rows.apply("unplaced")),

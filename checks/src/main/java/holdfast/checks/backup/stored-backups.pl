@@ -61,7 +61,7 @@ sub local_archives {
 # A guest's version in .vmlist changes with its configuration. For a remote storage, only this node's own tasks indicate
 # a change.
 my $last_task = (needed("/var/log/pve/tasks/index") =~ /^(UPID:\S*:(?:vzdump|imgdel|prunebackups):.*)/mg)[-1] // "";
-inputs(\join(" ", map { "$_ $type{$_} " . ($home{$_} eq $node ? $guests{$_} : $home{$_}) } @guests), \$last_task, "/etc/pve/storage.cfg",
+inputs(\join(" ", map { "$_ $type{$_} " . ($home{$_} eq $node ? $guests{$_} : $home{$_}) } @guests), \$last_task, "/etc/pve/storage.cfg", "/etc/pve/mapping/directory.cfg",
     map { ("/etc/pve/priv/storage/$_.enc", \mount_of($all{$_})->[0], local_archives($all{$_})) } @names);
 
 my $rows = "";
@@ -120,14 +120,64 @@ for my $name (@names) {
     push @queries, $in;
 }
 
+sub is_on_writable_disk {
+    my ($path) = @_;
+    my ($fs, $options) = @{ mount_at($path) };
+    return ($local_fs{$fs} || $fs eq "fuse.mergerfs") && $fs !~ /^(?:tmpfs|ramfs)$/ && $options !~ /^ro\b/;
+}
+
 # Whether a container can write to this node's disks through a bind or device mount point.
 sub is_writable_local {
     my ($value) = @_;
     my ($path) = $value =~ m{(?:^|,)(?:volume=)?(/[^,]*)};
     return 0 if $value =~ /(?:^|,)ro=(?:1|on|yes|true)(?:,|$)/i;
-    return -b $path if $path =~ m{^/dev/};
-    my ($fs, $options) = @{ mount_at($path) };
-    return ($local_fs{$fs} || $fs eq "fuse.mergerfs") && $fs !~ /^(?:tmpfs|ramfs)$/ && $options !~ /^ro\b/;
+    return $path =~ m{^/dev/} ? -b $path : is_on_writable_disk($path);
+}
+
+# Whether a guest can keep data at a path of this node. Devices, sockets, and the node's programs and drivers are none,
+# and neither is a directory with only sockets or the mount points of other machines' shares.
+sub holds_local_data {
+    my ($path) = @_;
+    return 0 if $path =~ m{^/(?:dev|proc|sys|boot|s?bin|lib(?:64)?|usr(?!/local/)|tmp/[.]X11-unix)(?:/|\z)} || !is_on_writable_disk($path);
+    return $path !~ m{^/etc/} if -f $path;
+    opendir(my $directory, $path) or return 0;
+    my $is_empty = 1;
+    while (defined(my $name = readdir $directory)) {
+        next if $name eq "." || $name eq "..";
+        return 1 if is_on_writable_disk("$path/$name") && !-S "$path/$name";
+        $is_empty = 0;
+    }
+    return $is_empty;
+}
+
+# The sources of a container's raw mounts that it can write data to. The lines have the format of fstab(5).
+sub raw_mounts {
+    my ($text) = @_;
+    my %sources;
+    for my $entry ($text =~ /^lxc[.]mount[.]entry\s*[:=][ \t]*(\/.*)/mg) {
+        my ($source, undef, undef, $options) = split " ", $entry;
+        my @options = split /,/, $options // "";
+        next if ((grep { /^r[ow]\z/ } @options)[-1] // "") eq "ro";
+        my $path = $source =~ s/\\([0-7]{3})/chr oct $1/ger;
+        my $is_bind = grep { /^r?bind\z/ } @options;
+        $sources{$path} = 1 if $is_bind ? holds_local_data($path) : $path =~ m{^/dev/} && -b $path;
+    }
+    return map { ["lxc.mount.entry", $_] } sort keys %sources;
+}
+
+# The local directories that a VM gets through virtiofs (pve-guest-common, Mapping/Dir.pm).
+sub virtiofs_shares {
+    my ($text) = @_;
+    my %devices = $text =~ /^(virtiofs\d+):\s*(\S+)/mg;
+    my @shares;
+    for my $key (sort keys %devices) {
+        my ($id) = $devices{$key} =~ /(?:^|,)(?:dirid=)?([\w-]+)(?:,|\z)/ or next;
+        my ($mapping) = (slurp("/etc/pve/mapping/directory.cfg") // "") =~ /^\Q$id\E[ \t]*\n((?:[ \t].*\n?)*)/m or next;
+        my ($here) = grep { /(?:^|,)node=\Q$node\E(?:,|\z)/ } $mapping =~ /^\s+map\s+(.*?)\s*$/mg;
+        my ($path) = ($here // "") =~ m{(?:^|,)path=(/[^,]*)} or next;
+        push @shares, [$key, $path] if holds_local_data($path);
+    }
+    return @shares;
 }
 
 # vzdump skips a bind or device mount point even with backup=1, and a volume by default (pve-container,
@@ -173,7 +223,10 @@ for my $guest (@guests) {
     my ($text, @sections) = (split(/^(?=\[)/m, needed($file)), "");
     my ($pending) = grep { /^\[pve:pending\]/i } @sections;
     $rows .= join "", excluded_disks($guest, $text), excluded_mount_points($guest, $text, $pending // "");
-    $identity{$guest} = identity($text) if $home{$guest} eq $node;
+    if ($home{$guest} eq $node) {
+        $identity{$guest} = identity($text);
+        $rows .= row("shared", $guest, $_->[0], $_->[1] =~ s/([^!-~])/sprintf "\\%03o", ord $1/ger) for raw_mounts($text), virtiofs_shares($text);
+    }
     $rows .= row("made", $guest, $1) if $text =~ /^meta:.*\bctime=(\d+)/m;
     $host{ lc $_ } = $home{$guest} for map { (/\b((?:[0-9a-f]{2}:){5}[0-9a-f]{2})\b/i, m{\bip6?=([0-9a-f.:]+)/}gi) } $text =~ /^(?:net|ipconfig)\d+:(.*)/mg;
 }

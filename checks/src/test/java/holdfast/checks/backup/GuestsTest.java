@@ -177,4 +177,12 @@ final class GuestsTest {
                 .fails("disks are excluded from the backups of ct:101")
                 .advising("pct set 101 --mp0 '/tank/a b,mp=/data,backup=0'");
     }
+
+    @Test
+    void rawMountFailsWithTheWaiverForItsSubject() {
+        on(pbs(2).backup("pbs", 100, 1).backup("pbs", 101, 1).row("shared", "101", "lxc.mount.entry", "/tank/a"))
+                .fails("disks are excluded from the backups of ct:101")
+                .advising("waive backup.guests --subject 'ct:101 lxc.mount.entry=/tank/a' --until")
+                .withSubjects("excluded-disk ct:101 lxc.mount.entry=/tank/a share");
+    }
 }

@@ -10,10 +10,14 @@ import holdfast.remote.probe.Output;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ServerSocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
@@ -419,5 +423,43 @@ final class StoredBackupsTest {
         write("etc/pve/nodes/pve1/qemu-server/100.conf", "mp0: " + mount.replace('~', '\n') + "\n");
         assertThat(read().excluded().stream().map(disk -> (disk.kind() + " " + disk.options()).strip()))
                 .containsExactlyElementsOf(expected.lines().toList());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            lxc.mount.entry: @/data data none bind,create=dir 0 0          | lxc.mount.entry=@/data
+            lxc.mount.entry = @/a\\040b data none rbind,ro,rw              | lxc.mount.entry=@/a\\040b
+            lxc.mount.entry: @/data data none bind,ro 0 0                  | ''
+            lxc.mount.entry: @/missing data none bind,optional 0 0         | ''
+            lxc.mount.entry: @/mnt/nas data none bind 0 0                  | ''
+            lxc.mount.entry: @/mnt data none rbind 0 0                     | ''
+            lxc.mount.entry: @/sockets run/app none bind 0 0               | ''
+            lxc.mount.entry: @/sockets/s run/s none bind,create=file       | ''
+            lxc.mount.entry: /dev/dri dev/dri none bind,optional           | ''
+            lxc.mount.entry: /dev/net/tun dev/net/tun none bind            | ''
+            lxc.mount.entry: /usr/lib usr/lib/host none bind               | ''
+            lxc.mount.entry: tmpfs tmp tmpfs defaults                      | ''
+            cores: 1~[old]~lxc.mount.entry: @/data data none bind          | ''
+            virtiofs0: data,cache=always                                   | virtiofs0=@/data
+            virtiofs1: cache=always,dirid=data                             | virtiofs1=@/data
+            virtiofs0: nas                                                 | ''
+            """)
+    void rawMountOrVirtiofsShareOfLocalDataIsExcluded(String line, String expected) throws Exception {
+        write("proc/mounts", "/dev/sda1 / ext4 rw 0 0\nnas:/x %s/mnt/nas nfs4 rw 0 0\n".formatted(root));
+        for (String directory : List.of("data", "a b", "mnt/nas")) {
+            write(directory + "/file", "");
+        }
+        try (ServerSocketChannel socket = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+            socket.bind(UnixDomainSocketAddress.of(
+                    Files.createDirectory(root.resolve("sockets")).resolve("s")));
+        }
+        write(
+                "etc/pve/mapping/directory.cfg",
+                "nas\n\tmap node=pve1,path=%1$s/mnt/nas\n\ndata\n\tmap node=pve2,path=/x\n\tmap node=pve1,path=%1$s/data\n"
+                        .formatted(root));
+        write("etc/pve/nodes/pve1/qemu-server/100.conf", line.replace('~', '\n').replace("@", root.toString()) + "\n");
+        assertThat(read().excluded().stream().map(StoredBackups.ExcludedDisk::disk))
+                .containsExactlyElementsOf(
+                        expected.replace("@", root.toString()).lines().toList());
     }
 }
