@@ -67,7 +67,8 @@ public final class DestructiveReach implements AccessCheck {
 
     private static Verdict evaluate(Access access, Policy policy, List<Guest> guests) {
         Reading<Optional<AccessList>> list = access.list(policy);
-        List<ExcessReach> found = ExcessReach.find(access, policy, guests, list);
+        List<ExcessReach> all = ExcessReach.ofAll(access, policy, guests, list);
+        List<ExcessReach> found = all.stream().filter(ExcessReach::exists).toList();
         if (!found.isEmpty()) {
             return new ReachFix(access, policy, guests)
                     .plan(list, found)
@@ -81,19 +82,44 @@ public final class DestructiveReach implements AccessCheck {
         return list instanceof Reading.Unknown<Optional<AccessList>>(var why)
                 ? unknown("the scope of the tokens could not be determined: %s", why)
                 : pass(
-                        "only approved administrators can delete or stop all guests, or prune backups: %s",
+                        "only approved administrators can delete or stop all guests, or prune backups: %s%s",
                         names(Stream.concat(
                                         Stream.of(UserConfig.ROOT),
                                         policy.get(PolicyKeys.ACCESS_ADMINISTRATORS).stream())
                                 .distinct()
-                                .toList()));
+                                .toList()),
+                        backupAccounts(all));
+    }
+
+    /** Proxmox VE requires the same privileges for creating a backup as for deleting it, so these accounts do not fail. */
+    private static String backupAccounts(List<ExcessReach> all) {
+        List<String> accounts = all.stream()
+                .filter(one -> one.reach().deletesAllBackups())
+                .flatMap(one -> one.subjects().stream())
+                .map(Principal::toString)
+                .toList();
+        return accounts.isEmpty() ? "" : "; backup accounts, which can also delete all backups: " + names(accounts);
+    }
+
+    /** A token never has more privileges than its user. */
+    private static String affectedTokens(Access access, Principal subject) {
+        if (subject.kind() == Principal.Kind.TOKEN) {
+            return "";
+        }
+        List<String> tokens = new ArrayList<>();
+        for (String user : access.permissions().usersOf(subject)) {
+            access.config().tokensOf(user).stream()
+                    .filter(token -> !token.isExpired(access.now()))
+                    .forEach(token -> tokens.add(token.id()));
+        }
+        return tokens.isEmpty() ? "" : " (these tokens lose the privileges too: %s)".formatted(names(tokens));
     }
 
     private static Violation violationOf(Access access, ExcessReach excess) {
         List<CharSequence> advice = new ArrayList<>();
         for (Grant grant : excess.entries()) {
-            String instruction = "limit %s to a pool that contains only the guests and storages it manages"
-                    .formatted(grant.subject());
+            String instruction = "limit %s to a pool that contains only the guests and storages it manages%s"
+                    .formatted(grant.subject(), affectedTokens(access, grant.subject()));
             Advice narrowing = PveumAdvice.narrow(instruction, grant);
             Advice pool = PveumAdvice.replace(instruction, grant);
             advice.add(narrowing);
@@ -149,6 +175,10 @@ public final class DestructiveReach implements AccessCheck {
         if (!excess.pruned().isEmpty()) {
             parts.add("%s on %s through %s"
                     .formatted(GuestReach.PRUNE, names(excess.pruned()), roles(excess.pruningRoles())));
+        }
+        if (!excess.disks().isEmpty()) {
+            parts.add("%s on %s through %s"
+                    .formatted(GuestReach.PRUNE, names(excess.disks()), roles(excess.diskRoles())));
         }
         if (excess.intended() instanceof IntendedReach.Declared
                 && !excess.deleted().isEmpty()) {

@@ -38,6 +38,7 @@ import java.util.stream.Stream;
  * @param stopped the guests beyond it that they can stop
  * @param includesBackups whether they can also delete the backups of such a guest
  * @param pruned the storages beyond it on which they can prune backups
+ * @param disks the storages beyond it on which they can delete the disks of other guests
  */
 record ExcessReach(
         List<Principal> subjects,
@@ -46,22 +47,32 @@ record ExcessReach(
         Set<Integer> deleted,
         Set<Integer> stopped,
         boolean includesBackups,
-        List<String> pruned) {
+        List<String> pruned,
+        List<String> disks) {
     /** Accounts with the same identities, whose entries apply to them, need to be evaluated only once. */
     private record Profile(List<Principal> identities, IntendedReach intended) {}
 
     static List<ExcessReach> find(
             Access access, Policy policy, List<Guest> guests, Reading<Optional<AccessList>> list) {
+        return ofAll(access, policy, guests, list).stream()
+                .filter(ExcessReach::exists)
+                .toList();
+    }
+
+    /** Also returns the accounts that stay within their reach. */
+    static List<ExcessReach> ofAll(
+            Access access, Policy policy, List<Guest> guests, Reading<Optional<AccessList>> list) {
         SortedMap<String, String> storages = access.files().backupStorages().orElse(new TreeMap<>());
-        List<ExcessReach> found = new ArrayList<>();
+        List<ExcessReach> all = new ArrayList<>();
         profiles(access, policy, list).forEach((profile, subjects) -> {
             GuestReach reach = GuestReach.of(access, subjects.getFirst(), guests, storages);
-            ExcessReach excess = of(subjects, profile.intended(), reach, access.config());
-            if (excess.reachesGuests() || !excess.pruned().isEmpty()) {
-                found.add(excess);
-            }
+            all.add(of(subjects, profile.intended(), reach, access.config()));
         });
-        return found;
+        return all;
+    }
+
+    boolean exists() {
+        return reachesGuests() || !pruned.isEmpty() || !disks.isEmpty();
     }
 
     private static ExcessReach of(
@@ -75,7 +86,10 @@ record ExcessReach(
         List<String> pruned = reach.pruned().keySet().stream()
                 .filter(storage -> !intended.includesStorage(storage))
                 .toList();
-        return new ExcessReach(subjects, intended, reach, deleted, stopped, includesBackups, pruned);
+        List<String> disks = reach.disks().keySet().stream()
+                .filter(storage -> !intended.includesStorage(storage))
+                .toList();
+        return new ExcessReach(subjects, intended, reach, deleted, stopped, includesBackups, pruned, disks);
     }
 
     /** Groups the active users and tokens that have permissions, and are not approved administrators. */
@@ -134,12 +148,16 @@ record ExcessReach(
         return pruned.stream().flatMap(storage -> reach.pruned().getOrDefault(storage, Set.of()).stream());
     }
 
+    Stream<HeldRole> diskRoles() {
+        return disks.stream().flatMap(storage -> reach.disks().getOrDefault(storage, Set.of()).stream());
+    }
+
     Severity severity() {
         if (includesBackups) {
             return Severity.CRITICAL;
         }
         // A stopped guest can be started again, but a token that leaves its declared scope violates the policy.
-        boolean onlyStops = deleted.isEmpty() && pruned.isEmpty();
+        boolean onlyStops = deleted.isEmpty() && pruned.isEmpty() && disks.isEmpty();
         return onlyStops && intended instanceof IntendedReach.Undeclared ? Severity.MEDIUM : Severity.HIGH;
     }
 
@@ -151,7 +169,7 @@ record ExcessReach(
     /** The entries that are too broad. */
     List<Grant> entries() {
         Set<Grant> entries = new LinkedHashSet<>(reachesGuests() ? guestEntries() : List.of());
-        pruningRoles().forEach(held -> entries.addAll(held.grants()));
+        Stream.concat(pruningRoles(), diskRoles()).forEach(held -> entries.addAll(held.grants()));
         return List.copyOf(entries);
     }
 
@@ -176,6 +194,15 @@ record ExcessReach(
                 .with("prune-acl", pruningRoles().toList())
                 .with("backups", includesBackups ? reach.storages() : List.of())
                 .with("pbs", reach.servers());
+        // An entry that is already part of the fault does not change it, so that its waiver stays valid.
+        List<HeldRole> further = diskRoles()
+                .filter(held -> pruningRoles().noneMatch(held::equals))
+                .filter(held -> !reachesGuests() || !worstPrivilege().by().contains(held))
+                .distinct()
+                .toList();
+        if (!further.isEmpty()) {
+            fault = fault.with("disk-acl", further);
+        }
         if (!reachesGuests()) {
             return fault;
         }
@@ -193,9 +220,19 @@ record ExcessReach(
 
     /** Says what the subjects can do. */
     String capability() {
-        if (!reachesGuests()) {
-            return "can prune the backups on " + names(pruned);
+        List<String> parts = new ArrayList<>();
+        if (reachesGuests()) {
+            parts.add(guestCapability());
+        } else if (!pruned.isEmpty()) {
+            parts.add("can prune the backups on " + names(pruned));
         }
+        if (!disks.isEmpty()) {
+            parts.add("can delete the disks of other guests on " + names(disks));
+        }
+        return String.join(", and ", parts);
+    }
+
+    private String guestCapability() {
         String guests = reachesAllGuests() ? "all guests" : "guests across the cluster";
         // A scope can include all guests, and leave out only their backups.
         boolean onlyBackupsExceed = includesBackups && deleted.isEmpty();

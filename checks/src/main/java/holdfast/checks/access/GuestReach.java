@@ -33,6 +33,7 @@ import java.util.function.Function;
  *   <li>Deleting a guest's backup requires {@code VM.Backup} on {@code /vms/ID} and {@code Datastore.AllocateSpace} on
  *   {@code /storage/STORAGE} (API2/Storage/Content.pm, {@code delete}). {@code Datastore.Allocate} alone allows
  *   pruning, which always keeps the newest backup (Storage.pm, {@code prune_mark_backup_group}).
+ *   <li>Deleting any other volume, such as a guest's disk, requires only {@code Datastore.Allocate} on its storage.
  *   <li>Proxmox Backup Server applies its own permissions to the storage's user.
  * </ul>
  *
@@ -43,6 +44,8 @@ import java.util.function.Function;
  * @param storages the storages that hold those backups
  * @param servers the Proxmox Backup Server storages on which the subject has the same privileges
  * @param pruned the storages on which the backups of all guests can be pruned, with the roles that allow it
+ * @param disks the storages on which it can delete the disks of guests that it does not manage, with those roles
+ * @param deletesAllBackups whether it can delete the backups of every guest on a storage, as any backup account can
  */
 record GuestReach(
         GuestPrivilege delete,
@@ -51,7 +54,9 @@ record GuestReach(
         SortedSet<Integer> withoutBackups,
         List<String> storages,
         List<String> servers,
-        SortedMap<String, Set<HeldRole>> pruned) {
+        SortedMap<String, Set<HeldRole>> pruned,
+        SortedMap<String, Set<HeldRole>> disks,
+        boolean deletesAllBackups) {
 
     /** The paths on which an entry covers all current and future guests. */
     static final Set<String> EVERYWHERE = Set.of("/", "/pool", "/vms");
@@ -144,7 +149,37 @@ record GuestReach(
                 storages.isEmpty() ? new TreeSet<>() : backups,
                 storages,
                 servers,
-                pruned(access, subject, guests, backupStorages.keySet()));
+                pruned(access, subject, guests, backupStorages.keySet()),
+                disks(access, subject),
+                deletesAllBackups(access, subject, guests, backupStorages.keySet()));
+    }
+
+    private static boolean deletesAllBackups(
+            Access access, Principal subject, List<Guest> guests, Set<String> storages) {
+        return guests.stream()
+                        .allMatch(guest -> access.permissions()
+                                .at(subject, "/vms/" + guest.id())
+                                .has("VM.Backup"))
+                && storages.stream()
+                        .anyMatch(storage -> access.permissions()
+                                .at(subject, "/storage/" + storage)
+                                .has("Datastore.AllocateSpace"));
+    }
+
+    private static SortedMap<String, Set<HeldRole>> disks(Access access, Principal subject) {
+        SortedMap<String, Set<HeldRole>> found = new TreeMap<>();
+        access.files().disks().forEach((storage, owners) -> {
+            EffectivePermissions effective = access.permissions().at(subject, "/storage/" + storage);
+            if (effective.has(PRUNE) && !owners.stream().allMatch(guest -> managesDisks(access, subject, guest))) {
+                collectRoles(access, PRUNE, effective, found.computeIfAbsent(storage, key -> new LinkedHashSet<>()));
+            }
+        });
+        return found;
+    }
+
+    private static boolean managesDisks(Access access, Principal subject, int guest) {
+        EffectivePermissions effective = access.permissions().at(subject, "/vms/" + guest);
+        return effective.has(DELETE) || effective.has("VM.Config.Disk");
     }
 
     /** Returns the first privilege with which a subject stops all guests at once, or else the one on single guests. */

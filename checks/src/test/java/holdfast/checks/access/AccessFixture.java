@@ -225,6 +225,12 @@ public final class AccessFixture {
         return this;
     }
 
+    /** Sets the storages of the guests' disks, such as {@code local-zfs 100}. */
+    AccessFixture disks(String lines) {
+        sections.put("disks", section("disks", lines.replace(' ', '\t')));
+        return this;
+    }
+
     /** The {@code webauthn} line of datacenter.cfg. */
     AccessFixture webauthn(String line) {
         datacenter = line;

@@ -270,4 +270,40 @@ final class DestructiveReachTest {
                 .failsAs(Severity.MEDIUM, "alice@pve can stop all guests")
                 .showing("Sys.Console on 3 of 3 guests");
     }
+
+    private static CheckBench withDisks(String lines) {
+        return bench(
+                new DestructiveReach(),
+                with(AccessFixture.USERS + lines)
+                        .disks("fast 100\nfast 101\nown 100\n")
+                        .source());
+    }
+
+    @Test
+    void deletingTheDisksOfOtherGuestsFails() {
+        withDisks("acl:1:/storage/fast:alice@pve:PVEDatastoreAdmin:\n")
+                .failsAs(Severity.HIGH, "alice@pve can delete the disks of other guests on fast")
+                .advising("pveum acl delete '/storage/fast' --users 'alice@pve'");
+        withDisks("pool:t1::100:fast:\nacl:1:/pool/t1:alice@pve:PVEAdmin:\n").fails("other guests on fast");
+        withDisks("acl:1:/storage/iso:alice@pve:PVEDatastoreAdmin:\n").passes();
+        withDisks("acl:1:/storage/fast:alice@pve:PVEDatastoreUser:\n").passes();
+        withDisks("acl:1:/storage/own,/vms/100:alice@pve:PVEAdmin:\n").passes();
+    }
+
+    @Test
+    void disksDoNotChangeTheFaultOfAnEntryThatAlreadyFails() {
+        String entry = "acl:1:/storage:alice@pve:PVEDatastoreAdmin:\n";
+        withDisks(entry).isTheSameAfter(with(AccessFixture.USERS + entry).source());
+    }
+
+    @Test
+    void passNamesAccountsThatCanDeleteAllBackups() {
+        among("role:Backup:VM.Backup,Datastore.AllocateSpace:\nacl:1:/:bob@pve,bob@pve!ci:Backup:\n")
+                .passes("which can also delete all backups: bob@pve, bob@pve!ci");
+    }
+
+    @Test
+    void adviceForAUserNamesItsTokens() {
+        among("acl:1:/vms:bob@pve:PVEVMAdmin:\n").advising("these tokens lose the privileges too: bob@pve!ci");
+    }
 }

@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -35,6 +36,7 @@ import java.util.regex.Pattern;
  * @param guests all guests of the cluster
  * @param storages the names in {@code storage.cfg}
  * @param backupStorages the backup storages and their types
+ * @param disks by storage, the guests that have a disk on it; read only if an account may have {@code Datastore.Allocate}
  * @param resources the ACL paths of existing mapped devices and SDN zones
  * @param webauthn the {@code webauthn} property of {@code datacenter.cfg}, by key; empty if it is not set
  * @param tokenPolicy the {@code token-policy} property of {@code datacenter.cfg}
@@ -51,6 +53,7 @@ public record AccessFiles(
         Reading<List<Guest>> guests,
         Reading<SortedSet<String>> storages,
         Reading<SortedMap<String, String>> backupStorages,
+        Map<String, Set<Integer>> disks,
         Reading<SortedSet<String>> resources,
         Reading<Map<String, String>> webauthn,
         Reading<TokenPolicy> tokenPolicy,
@@ -69,6 +72,7 @@ public record AccessFiles(
                 guests,
                 storages,
                 backupStorages,
+                disks,
                 resources,
                 webauthn,
                 tokenPolicy,
@@ -137,10 +141,21 @@ public record AccessFiles(
                 sections.text("guests").then(text -> tryParse(() -> Guest.list(text))),
                 names(sections, "storages", name -> name).then(AccessFiles::withLocal),
                 sections.file("backups").map(text -> types(text.orElse("local\tdir\n"))),
+                disks(sections),
                 names(sections, "resources", path -> path),
                 sections.file("webauthn").map(text -> properties(text.orElse(""))),
                 sections.file("token-policy").then(text -> TokenPolicy.of(properties(text.orElse("")))),
                 digests);
+    }
+
+    private static Map<String, Set<Integer>> disks(Sections sections) {
+        Map<String, Set<Integer>> disks = new TreeMap<>();
+        if (sections.section("disks").isPresent()) {
+            sections.rows("disks", "\\S+\t\\d{1,9}")
+                    .forEach(row -> disks.computeIfAbsent(row[0], storage -> new TreeSet<>())
+                            .add(Integer.valueOf(row[1])));
+        }
+        return disks;
     }
 
     private static Privileges release(String packages) {

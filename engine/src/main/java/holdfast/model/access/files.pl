@@ -148,6 +148,27 @@ sub backups {
     return join "", map { "$_\t$all{$_}{type}\n" } sort keys %all;
 }
 
+# Each storage and a guest that has a disk on it. A guest that is deleted or migrated meanwhile is left out.
+sub disks {
+    my %guests = (slurp("/etc/pve/.vmlist") // "") =~ /"(\d+)"\s*:\s*\{([^}]*)\}/g;
+    my %rows;
+    for my $guest (keys %guests) {
+        my ($node) = $guests{$guest} =~ /"node":\s*"([^"]+)"/ or next;
+        my $directory = $guests{$guest} =~ /"qemu"/ ? "qemu-server" : "lxc";
+        my $text = slurp("/etc/pve/nodes/$node/$directory/$guest.conf") // next;
+        for my $drive ($text =~ /^(?:rootfs|(?:mp|ide|sata|scsi|virtio|efidisk|tpmstate|unused)\d+):\s*(.*)/mg) {
+            my ($storage) = $drive =~ /(?:^|,)(?:file=|volume=)?([A-Za-z][\w.-]*):/a or next;
+            $rows{"$storage\t$guest\n"} = 1 if $drive !~ /\bmedia=cdrom\b/;
+        }
+    }
+    return join "", sort keys %rows;
+}
+
+# Whether a role with Datastore.Allocate may be in use, other than Administrator on /.
+sub delegates_storage {
+    return (slurp("/etc/pve/user.cfg") // "") =~ m{\b(?:Datastore[.]Allocate|PVE(?:Datastore)?Admin)\b|^acl:\d:/[^:]+:.*\bAdministrator\b}m;
+}
+
 sub resources {
     my $printed = "";
     for my $kind (qw(mapping/dir mapping/pci mapping/usb sdn/controllers sdn/dns sdn/ipams sdn/zones)) {
@@ -178,6 +199,7 @@ contents("passwordless", "/etc/pve/user.cfg", \&passwordless_users);
 contents("guests", "/etc/pve/.vmlist");
 contents("storages", "/etc/pve/storage.cfg", sub { join "", map { /^[a-z0-9][a-z0-9_-]*:\s*([A-Za-z][A-Za-z0-9._-]*)\s*$/a ? "$1\n" : () } split /\n/, $_[0] });
 contents("backups", "/etc/pve/storage.cfg", \&backups);
+section("disks", disks()) if delegates_storage();
 contents("webauthn", "/etc/pve/datacenter.cfg", sub { datacenter_value($_[0], "webauthn") });
 contents("token-policy", "/etc/pve/datacenter.cfg", sub { datacenter_value($_[0], "token-policy") });
 section("resources", resources());

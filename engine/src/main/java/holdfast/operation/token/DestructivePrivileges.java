@@ -23,7 +23,10 @@ public final class DestructivePrivileges {
     private static final String NODES = "/|/nodes(/.*)?";
 
     private static final Map<String, Effect> EFFECTS = new TreeMap<>(Map.of(
-            "Datastore.Allocate", new Effect("/|/(storage|pool)(/.*)?", "deleting disks and pruning backups"),
+            "Datastore.Allocate",
+                    new Effect(
+                            "/|/(storage|pool)(/.*)?",
+                            "deleting disks and pruning backups, and on /storage itself removing storages"),
             "VM.Allocate", new Effect(GUESTS, "deleting guests"),
             "VM.Backup", new Effect(GUESTS, "deleting and restoring backups, on storages with Datastore.AllocateSpace"),
             "VM.Config.Disk", new Effect(GUESTS, "detaching and deleting disks"),
