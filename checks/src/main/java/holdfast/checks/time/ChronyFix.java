@@ -139,6 +139,12 @@ public final class ChronyFix {
             return TimeObstacles.OFFLINE;
         }
         ChronyFix fix = new ChronyFix(facts, policy.get(PolicyKeys.TIME_SERVERS));
+        boolean hasNoSource = !fix.isSynchronized()
+                && facts.state().chrony().polled().stream().noneMatch(TimeState.PolledSource::responds);
+        Optional<Remedy> futile = TimeObstacles.ofTrial(trial(facts), fix.servers);
+        if (hasNoSource && !trial(facts).gotResponse() && futile.isPresent()) {
+            return futile.get();
+        }
         if (!fix.servers.isEmpty() || fix.isSynchronized()) {
             return fix.remedy();
         }
@@ -146,6 +152,10 @@ public final class ChronyFix {
                 ? TimeObstacles.cutOff(facts.state())
                 : keepingServers(facts);
         return TimeObstacles.namingUnreadServers(remedy, facts.state().unreadServers());
+    }
+
+    private static TimeSources.Trial trial(Synchronized.Facts facts) {
+        return facts.sources().map(TimeSources::trial).orElse(TimeSources.Trial.NONE);
     }
 
     /** Adds the policy's servers to a synchronized daemon. Only chrony loads them without a restart. */
@@ -158,7 +168,8 @@ public final class ChronyFix {
         if (!daemon.equals("chrony")) {
             return TimeObstacles.workingDaemon(daemon, servers);
         }
-        Optional<Remedy> unusable = TimeObstacles.ofConfiguration(facts.state().chrony());
+        Optional<Remedy> unusable = TimeObstacles.ofConfiguration(facts.state().chrony())
+                .or(() -> TimeObstacles.ofTrial(trial(facts), servers));
         if (unusable.isPresent()) {
             return unusable.get();
         }

@@ -79,7 +79,9 @@ public final class Synchronized implements Check.WithFiles<Synchronized.Facts> {
             return Optional.of(new Verdict.Unknown(why));
         }
         TimeSources found = facts.sources().orThrow();
-        if (found.includeAny(servers)) {
+        // A server that responds now is used at the daemon's next poll.
+        boolean hasRecovered = found.trial().gotResponse() && servers.stream().allMatch(found::include);
+        if (hasRecovered || servers.stream().anyMatch(found::includeWorking)) {
             return Optional.empty();
         }
         if (found.timedOut().isPresent()) {
@@ -88,6 +90,20 @@ public final class Synchronized implements Check.WithFiles<Synchronized.Facts> {
                     found.timedOut().get()));
         }
         String daemon = facts.state().active().getFirst();
+        List<String> loaded = servers.stream().filter(found::include).toList();
+        if (!loaded.isEmpty()) {
+            return Optional.of(fail(
+                            "%s has never received the time from the policy's time servers: %s",
+                            daemon, Plural.list(loaded, 5))
+                    .comparedOn("silent-servers", loaded)
+                    .expected("a response from one of " + Plural.list(servers, 5))
+                    .actual("none since %s started".formatted(daemon))
+                    .remedy(
+                            loaded.size() == servers.size()
+                                    ? TimeObstacles.ofTrial(found.trial(), servers)
+                                            .orElse(TimeObstacles.silent(servers))
+                                    : ChronyFix.adding(daemon, facts, policy)));
+        }
         return Optional.of(
                 fail("%s has none of the policy's time servers among its sources: %s", daemon, Plural.list(servers, 5))
                         .comparedOn("other-servers", servers)

@@ -33,6 +33,13 @@ record TimeObstacles(Remedy.Steps fix, boolean isRunning, boolean ignoresServers
 
     static final Advice LIST_SERVERS = SERVER.step("list NTP servers in the policy");
 
+    private static final Advice ALLOW_NTP =
+            SERVER.step("allow UDP port 123 from the node to a working server, and list that in the policy");
+    private static final Advice RESOLVE =
+            ADDRESS.step("correct the names or the node's DNS servers, or list IP addresses in the policy");
+    private static final String CORRECT_SERVERS =
+            "find out which servers are wrong, and list only correct ones in time.servers";
+
     static final String WITHOUT_STEP = " && chronyc makestep 1 0";
 
     /** After a failed lookup or key exchange, chrony waits ever longer, and "chronyc refresh" does not end that. */
@@ -80,12 +87,8 @@ record TimeObstacles(Remedy.Steps fix, boolean isRunning, boolean ignoresServers
     private List<CharSequence> repair(String obstacle) {
         return switch (obstacle) {
             case "unconfigured" -> List.of(LIST_SERVERS);
-            case "no-response" ->
-                List.of(SERVER.step(
-                        "allow UDP port 123 from the node to a working server, and list that in the policy"));
-            case "unresolved" ->
-                List.of(ADDRESS.step(
-                        "correct the names or the node's DNS servers, or list IP addresses in the policy"));
+            case "no-response" -> List.of(ALLOW_NTP);
+            case "unresolved" -> List.of(RESOLVE);
             case "authenticated" -> afterEdit("repair that source, or remove it from its file in /etc/chrony");
             case "condition" ->
                 afterEdit("provide the sources that this setting needs, or remove it from its file in /etc/chrony");
@@ -93,8 +96,7 @@ record TimeObstacles(Remedy.Steps fix, boolean isRunning, boolean ignoresServers
                 List.of(
                         "use only servers that agree on the time, with a root distance below chrony's maxdistance (3 s by default)",
                         Advice.or(ACCEPT_DISTANCE));
-            case "disagreement" ->
-                List.of("find out which servers are wrong, and list only correct ones in time.servers");
+            case "disagreement" -> List.of(CORRECT_SERVERS);
             case "offset" -> slewManually;
             default -> List.of();
         };
@@ -118,6 +120,26 @@ record TimeObstacles(Remedy.Steps fix, boolean isRunning, boolean ignoresServers
                         .formatted(TimeState.SOURCES),
                 INCLUDE_SOURCES,
                 RESTART));
+    }
+
+    /** Refuses the policy's servers if the scan has found that the plan would. */
+    static Optional<Remedy> ofTrial(TimeSources.Trial trial, List<String> servers) {
+        String names = Plural.list(servers, 5);
+        return switch (trial) {
+            case NONE, AGREEMENT -> Optional.empty();
+            case NO_RESPONSE -> Optional.of(silent(servers));
+            case UNRESOLVED -> Optional.of(Remedy.refused("these time sources do not resolve: " + names, RESOLVE));
+            case DISAGREEMENT ->
+                Optional.of(Remedy.refused(
+                        "the new time servers differ from the present ones by more than 0.5 s, so they would move the clock",
+                        CORRECT_SERVERS));
+        };
+    }
+
+    static Remedy silent(List<String> servers) {
+        return Remedy.refused(
+                "these time sources do not respond, or are not synchronized themselves: " + Plural.list(servers, 5),
+                ALLOW_NTP);
     }
 
     /** For a synchronized daemon other than chrony, which lacks the policy's servers. */

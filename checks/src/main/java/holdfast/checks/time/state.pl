@@ -52,13 +52,13 @@ if ($runs{ntpsec} || $runs{ntp}) {
 }
 command_section("openntpd", "ntpctl", "-s", "status") if $runs{openntpd};
 
-# Daemons in containers are also visible, with a second PID in their own namespace. With -x, a daemon does not adjust
-# the clock.
+# Daemons in containers are also visible, with a second PID in their own namespace. With -x or -Q, a daemon does not
+# adjust the clock. sources.pl runs "chronyd -Q" at the same time as this script.
 my $strays = "";
 for my $pid (processes("chronyd|ntpd|systemd-timesyn")) {
     next unless (slurp("/proc/$pid/status") // "") =~ /^NSpid:\s+\d+$/m;
     next if (slurp("/proc/$pid/cgroup") // "") =~ m{/(?:chrony|systemd-timesyncd|ntpsec|ntp|openntpd)\.service};
-    next if (slurp("/proc/$pid/cmdline") // "") =~ /\0-[a-zA-Z]*x/;
+    next if (slurp("/proc/$pid/cmdline") // "") =~ /\0-[a-zA-Z]*[xQ]/;
     my $name = slurp("/proc/$pid/comm") // next;
     chomp $name;
     $strays .= "$name (process $pid)\n";

@@ -844,7 +844,15 @@ final class SynchronizedTest {
             node(Set.of("ntpsec"), section("ntp-rv", NTP_VARIABLES), section("ntp-peers", NTP_PEERS));
 
     private static CheckBench withSources(String state, String daemon, ScriptNode node) {
-        node.program("systemctl", "printf 'Id=%s.service\\nActiveState=active\\n'".formatted(daemon));
+        return withSources(state, daemon, node, 0);
+    }
+
+    /** The daemon started this many microseconds after the boot. */
+    private static CheckBench withSources(String state, String daemon, ScriptNode node, long started) {
+        node.program(
+                "systemctl",
+                "printf 'Id=%s.service\\nActiveState=active\\nActiveEnterTimestampMonotonic=%d\\n'"
+                        .formatted(daemon, started));
         FakeSource source = node.read(TimeSources.probe(List.of("ntp1.example.org", "192.0.2.7")));
         return bench(new Synchronized(), source.outputs("time.state", state)).under(TWO_SERVERS);
     }
@@ -855,6 +863,7 @@ final class SynchronizedTest {
                 "chrony",
                 new ScriptNode(root)
                         .program("getent", lookup)
+                        .program("chronyd", "echo 'System clock wrong by 0.1 seconds'")
                         .program(
                                 "chronyc",
                                 "case $2 in -N) echo '^,*,%s,2' ;; *) echo '^,*,%s,2' ;; esac"
@@ -913,5 +922,105 @@ final class SynchronizedTest {
         on(section("unread-servers", "ntp.lan") + unsynchronized.replace(" 377 ", "   0 "))
                 .refusesToFix("no time source of ntpsec responds")
                 .advising("time.servers ntp.lan");
+    }
+
+    private static final String NEVER = "0,6,0,4294967295";
+    private static final long AN_HOUR_AGO = -3_600_000_000L;
+
+    /** A chrony with a working source and another one. {@code trial} is the output of "chronyd -Q". */
+    private static ScriptNode chronyPolling(Path root, String source, String trial) {
+        return new ScriptNode(root)
+                .program("getent", "[ $3 = 192.0.2.7 ] && echo 192.0.2.7 DGRAM")
+                .program("chronyd", "echo '%s'".formatted(trial))
+                .program("chronyc", "echo '^,*,192.0.2.1,2,6,377,9'; printf '^,?,%s\\n' " + source);
+    }
+
+    @Test
+    void serverThatNeverRespondedFailsButAnOutageDoesNot(@TempDir Path root) {
+        String state = chrony(TRACKING, SOURCES);
+        String both = "192.0.2.7,%1$s ntp1.example.org,%1$s".formatted(NEVER);
+        withSources(state, "chrony", chronyPolling(root, both, "Timeout reached"), AN_HOUR_AGO)
+                .fails("chrony has never received the time from the policy's time servers")
+                .refusesToFix("do not respond");
+        withSources(state, "chrony", chronyPolling(root, both, "Timeout reached"), Long.MAX_VALUE)
+                .passes();
+        withSources(state, "chrony", chronyPolling(root, both, "clock wrong by 0.1"), AN_HOUR_AGO)
+                .passes();
+        withSources(state, "chrony", chronyPolling(root, "192.0.2.7,2,10,0,9000", "Timeout reached"), AN_HOUR_AGO)
+                .passes();
+        withSources(state, "chrony", chronyPolling(root, "192.0.2.7," + NEVER, "clock wrong by 0.1"), AN_HOUR_AGO)
+                .fixedBy(steps -> assertThat(steps.changes()).containsAll(WRITTEN));
+        ScriptNode node = new ScriptNode(root).program("ntpq", "echo ' 192.0.2.7 .INIT. 16 u - 64 0'");
+        withSources(NTPSEC, "ntpsec", node, AN_HOUR_AGO).fails("ntpsec has never received");
+        withSources(NTPSEC, "ntpsec", node.program("ntpq", "echo ' 192.0.2.7 .GPS. 1 u 900 64 0'"), AN_HOUR_AGO)
+                .passes();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Timeout reached, do not respond", "clock wrong by -0.6 seconds, would move the clock"})
+    void scanRefusesServersThatThePlanWouldRefuse(String trial, String reason, @TempDir Path root) {
+        withSources(chrony(TRACKING, SOURCES), "chrony", chronyPolling(root, "other.test," + NEVER, trial))
+                .fails("none of the policy's time servers")
+                .refusesToFix(reason);
+    }
+
+    @Test
+    void unsynchronizedChronyIsNotFixableWithSilentServers(@TempDir Path root) {
+        withSources(
+                        chrony(TRACKING, "^,?,192.0.2.1,0,6,0,4294967295,0.0,0.0,0.0"),
+                        "chrony",
+                        chronyPolling(root, "other.test," + NEVER, "Timeout reached"))
+                .fails("the clock is not synchronized")
+                .refusesToFix("do not respond");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "SystemNTPServers=a.test ntp1.example.org, true",
+        "LinkNTPServers=192.0.2.7, true",
+        "ServerAddress=192.0.2.7, true",
+        "FallbackNTPServers=ntp1.example.org, false"
+    })
+    void timesyncdSourcesExcludeUnusedFallbacks(String line, boolean isSource, @TempDir Path root) {
+        String state = node(
+                Set.of("systemd-timesyncd"),
+                section("timesyncd", "ServerAddress=192.0.2.1\nNTPMessage={ Leap=0 }"),
+                section("timesyncd-last", Long.toString(NOW - 10)));
+        ScriptNode node =
+                new ScriptNode(root).program("getent", "exit 2").program("timedatectl", "echo '%s'".formatted(line));
+        CheckBench bench = withSources(state, "systemd-timesyncd", node);
+        if (isSource) {
+            bench.passes();
+        } else {
+            bench.refusesToFix("does not replace a working systemd-timesyncd")
+                    .advising("NTP=ntp1.example.org 192.0.2.7");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"192.0.2.1 from pool ntp1.example.org, true", "192.0.2.7, true", "192.0.2.70 other.test, false"})
+    void openntpdSourcesAreItsPeers(String peer, boolean isSource, @TempDir Path root) {
+        String state = node(Set.of("openntpd"), section("openntpd", "1/1 peers valid, clock synced, stratum 3\n"));
+        ScriptNode node = new ScriptNode(root)
+                .program("getent", "exit 2")
+                .program(
+                        "ntpctl",
+                        "printf 'peer\\n   wt tl st  next  poll\\n%s\\n *  1 10  2   5s   30s\\n'".formatted(peer));
+        CheckBench bench = withSources(state, "openntpd", node);
+        if (isSource) {
+            bench.passes();
+        } else {
+            bench.refusesToFix("does not replace a working openntpd").advising(">>/etc/openntpd/ntpd.conf");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-Q, no time daemon is running", "-F, running outside its systemd service"})
+    void queryOfTheServersIsNoSecondDaemon(String option, String message, @TempDir Path root) {
+        ScriptNode node = new ScriptNode(root)
+                .file("/proc/7/comm", "chronyd\n")
+                .file("/proc/7/status", "NSpid:\t7\n")
+                .file("/proc/7/cmdline", "chronyd\0" + option + "\0");
+        stopped("systemd-timesyncd", node).fails(message);
     }
 }
