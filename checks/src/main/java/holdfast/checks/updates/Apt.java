@@ -29,7 +29,6 @@ import java.util.regex.Pattern;
  * @param pending the first of them
  * @param withheld the packages whose pins exclude such an update
  * @param historyStart the first scan of the node in the history
- * @param withoutUpgrade the time until now that dpkg's log covers without an upgrade; read only if updates are pending
  * @param lacksKeyring whether the keyring that the fix refers to is missing
  * @param lacksCredentials whether apt cannot log in to the enterprise repository
  * @param installedCeph the major version of Ceph's services, if they are installed
@@ -44,7 +43,6 @@ record Apt(
         List<Update> pending,
         List<String> withheld,
         Optional<Instant> historyStart,
-        Duration withoutUpgrade,
         boolean lacksKeyring,
         boolean lacksCredentials,
         Optional<Integer> installedCeph,
@@ -126,10 +124,6 @@ record Apt(
                         .flatMap(section -> section.text().lines())
                         .toList(),
                 times.stream().findFirst(),
-                Duration.ofSeconds(
-                        sections.section("without-upgrade").stream().findAny().isPresent()
-                                ? sections.number("without-upgrade")
-                                : 0),
                 sections.section("no-keyring").stream().findAny().isPresent(),
                 sections.section("no-credentials").stream().findAny().isPresent(),
                 sections.section("ceph").stream().findAny().map(section -> (int) sections.number("ceph")),

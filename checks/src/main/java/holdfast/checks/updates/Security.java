@@ -6,7 +6,6 @@ import static holdfast.audit.check.Verdict.unknown;
 
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
-import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.Verdict;
@@ -42,14 +41,6 @@ public final class Security implements Check.OfNode<Security.Facts> {
     static final String RELEASE_HOLD =
             "if a package is kept back and 'apt-mark showhold' lists it, release it and upgrade again: apt-mark unhold PACKAGE";
 
-    /**
-     * Debian and Proxmox publish updates every few weeks. If a node has had no upgrade for this long beyond the limit,
-     * and has a backlog of {@link #BACKLOG} updates, some of them are overdue even if no file dates them.
-     */
-    private static final Duration NEGLECT = Duration.ofDays(60);
-
-    private static final int BACKLOG = 20;
-
     record Facts(Apt apt, Instant now) {
         /** The update is at least this old. */
         Duration age(Update update) {
@@ -74,16 +65,8 @@ public final class Security implements Check.OfNode<Security.Facts> {
                 .filter(update -> days == 0 || facts.age(update).compareTo(Duration.ofDays(days)) > 0)
                 .sorted(Comparator.comparing(facts::age).reversed())
                 .toList();
-        boolean isNeglected = overdue.isEmpty()
-                && !apt.undated().isEmpty()
-                && apt.pendingCount() >= BACKLOG
-                && apt.withoutUpgrade().compareTo(NEGLECT.plusDays(days)) >= 0;
         if (!apt.withheld().isEmpty()) {
-            Verdict pins = withheld(apt.withheld(), overdue);
-            return isNeglected ? FaultId.withFurther(pins, neglected(apt, days)) : pins;
-        }
-        if (isNeglected) {
-            return neglected(apt, days);
+            return withheld(apt.withheld(), overdue);
         }
         if (!overdue.isEmpty()) {
             return failure(facts, overdue, days);
@@ -119,20 +102,6 @@ public final class Security implements Check.OfNode<Security.Facts> {
                     names);
         }
         return observed(pass("%s, none for more than %s: %s", pending, Plural.count(days, "day"), names), names);
-    }
-
-    /** The age of the updates is unknown, so the message claims none. */
-    private static Verdict neglected(Apt apt, int days) {
-        return fail(
-                        "%s pending, and dpkg's log shows no upgrade in the last %s: %s",
-                        Plural.count(apt.pendingCount(), "update is", "updates are"),
-                        Plural.count(apt.withoutUpgrade().toDays(), "day"),
-                        Plural.list(apt.pending().stream().map(Update::name).toList(), 5))
-                .comparedOn("overdue", apt.undated().stream().map(Update::name).toList())
-                .expected("no pending update, or an upgrade in the last " + Plural.count(days, "day"))
-                .actual(Plural.count(apt.pendingCount(), "pending update"))
-                .evidence(apt.pending().stream().map(Security::text).toList())
-                .advice(UPGRADE, RELEASE_HOLD);
     }
 
     private static Verdict observed(Verdict.Pass passed, String pending) {

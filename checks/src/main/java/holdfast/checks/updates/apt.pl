@@ -58,7 +58,7 @@ my @tasks = (slurp("/var/log/pve/tasks/index") // "") =~ /^(UPID:\S+:aptupdate:.
 my $task = $tasks[-1] // "";
 my $stale = grep { /Release$/ && time - ((lstat)[10] // 0) > 3 * 86_400 } entries($lists);
 my @settings = ("/etc/apt/apt.conf", entries("/etc/apt/apt.conf.d"));
-inputs(hook_inputs(@settings), \$task, \$stale, $lists, "$lists/partial", "/var/lib/dpkg/status", "/var/log/dpkg.log", "/etc/apt/sources.list", "/etc/apt/preferences", "/etc/apt/apt.conf",
+inputs(hook_inputs(@settings), \$task, \$stale, $lists, "$lists/partial", "/var/lib/dpkg/status", "/etc/apt/sources.list", "/etc/apt/preferences", "/etc/apt/apt.conf",
     "/etc/apt/trusted.gpg", "/etc/apt/auth.conf", (map { entries("/etc/apt/$_.d") } qw(sources.list preferences apt.conf trusted.gpg auth.conf)),
     map { entries($_) } "/etc/apt/keyrings", "/usr/share/keyrings");
 
@@ -173,39 +173,12 @@ my @hooks = broken_hooks(apt("apt-config", "dump"), @settings);
 section("hooks", join "\n", @hooks) if @hooks;
 section("unconfigured", scalar(() = needed("/var/lib/dpkg/status") =~ /^Status: \S+ \S+ (?:half-|unpacked|triggers-)/mg));
 
-# Converts a local time to seconds, of which only differences are meaningful.
+# Converts a time to seconds, of which only differences are meaningful.
 sub seconds {
     my ($year, $month, $day, @time) = @_;
     ($year, $month) = ($year - 1, $month + 12) if $month < 3;
     my $days = 365 * $year + int($year / 4) - int($year / 100) + int($year / 400) + int((153 * $month + 3) / 5) + $day;
     return (($days * 24 + $time[0]) * 60 + $time[1]) * 60 + $time[2];
-}
-
-# Returns a file of dpkg's log, by the number of its rotation.
-sub dpkg_log {
-    my ($number) = @_;
-    my $file = "/var/log/dpkg.log" . ($number ? ".$number" : "");
-    return slurp($file) if -e $file || !-e "$file.gz";
-    my ($text, $failed) = output("gzip", "-dc", "$file.gz");
-    return $failed ? undef : $text;
-}
-
-# The seconds until now that dpkg's log covers without an upgrade. A reinstallation is none.
-sub without_upgrade {
-    my @local = localtime $now;
-    my $age = sub { my ($stamp) = @_; seconds($local[5] + 1900, $local[4] + 1, @local[3, 2, 1, 0]) - seconds(split /\D/, $stamp) };
-    my $time = qr/^(\d{4}-\d\d-\d\d \d\d:\d\d:\d\d) /m;
-    my $covered;
-    for my $number (0 .. 24) {
-        my $log = dpkg_log($number) // last;
-        my @times = $log =~ /$time/g or next;
-        # A package was unpacked after the last entry, so the log is incomplete.
-        last if !defined $covered && $age->($times[-1]) > $now - ((stat "/var/lib/dpkg/info")[9] // 0) + 86_400;
-        my @upgrades = $log =~ /${time}upgrade \S+ (\S+) (?!\2$)/mg;
-        return $age->($upgrades[-2]) if @upgrades;
-        $covered = $age->($times[0]);
-    }
-    return $covered // 0;
 }
 
 # A time at which a list already had its present content: the server's time of the list, or the date of its Release file.
@@ -258,8 +231,6 @@ section("ceph", $ceph) if $ceph;
 section("withheld", join "\n", sort @withheld);
 @pending = sort @pending;
 section("pending", scalar @pending);
-my $unchanged = @pending ? without_upgrade() : 0;
-section("without-upgrade", $unchanged) if $unchanged > 0;
 section("published", join "", sort @published) if @published;
 section("dated", join "", splice @pending, 0, 500);
 section("finished");

@@ -273,30 +273,6 @@ final class AptTest {
         bench(new Security(), apt.read()).isUnknown("dpkg --configure -a");
     }
 
-    private static String logged(int daysAgo, String entry) {
-        return "date -d '%d hours ago' '+%%F %%T %s'".formatted(24 * daysAgo + 12, entry);
-    }
-
-    private static long daysWithoutUpgrade(AptNode apt, String command) {
-        apt.sh("cd '/var/' && mkdir -p log && cd log && " + command);
-        return Apt.parse(apt.probe().stdout()).withoutUpgrade().toDays();
-    }
-
-    @Test
-    void onlyACompleteLogShowsThatNothingWasUpgraded(@TempDir Path root) {
-        AptNode apt = healthy(root);
-        assertThat(daysWithoutUpgrade(
-                        apt, logged(400, "install a:all <none> 1") + " | gzip >dpkg.log.2.gz && : >dpkg.log"))
-                .isZero();
-        assertThat(daysWithoutUpgrade(apt, logged(50, "upgrade a:all 1 1") + " >dpkg.log.1"))
-                .isEqualTo(400);
-        assertThat(daysWithoutUpgrade(apt, logged(9, "upgrade a:all 1 1.1") + " >dpkg.log"))
-                .isEqualTo(9);
-        assertThat(daysWithoutUpgrade(apt, "mkdir ../lib/dpkg/info"))
-                .as("unpacked, but not logged")
-                .isZero();
-    }
-
     @ParameterizedTest
     @CsvSource(delimiter = '#', quoteCharacter = '"', textBlock = """
             /no/hook --token SECRET             # needs /no/hook

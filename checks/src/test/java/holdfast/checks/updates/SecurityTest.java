@@ -72,14 +72,11 @@ final class SecurityTest {
     }
 
     @Test
-    void longNeglectWithABacklogFails() {
-        String log = "#: without-upgrade\n" + 100 * 86_400 + "\n#= 0\n";
-        String backlog = log + PENDING.replace("pending\n2", "pending\n20");
-        check(backlog).fails("20 updates are pending, and dpkg's log shows no upgrade in the last 100 days");
-        check(seen(backlog, 5, 5, 5)).isTheSameAfter(pve(9, seen(backlog, 31, 31, 31)));
-        check(backlog).under("updates: { max_days: 41 }").skips("collecting data");
-        check(log + PENDING).skips("collecting data");
-        check(seen(backlog, 90, 2, 1)).passesThoughUnread("none for more than 30 days");
+    void backlogFailsOnlyOnEvidenceOfItsAge() {
+        check(published(1).replace("pending\n2", "pending\n200")).skips("200 updates are pending");
+        check(published(400).replaceAll("\\d+ indexed", "34560000 indexed"))
+                .fails("1 update has been pending for more than 30 days: bash")
+                .showing("available for at least 400 days");
     }
 
     private static String published(int days) {
