@@ -23,8 +23,12 @@ public final class SecretSearch {
     /** Holds a secret and the id before it. A power of two. */
     private static final int WINDOW = 256;
 
-    private static final Pattern ID =
-            Pattern.compile("(?<![\\w.-])([\\w.-]++)(?:@|%40)([\\w.-]++)(?:\\\\?!|%21)([\\w.-]++)(?:[= ]|%3[Dd])\\z");
+    /** Punctuation with at most one line break, and then perhaps a key such as {@code token_secret}. */
+    private static final String UP_TO_SECRET =
+            "[^\\w\\n]*+\\n?+[^\\w\\n]*+(?:[^\\n!]{0,60}(?i:secret|token|value|password|key)[^\\w\\n]++)?";
+
+    private static final Pattern ID = Pattern.compile(
+            "(?<![\\w.-])([\\w.-]++)(?:@|%40)([\\w.-]++)(?:\\\\?!|%21)([\\w.-]++)(?:%3[Dd]|" + UP_TO_SECRET + ")\\z");
 
     private static final int[] BASE64_DIGITS = base64Digits();
 
@@ -35,7 +39,7 @@ public final class SecretSearch {
         /**
          * Handles a possible secret.
          *
-         * @param id the token id that directly precedes it
+         * @param id the token id that precedes it, on the same line or the one before
          */
         void found(Secret secret, Optional<String> id, long line) throws InterruptedException;
     }

@@ -72,4 +72,25 @@ final class LeaksTest {
             assertThat(SecretLookup.parse(true, output)).isInstanceOf(Reading.Unknown.class);
         }
     }
+
+    @Test
+    void secretBelongsToTheIdOnTheLineBefore() throws Exception {
+        for (String start : List.of(
+                "ci@pve!run\n",
+                "pm_api_token_id = \"ci@pve!run\"\r\npm_api_token_secret = \"",
+                "export PVE_TOKEN_ID='ci@pve!run'\nexport PVE_TOKEN_SECRET='",
+                "  \"id\": \"ci@pve!run\",\n  \"value\": \"",
+                "old@pve!other\nusername: ci@pve!run\npassword: ")) {
+            assertThat(search(start + SECRET, "UTF-8"))
+                    .singleElement()
+                    .asString()
+                    .contains(" ci@pve!run ");
+        }
+        for (String start : List.of("ci@pve!run\nsmbios1: uuid=", "ci@pve!run\n\nsecret: ", "ci@pve!run logged in\n")) {
+            assertThat(search(start + SECRET, "UTF-8"))
+                    .singleElement()
+                    .asString()
+                    .contains(" - ");
+        }
+    }
 }
