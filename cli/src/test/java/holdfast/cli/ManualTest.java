@@ -17,7 +17,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /** The manual's commands, links and quoted messages match the program. No command is executed. */
@@ -135,14 +134,7 @@ final class ManualTest {
     void programNamesCurrentPages() {
         assertThat(matches(Pattern.compile("(?<![\\w/])docs/([\\w/.-]+\\.md)"), sources()))
                 .isNotEmpty()
-                .allSatisfy(page -> assertThat(read(DOCS.resolve(page))).doesNotStartWith("This page has moved"));
-    }
-
-    /** Earlier versions have written these addresses to users' files. */
-    @ParameterizedTest
-    @ValueSource(strings = {"custom-checks", "facts", "policy"})
-    void formerAddressPointsToItsPage(String name) {
-        assertThat(read(DOCS.resolve(name + ".md"))).startsWith("This page has moved to [");
+                .allSatisfy(page -> assertThat(DOCS.resolve(page)).exists());
     }
 
     @Test

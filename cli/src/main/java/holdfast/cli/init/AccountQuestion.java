@@ -131,7 +131,7 @@ record AccountQuestion(PolicyOptions options, PolicyDraft draft, Prompts prompts
     private Optional<String> ask(Survey found, boolean hasApprovedKeys) {
         List<String> taken = taken(found);
         Optional<String> proposed = proposedAccount(found, hasApprovedKeys, taken);
-        // On a node, an older policy can have given the usual name to the node's key.
+        // On a node, the usual names can be taken, for example by an account with the node's key.
         if (proposed.isEmpty() && isOnNode) {
             proposed = Optional.of(ExistingAccounts.separate(found, "owner", taken));
         }

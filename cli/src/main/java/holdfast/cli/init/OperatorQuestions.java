@@ -101,7 +101,7 @@ record OperatorQuestions(OperatorSurvey operator, PolicyDraft draft, Prompts pro
         return hasAccount(policy) && passwordUser.isEmpty();
     }
 
-    /** An earlier version took the node's key for the operator's. */
+    /** An account with the node's own key gives root access to everything that can read that key. */
     private void warnOfNodeKeys(Survey found) {
         boolean logsInAsRoot =
                 found.nodes().stream().allMatch(node -> node.login().user().equals("root"));

@@ -36,11 +36,6 @@ final class HistoryCheck {
         }
         Path history = named.orElseGet(
                 () -> (runner instanceof Schedule.Runner.Self ? environment.state() : state).resolve("history.db"));
-        // The installation moves a history from the first release.
-        if (!(runner instanceof Schedule.Runner.Self)
-                && LegacyScheduleState.ofThisMachine().isPresent()) {
-            return Optional.empty();
-        }
         // Only a history's owner can approve a run, and no person can act as a dynamic user.
         if (compares && (Files.notExists(history) || runner instanceof Schedule.Runner.Dynamic)) {
             return Optional.of(

@@ -3,14 +3,10 @@ package holdfast.cli.schedule;
 import holdfast.base.problem.ExitCode;
 import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
-import holdfast.cli.console.OutputFile;
 import holdfast.cli.console.ProgramName;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.output.schedule.Schedule;
-import holdfast.output.schedule.UnitFile;
-import holdfast.output.schedule.Units;
-import holdfast.output.store.StoreException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -104,13 +100,6 @@ final class ScheduleInstallCommand implements Callable<Integer> {
         installer.check(force);
         ScheduleOptions.notes(planned).forEach(note -> terminal.err().println("note: " + note));
         Map<Path, Optional<String>> before = installer.installed();
-        Map<Path, String> legacyServices =
-                options.userUnit ? Map.of() : LegacyScheduleState.services(systemd, wanted.keySet());
-        if (!options.userUnit && (LegacyScheduleState.ofThisMachine().isPresent() || !legacyServices.isEmpty())) {
-            migrateLegacyState(systemd, legacyServices);
-            before.replaceAll(
-                    (file, text) -> text.map(old -> UnitFile.of(old) == UnitFile.UNMODIFIED ? Units.moved(old) : old));
-        }
         wanted.forEach((file, text) -> terminal.out().println("# " + file + "\n" + text));
         installer.install(before, planned.commands());
         terminal.out()
@@ -124,25 +113,5 @@ final class ScheduleInstallCommand implements Callable<Integer> {
             terminal.out().println(LINGER);
         }
         return ExitCode.OK;
-    }
-
-    /** Other schedules share the history and are migrated with it. */
-    private void migrateLegacyState(Systemd systemd, Map<Path, String> services) throws IOException {
-        for (String name : systemd.schedules()) {
-            systemd.systemctl("stop", Schedule.service(name)).require("failed to stop a running scan");
-        }
-        try {
-            // If a migration was interrupted at the very end, only the services remain to be updated.
-            if (LegacyScheduleState.ofThisMachine().isPresent()) {
-                LegacyScheduleState.ofThisMachine().move();
-            }
-        } catch (StoreException e) {
-            throw new UsageError(e.why());
-        }
-        services.forEach((file, text) -> OutputFile.shared("install", file).write(text, true));
-        systemd.systemctl("daemon-reload").require("systemctl daemon-reload failed");
-        terminal.out()
-                .println("moved the history and reports of scheduled scans from %s (reserved for fixes) to %s"
-                        .formatted(Schedule.FIXES, Schedule.OWN_STATE));
     }
 }

@@ -137,11 +137,7 @@ public record TimerState(
         return switch (code) {
             case "0" -> result.equals("success") ? "passed (exit code 0)" : "failed: " + result;
             case "10" -> "completed with findings";
-            // The units of older versions accept this code.
-            case "1" ->
-                result.equals("success")
-                        ? "completed with findings (exit code 1)"
-                        : "failed before the scan finished: Java did not start, or ended unexpectedly (exit code 1)";
+            case "1" -> "failed before the scan finished: Java did not start, or ended unexpectedly (exit code 1)";
             case "2" -> "failed before the scan: invalid arguments or files (exit code 2)";
             case "3" -> "failed after an incomplete scan (exit code 3)";
             case "203" -> "failed before the scan: systemd could not run the program (exit code 203)";

@@ -64,18 +64,10 @@ final class Fail2banRealTest {
             attackWithFail2banStopped(node);
             TargetPlan template = fix.plan(POLICY, CHECK, node).targets().getFirst();
 
-            undoOfAnOldRunStopsFail2ban(fix, node, template);
             operatorsExemptionsAreKeptAndUndoRestoresTheUnit(fix, node);
             oldJailIsReplacedAndItsUndoKeepsExemptions(fix, node, template);
             overriddenExemptionsAreRolledBack(fix, node);
         }
-    }
-
-    private static void undoOfAnOldRunStopsFail2ban(RealFix fix, RealNode node, TargetPlan template) {
-        String before = node.sh(STATE);
-        RealFix.Run old = applied(fix, oldFix(template));
-        applied(fix, fix.undo(old));
-        assertThat(node.sh(STATE)).isEqualTo(before);
     }
 
     private static void operatorsExemptionsAreKeptAndUndoRestoresTheUnit(RealFix fix, RealNode node) {
@@ -121,7 +113,7 @@ final class Fail2banRealTest {
         assertThat(node.sh("fail2ban-client status holdfast-proxmox")).doesNotContain("198.51.100.5");
         assertThat(fix.undo(old).refusals())
                 .singleElement()
-                .satisfies(refusal -> assertThat(refusal.why()).contains("a later run replaced"));
+                .satisfies(refusal -> assertThat(refusal.why()).contains("without the exemptions"));
 
         applied(fix, fix.undo(upgrade));
         assertThat(exempt(node, "sshd")).contains("192.0.2.42", ADMINS);

@@ -128,11 +128,7 @@ public final class LockTakeover {
                 .findFirst();
         List<String> refusals = new ArrayList<>();
         if (text.isEmpty() || (progress.isEmpty() && !text.get().isEmpty())) {
-            refusals.addAll(manualSteps(
-                    text.isEmpty()
-                            ? "the lock is from an older version of holdfast, which stored no progress; "
-                            : "the progress in the lock is not valid; ",
-                    record));
+            refusals.addAll(manualSteps("the lock has no valid record of the progress; ", record));
         } else if (!incomplete.isEmpty()) {
             refusals.addAll(incomplete);
         } else if (node.isEmpty()) {

@@ -65,7 +65,7 @@ lock_holder() {
     fi
 }
 
-# lock DESCRIPTION: takes the lock, or fails like lock_holder. The locks of older versions have no file "progress".
+# lock DESCRIPTION: takes the lock, or fails like lock_holder.
 lock() {
     mounted
     [ -d /etc/pve ] || directories

@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /** Renders a schedule as systemd units or a crontab entry. */
 public final class Units {
@@ -21,10 +20,6 @@ public final class Units {
     private static final String SERVICE = "schedule/scan.service";
     private static final String TIMER = "schedule/scan.timer";
 
-    private static final Pattern SEAL = Pattern.compile("(?m)^# holdfast sha256 .*\n\\z");
-    private static final Pattern FORMER_DIRECTORY = Pattern.compile("\\bholdfast\\b(?!-)");
-
-    private static final Pattern FORMER_HOME = Pattern.compile("%S/holdfast(?![\\w-])");
     /** Matches at the start of a path, which may follow an equals sign. */
     private static final Pattern BELOW_FIXES = Pattern.compile("(?<![\\w./-])" + Pattern.quote(Schedule.FIXES + "/"));
 
@@ -191,21 +186,6 @@ public final class Units {
 
     private static String inOwnState(String argument) {
         return BELOW_FIXES.matcher(argument).replaceAll(Matcher.quoteReplacement(Schedule.OWN_STATE + "/"));
-    }
-
-    /** Updates a service unit that still stores its state in {@link Schedule#FIXES} to the current directory. */
-    public static String moved(String service) {
-        String moved = SEAL.matcher(service)
-                .replaceFirst("")
-                .lines()
-                .map(line -> line.startsWith("StateDirectory=")
-                        ? FORMER_DIRECTORY.matcher(line).replaceAll("holdfast-schedule")
-                        : FORMER_HOME
-                                .matcher(line)
-                                .replaceAll("%S/holdfast-schedule")
-                                .transform(Units::inOwnState))
-                .collect(Collectors.joining("\n", "", "\n"));
-        return UnitFile.withDigest(moved);
     }
 
     private static String shell(String argument) {

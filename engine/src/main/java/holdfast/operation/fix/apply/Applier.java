@@ -165,7 +165,7 @@ final class Applier {
         try {
             attempt.step("roll back interrupted run %s".formatted(left));
             try (RootSession session = sessions.open(attempt.target)) {
-                // The run may be from an earlier version, whose script does not restart stopped services.
+                // The stored script may be damaged, and must match the functions that call it.
                 RootSession.ScriptResult rolled = session.run(
                         new NodeScript(left).renewRollback().call("roll_back").text(),
                         Duration.ofMinutes(6),

@@ -197,7 +197,7 @@ public final class NodeHealth {
             items.addAll(PasswordLogins.items(node.name(), run(session, "discover_passwords")));
         }
         if (plan.isUndo()) {
-            // The root login drop-in of earlier versions denies this, and an undo may restore it.
+            // An undo may restore a configuration that denies root's login from the node's own address.
             items.remove(HealthItem.loginToItself(peers));
             // The same applies to a network that the undone run has admitted.
             items.removeIf(item -> item.call().getFirst().equals(HealthItem.THROUGH_NETWORK));

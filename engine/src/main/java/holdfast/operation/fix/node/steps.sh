@@ -537,20 +537,6 @@ abandon() {
 # roll_back: runs the rollback script, as an operator would.
 roll_back() { /bin/sh "$S/rollback"; }
 
-# Prints the run that was confirmed after this one. Earlier versions did not record it, so fall back to the lock times.
-later() {
-    if [ -s "$S/later" ]; then cat "$S/later"; return; fi
-    own=$(sed -n 's/^since=//p' "$S/holder")
-    for other in "$BASE"/*/outcome; do
-        d=${other%/outcome}
-        since=$(sed -n 's/^since=//p' "$d/holder" 2>/dev/null)
-        if [ "${since:-0}" -gt "${own:-0}" ] && grep -qx confirmed "$other"; then
-            printf '%s\n' "${d##*/}"
-            return
-        fi
-    done
-}
-
 # status: prints the state of the run on this node, and the digest of every file that it started to change.
 status() {
     [ -d "$S" ] || { echo '@outcome none'; return; }
@@ -559,7 +545,8 @@ status() {
     if [ "$former" = undone ] && [ ! -e "$S/restored" ]; then former=incomplete; fi
     printf '@outcome %s\n' "$former"
     show_unflushed
-    former=$(later)
+    former=
+    if [ -s "$S/later" ]; then former=$(cat "$S/later"); fi
     if [ -n "$former" ]; then printf '@later %s\n' "$former"; fi
     for d in "$S"/files/*; do
         # Skip files that this run never started to change.

@@ -161,7 +161,7 @@ public final class UndoFromNodes {
     private void requireUndoable(RecordsPoll.OfNode node, NodeRecord record) throws PlanException {
         if (record.command().isEmpty()) {
             throw new PlanException(
-                    "the record is from an older version of holdfast, and has no plan",
+                    "the record has no plan",
                     "undo the run on the machine that ran it",
                     "or, without a timer and verification, on %s: sh %s/%s%s/rollback --anyway"
                             .formatted(node.name(), NodeScript.BASE, run, record.part()));

@@ -6,6 +6,7 @@ import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.PublicKeyLine;
 import holdfast.base.text.Shell;
+import holdfast.format.journal.UndoObstacle;
 import holdfast.inventory.Assignment;
 import holdfast.model.proxmox.Membership;
 import holdfast.operation.fix.guard.AccessQueries;
@@ -153,6 +154,7 @@ public final class Undoer {
             // Runs that create or revoke tokens leave no state on the node.
             incomplete &= !run.started().command().startsWith("token ");
             try {
+                requireHarmlessUndo(entry);
                 target(run, onPresentMembers(run, entry, members, incomplete), nodes, members, incomplete)
                         .ifPresent(targets::add);
             } catch (NodeException e) {
@@ -205,6 +207,15 @@ public final class Undoer {
                 entry.stage(),
                 entry.account(),
                 entry.access());
+    }
+
+    private static void requireHarmlessUndo(Entry.Planned entry) throws PlanException {
+        Optional<UndoObstacle> obstacle = UndoObstacle.of(
+                entry.files().stream().map(Entry.FileChange::path).toList(),
+                entry.reloads().stream().map(Entry.Purpose::command).toList());
+        if (obstacle.isPresent()) {
+            throw new PlanException(obstacle.get().why(), obstacle.get().instead());
+        }
     }
 
     private static Refusal refused(Entry.Planned entry, String why, CharSequence... instead) {
@@ -315,9 +326,7 @@ public final class Undoer {
         }
         AccessSummary access = guard.access(withheldKeys);
         since.requireNotRewritten(run.id(), entry, guard::isUndone);
-        List<PlannedCommand> commands = new ArrayList<>(commands(run, entry));
-        commands.addAll(LegacyFail2ban.commands(entry, stateDirectory(run, entry), session));
-        return Optional.of(new Steps(files, commands, reloads(entry), Optional.empty(), access));
+        return Optional.of(new Steps(files, commands(run, entry), reloads(entry), Optional.empty(), access));
     }
 
     /** Combines the steps with the node's current cluster membership. */
@@ -365,7 +374,6 @@ public final class Undoer {
 
     private static List<Change.Reload> reloads(Entry.Planned entry) {
         return entry.reloads().stream()
-                .filter(one -> !LegacyFail2ban.replaces(one.command()))
                 .map(one -> new Change.Reload(
                         one.command(),
                         one.purpose(),
@@ -436,7 +444,6 @@ public final class Undoer {
 
     private static List<Change.Validate> validations(Entry.Planned entry, List<PlannedFile> files) {
         return entry.validations().stream()
-                .filter(one -> !LegacyFail2ban.replaces(one.command()))
                 // Skip validations of a file that the undo removes.
                 .filter(one -> files.stream()
                         .noneMatch(file -> !file.keptOnNode()

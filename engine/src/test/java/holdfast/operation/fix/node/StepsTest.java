@@ -884,18 +884,6 @@ final class StepsTest {
     }
 
     @Test
-    void runsOfOlderVersionsAreOrderedByTheirLocks() throws IOException {
-        Path file = node.resolve("etc/x");
-        leftBehind(file);
-        Files.createDirectories(state(OTHER));
-        Files.writeString(state(OTHER).resolve("holder"), "run=%s\nsince=99999999999\n".formatted(OTHER));
-        Files.writeString(state(OTHER).resolve("outcome"), "undone\n");
-        assertThat(sh(script(RUN).call("status")).output()).doesNotContain("@later");
-        Files.writeString(state(OTHER).resolve("outcome"), "confirmed\n");
-        assertThat(sh(script(RUN).call("status")).output()).contains("@later " + OTHER);
-    }
-
-    @Test
     void undoRestoresOnlyFilesUnchangedSinceRun() throws IOException {
         Path one = Files.writeString(node.resolve("etc/one"), "a\n");
         Path two = Files.writeString(node.resolve("etc/two"), "a\n");
