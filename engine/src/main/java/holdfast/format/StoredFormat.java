@@ -8,9 +8,10 @@ public enum StoredFormat {
 
     NOTIFICATION_STATE("notification state", 1),
 
-    JOURNAL("journal", 1),
+    JOURNAL("journal", 2),
 
-    NODE_RECORD("record", 1),
+    /** The plan that a node keeps for a run, and the progress in the lock of a maintenance. */
+    NODE_RECORD("record on the node", 2),
 
     SAVED_PLAN("saved plan", 1),
 

@@ -46,7 +46,7 @@ public final class JournalOptions {
      * Copies the options that are not set in these groups from a command that has parsed a journal's options.
      *
      * @param scope {@link Journal#RESUME} or {@link Journal#UNDO}
-     * @param directory the recorded run's working directory, because the journals of older versions have relative paths
+     * @param directory the recorded run's working directory, against which relative paths are resolved
      */
     public static void restore(Object recordedCommand, Journal scope, Path directory, Object... groups) {
         Map<Field, Object> recorded = new HashMap<>();

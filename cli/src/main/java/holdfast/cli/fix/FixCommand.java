@@ -280,7 +280,7 @@ public final class FixCommand implements Callable<Integer> {
             if (run.started().check() || !run.started().command().equals("fix")) {
                 throw new UsageError("--resume: run %s is a dry run or is not a fix run".formatted(run.id()));
             }
-            if (run.started().options().orElse(List.of()).contains("--plan")) {
+            if (run.started().options().contains("--plan")) {
                 throw new UsageError(
                         "--resume: run %s applied a saved plan, which a resume would not compare; repeat its command: %s %s"
                                 .formatted(
@@ -295,7 +295,6 @@ public final class FixCommand implements Callable<Integer> {
                 throw new UsageError("--resume: run %s is already complete".formatted(run.id()));
             }
             RecordedOptions recordedOptions = RecordedOptions.restore(run.started(), Journal.RESUME, this, inventory);
-            RecordedOptions.restoreTyped(run.started(), fixing, options.forks);
             if (inventory.options.limit == null) {
                 inventory.options.limit = String.join(",", left);
             }

@@ -39,7 +39,7 @@ record PlanComparison(
         for (Target target : now.targets()) {
             all.computeIfAbsent(target.name(), first -> new ArrayList<>())
                     .addAll(find(saved, target)
-                            .map(before -> Stream.concat(compare(before, target).stream(), unshown(before, target))
+                            .map(before -> Stream.concat(compare(before, target).stream(), unshown(target))
                                     .toList())
                             .orElseGet(() -> Stream.concat(
                                             Stream.of(new PlanLine("new", "the saved plan does not have this target")),
@@ -65,10 +65,9 @@ record PlanComparison(
         return all;
     }
 
-    /** A further client that is kept needs no review, but earlier versions showed none. */
-    private Stream<PlanLine> unshown(Target before, Target target) {
-        return saved.version().equals(now.version())
-                        || before.lines().stream().anyMatch(line -> line.kind() == Kind.KEEPS)
+    /** A further client that is kept needs no review, unless the saved plan has no record of kept clients. */
+    private Stream<PlanLine> unshown(Target target) {
+        return saved.recordsKeptClients()
                 ? Stream.empty()
                 : target.lines().stream()
                         .filter(line -> line.kind() == Kind.KEEPS)

@@ -239,7 +239,7 @@ public final class MaintainCommand implements Callable<Integer> {
             return Arguments.typed(spec).targets().without("--limit").quoted();
         }
         Stream<String> sourceOptions = run.first().inventory().stream().flatMap(source -> Stream.of("-i", source));
-        return Arguments.plain(Stream.concat(sourceOptions, run.first().options().orElse(List.of()).stream())
+        return Arguments.plain(Stream.concat(sourceOptions, run.first().options().stream())
                         .toArray(String[]::new))
                 .quoted();
     }

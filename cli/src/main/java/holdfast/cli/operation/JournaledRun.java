@@ -124,7 +124,7 @@ public final class JournaledRun implements AutoCloseable {
                 scope.checks(),
                 scope.nodes(),
                 scope.undoes(),
-                Optional.of(options.words()),
+                options.words(),
                 Optional.of(scope.directory().toString())));
     }
 

@@ -126,7 +126,7 @@ final class RootLoginHint implements Connector {
                 .filter(run -> isInInventory(target, run.started().inventory()))
                 .findFirst()
                 .filter(run -> run.started().undoes().isPresent())
-                .filter(run -> run.started().options().orElse(List.of()).contains("-k"))
+                .filter(run -> run.started().options().contains("-k"))
                 .map(RecordedRun.Summary::id);
     }
 

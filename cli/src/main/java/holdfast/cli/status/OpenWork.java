@@ -131,7 +131,7 @@ record OpenWork(List<Unfinished> unfinished, List<RecordedGrant> grants, List<Re
 
     private static String next(Entry.Started run) {
         // A resume would not compare a saved plan.
-        return run.command().equals("fix") && !run.options().orElse(List.of()).contains("--plan")
+        return run.command().equals("fix") && !run.options().contains("--plan")
                 ? "fix --resume " + run.run()
                 : run.arguments().stream().map(Clean::line).map(Shell::word).collect(Collectors.joining(" "));
     }

@@ -6,6 +6,9 @@ import holdfast.audit.result.Finding;
 import holdfast.audit.result.PlanDocument;
 import holdfast.audit.result.PlanDocument.Kind;
 import holdfast.audit.result.PlanDocument.Line;
+import holdfast.base.problem.Problems;
+import holdfast.base.yaml.Yaml;
+import holdfast.output.report.json.PlanJson;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -103,5 +106,21 @@ final class PlanComparisonTest {
                         document(List.of(), List.of(), List.of(new PlanDocument.Refusal("pve1", "a.b", "in use"))),
                         Finding.Status.FAIL))
                 .containsExactly("missing a.b is now refused: in use");
+    }
+
+    @Test
+    void keptClientNeedsAReviewOnlyIfTheSavedPlanRecordsNone() {
+        Line kept = new Line(Kind.KEEPS, "nfs", List.of("nfs"), /* isOwn= */ true, "");
+        PlanDocument now = plan("policy", FIRST, SECOND, KEY, kept);
+        String saved = PlanJson.render(SAVED).replaceFirst("(\"version\" ?: ?)\"1\"", "$1\"0.1.1586\"");
+        PlanDocument early =
+                PlanJson.read(Yaml.read("plan.json", saved, new Problems()).orElseThrow());
+
+        assertThat(differences(now)).isEmpty();
+        assertThat(new PlanComparison(early, now, (hosts, check) -> List.of(), List::of, check -> false)
+                        .differences()
+                        .get("pve1"))
+                .singleElement()
+                .satisfies(line -> assertThat(line.text()).endsWith("nfs"));
     }
 }

@@ -209,7 +209,7 @@ final class RealFix {
                 List.of(),
                 cluster.nodes().stream().map(RealNode::name).toList(),
                 Optional.empty(),
-                Optional.empty(),
+                List.of(),
                 Optional.empty()));
         entries.addAll(run.journal);
         try (SshConnector connector = connector()) {

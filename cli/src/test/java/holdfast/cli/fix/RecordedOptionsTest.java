@@ -16,14 +16,12 @@ import java.util.Objects;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** The options that undo recovers from journals that contain only the typed arguments. */
+/** The options that undo recovers from a journal. */
 final class RecordedOptionsTest {
 
-    private static Entry.Started typed(String inventory, String... words) {
+    private static Entry.Started recorded(String inventory, String... options) {
         return new Entry.Started(
                 Instant.EPOCH,
                 "20270110T080000Z-0a0b0c",
@@ -32,14 +30,14 @@ final class RecordedOptionsTest {
                 "maria",
                 "desk",
                 "0.1.0",
-                List.of(words),
+                List.of(),
                 List.of(inventory),
                 "",
                 List.of(),
                 List.of("pve1"),
                 Optional.empty(),
-                Optional.empty(),
-                Optional.empty());
+                List.of(options),
+                Optional.of("/srv/ops"));
     }
 
     /** Returns the options of an undo with this command line. */
@@ -56,37 +54,9 @@ final class RecordedOptionsTest {
     }
 
     @Test
-    void optionsAreRecoveredFromNestedGroupsOfTokenSubcommand() {
-        List<String> restored = undo(
-                "",
-                typed(
-                        "/srv/ops/sites/north.yml",
-                        "token",
-                        "create",
-                        "backup@pve!nightly",
-                        "-i",
-                        "sites/north.yml",
-                        "-F",
-                        "ways/north",
-                        "--private-key",
-                        "/srv/keys/ops",
-                        "-u",
-                        "ops",
-                        "-b",
-                        "--policy",
-                        "north-policy.yml",
-                        "-e",
-                        "@vars.yml",
-                        "--role",
-                        "PVEAuditor",
-                        "--path",
-                        "/vms",
-                        "--owner",
-                        "maria",
-                        "--purpose",
-                        "backup",
-                        "--secret-file",
-                        "secret"));
+    void relativePathsAreResolvedInTheDirectoryOfTheRun() {
+        String options = "-F ways/north --private-key /srv/keys/ops -u ops -b --policy north-policy.yml -e @vars.yml";
+        List<String> restored = undo("", recorded("/srv/ops/sites/north.yml", options.split(" ")));
 
         assertThat(String.join(" ", restored))
                 .isEqualTo(
@@ -96,7 +66,7 @@ final class RecordedOptionsTest {
     @Test
     void runWithoutAnsibleConfigIsUndoneWithoutOne(@TempDir Path directory) throws IOException {
         Path chosen = Files.writeString(directory.resolve("ansible.cfg"), "");
-        Entry.Started run = typed("pve1,", "fix", "-i", "pve1,");
+        Entry.Started run = recorded("pve1,");
 
         assertThat(undo("", run)).containsExactly("--no-ansible-config");
         assertThat(undo("--ansible-config " + chosen, run)).containsExactly("--ansible-config", chosen.toString());
@@ -104,20 +74,7 @@ final class RecordedOptionsTest {
 
     @Test
     void explicitOptionOverridesRecordedOne() {
-        assertThat(undo("-u root", typed("pve1,", "fix", "-i", "pve1,", "-u", "ops", "-b")))
+        assertThat(undo("-u root", recorded("pve1,", "-u", "ops", "-b")))
                 .containsExactly("-u", "root", "-b", "--no-ansible-config");
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "fleet.yml, /srv/ops/fleet.yml, /srv/ops",
-        "./a/fleet.yml, /srv/ops/a/fleet.yml, /srv/ops",
-        "/srv/ops/fleet.yml, /srv/ops/fleet.yml,",
-        "../fleet.yml, /srv/fleet.yml,",
-        "'pve1,', 'pve1,',"
-    })
-    void workingDirectoryIsDerivedFromInventoryPath(String typed, String recorded, String directory) {
-        assertThat(RecordedOptions.directory(List.of(typed), List.of(recorded)))
-                .isEqualTo(Optional.ofNullable(directory).map(Path::of));
     }
 }

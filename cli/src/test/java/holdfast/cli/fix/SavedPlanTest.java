@@ -254,7 +254,7 @@ final class SavedPlanTest {
                             foreign.substring(0, 50),
                             "not valid JSON",
                             foreign.replace("plan/1", "plan/2"),
-                            "holdfast.plan/2",
+                            "upgrade holdfast",
                             foreign.replace("targets", "x"),
                             "'targets'",
                             " ".repeat(25 << 20),

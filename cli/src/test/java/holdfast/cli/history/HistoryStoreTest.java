@@ -130,7 +130,7 @@ final class HistoryStoreTest {
                     List.of("sshd.check-0"),
                     List.of("pve1"),
                     Optional.empty(),
-                    Optional.empty(),
+                    List.of(),
                     Optional.empty()));
             journal.add(new Entry.Ended(START.plusSeconds(86_400L * day), 0));
         }

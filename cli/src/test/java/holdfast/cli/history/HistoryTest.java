@@ -63,7 +63,7 @@ final class HistoryTest {
                 List.of("firewall.enabled", "sshd.root-login"),
                 nodes,
                 command.equals("undo") ? Optional.of(APPLIED) : Optional.empty(),
-                Optional.empty(),
+                List.of(),
                 Optional.empty());
     }
 

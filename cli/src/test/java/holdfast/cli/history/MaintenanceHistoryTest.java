@@ -25,6 +25,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A maintenance with resumes and aborts in {@code status} and {@code history}. */
 final class MaintenanceHistoryTest {
@@ -70,22 +72,27 @@ final class MaintenanceHistoryTest {
                     List.of(),
                     List.of(nodes).stream().map(node -> node.split(" ")[0]).toList(),
                     Optional.empty(),
-                    Optional.empty(),
+                    List.of(),
                     Optional.empty()));
             journal.add(new Entry.Checkpoint(
                     at,
                     "",
                     "gate",
-                    Map.of(
-                            "origin", List.of(origin),
-                            "attempt", List.of(String.valueOf(attempts.merge(origin, 1, Integer::sum) - 1)),
-                            "aborted", aborts ? List.of("true") : List.of())));
+                    JsonMapper.shared()
+                            .createObjectNode()
+                            .put("origin", origin)
+                            .put("attempt", attempts.merge(origin, 1, Integer::sum) - 1)
+                            .put("aborted", aborts)));
             for (String node : nodes) {
                 List<String> words = List.of(node.split(" "));
                 String name = words.getFirst();
                 String step = words.get(1);
-                Map<String, List<String>> values = new HashMap<>(Map.of("node", List.of(name, "lab")));
-                words.stream().skip(2).forEach(key -> values.put(key, List.of("true")));
+                ObjectNode values = JsonMapper.shared().createObjectNode();
+                values.putObject("node")
+                        .put("member", name)
+                        .put("cluster", "lab")
+                        .putArray("peers");
+                words.stream().skip(2).forEach(key -> values.put(key, true));
                 journal.add(new Entry.Checkpoint(at, name, step, values));
                 if (exitCode != KILLED) {
                     journal.add(

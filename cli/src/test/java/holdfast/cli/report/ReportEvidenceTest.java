@@ -353,7 +353,7 @@ final class ReportEvidenceTest {
                     List.of(),
                     List.of("pve1"),
                     Optional.empty(),
-                    Optional.empty(),
+                    List.of(),
                     Optional.empty()));
             journal.add(new Entry.Finished(at, "pve1", Entry.State.APPLIED, ""));
         }

@@ -13,6 +13,7 @@ import java.util.function.BiFunction;
  * @param version the version of holdfast
  * @param hosts the selected hosts
  * @param unread those that could not be read
+ * @param recordsKeptClients false if the clients that the fix keeps were not recorded
  */
 public record PlanDocument(
         String run,
@@ -21,7 +22,8 @@ public record PlanDocument(
         List<String> unread,
         List<Target> targets,
         List<Refusal> refusals,
-        List<Remark> remarks) {
+        List<Remark> remarks,
+        boolean recordsKeptClients) {
 
     public PlanDocument(
             String run,
@@ -30,11 +32,11 @@ public record PlanDocument(
             List<String> unread,
             List<Target> targets,
             List<Refusal> refusals) {
-        this(run, version, hosts, unread, targets, refusals, List.of());
+        this(run, version, hosts, unread, targets, refusals, List.of(), /* recordsKeptClients= */ true);
     }
 
     public PlanDocument with(List<Remark> shown) {
-        return new PlanDocument(run, version, hosts, unread, targets, refusals, shown);
+        return new PlanDocument(run, version, hosts, unread, targets, refusals, shown, recordsKeptClients);
     }
 
     /** Returns a copy in which a function has rewritten each loss and each remark on a target, given the hosts or targets that it is for. */
@@ -64,7 +66,7 @@ public record PlanDocument(
                     remark.target().isEmpty() ? remark.text() : rewrite.apply(remark.text(), List.of(remark.target()));
             shown.add(new Remark(remark.label(), text, remark.target(), remark.isBlock()));
         }
-        return new PlanDocument(run, version, hosts, unread, rewritten, refusals, shown);
+        return new PlanDocument(run, version, hosts, unread, rewritten, refusals, shown, recordsKeptClients);
     }
 
     /** Returns this plan without the targets that have none of these hosts. */
@@ -78,7 +80,8 @@ public record PlanDocument(
                         .filter(target -> !Collections.disjoint(target.hosts(), selected))
                         .toList(),
                 refusals,
-                remarks);
+                remarks,
+                recordsKeptClients);
     }
 
     /**

@@ -10,6 +10,7 @@ import holdfast.base.yaml.Value;
 import holdfast.base.yaml.Value.Kind;
 import holdfast.base.yaml.Value.Scalar;
 import holdfast.base.yaml.Yaml;
+import holdfast.format.PolicyDigestKeys;
 import holdfast.model.policy.PolicyReader.Setting;
 import java.io.IOException;
 import java.io.InputStream;
@@ -39,22 +40,12 @@ public final class Policies {
     /** The key of a policy file that has settings for single groups and hosts. */
     public static final String OVERRIDES = "overrides";
 
+    /** The optional key with the version of a policy file's format. */
+    public static final String FORMAT = "format";
+
     private static final String DEFAULT_PROFILE = "baseline";
     private static final Map<String, Map<String, Setting>> PROFILES =
             PolicyKeys.PROFILES.stream().collect(Collectors.toUnmodifiableMap(name -> name, Policies::profile));
-
-    /** The keys of the first release. A digest has any later key only if its value is not the default. Add none here. */
-    private static final Set<String> FIRST_KEYS = Set.of("""
-            profile sshd.root_login sshd.root_login_from_peers sshd.password_authentication sshd.max_auth_tries
-            sshd.break_glass sshd.authorized_keys time.servers time.max_offset_ms time.max_skew_ms pveproxy.port
-            pveproxy.addresses firewall.enabled firewall.input_policy firewall.admin_networks firewall.public_ports
-            certificates.warn_days certificates.fail_days certificates.require_trusted certificates.names
-            certificates.ca_file host.root_users host.accepted_sudo_commands logging.max_failed_logins
-            cluster.require_quorum cluster.min_margin cluster.min_links access.administrators access.token_max_days
-            access.token_warn_days access.token_rotation_days access.second_factor access.without_second_factor
-            access.enforced_realms access.min_recovery_keys access.root_days access.unused_days access.tenants
-            access.lists backup.to backup.keep backup.recipients backup.max_hours backup.guests_days
-            backup.guests_without backup.offsite backup.kept_keys waivers""".split("\\s+"));
 
     private final List<PolicyLayer> layers;
     private final Map<String, Setting> file = new LinkedHashMap<>();
@@ -366,7 +357,7 @@ public final class Policies {
         List<String> defaults =
                 canonical(builtIn(policy.get(PolicyKeys.PROFILE)).base());
         return canonical(policy).stream()
-                .filter(line -> !defaults.contains(line) || FIRST_KEYS.contains(line.split(":", 2)[0]))
+                .filter(line -> !defaults.contains(line) || PolicyDigestKeys.isAlwaysDigested(line.split(":", 2)[0]))
                 .collect(Collectors.joining("\n", "", "\n"));
     }
 

@@ -3,12 +3,14 @@ package holdfast.model.policy;
 import holdfast.base.problem.Problems;
 import holdfast.base.problem.SourceLocation;
 import holdfast.base.yaml.Value;
+import holdfast.format.StoredFormat;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -24,13 +26,34 @@ record PolicyLayer(String key, List<String> names, SourceLocation where, Map<Str
 
     /** Returns the layers of a file, in the order of their precedence. */
     static List<PolicyLayer> read(Value document, Problems problems) {
+        if (!(document instanceof Value.Mapping top) || top.get(Policies.FORMAT).isEmpty()) {
+            return layers(document, problems);
+        }
+        Value format = top.get(Policies.FORMAT).orElseThrow();
+        Optional<String> refusal =
+                format instanceof Value.Scalar version && version.text().matches("[1-9]\\d{0,8}")
+                        ? StoredFormat.POLICY.refusal(Long.parseLong(version.text()))
+                        : Optional.of("format must be a version number such as 1, not " + format.what());
+        if (refusal.isPresent()) {
+            // The keys of another version would only add misleading errors.
+            problems.add(format.where(), refusal.get());
+            return List.of(common(document.where(), Map.of()));
+        }
+        return layers(without(top, Policies.FORMAT), problems);
+    }
+
+    private static Value.Mapping without(Value.Mapping mapping, String key) {
+        Map<String, Value.Entry> others = new LinkedHashMap<>(mapping.entries());
+        others.remove(key);
+        return new Value.Mapping(mapping.where(), others);
+    }
+
+    private static List<PolicyLayer> layers(Value document, Problems problems) {
         if (!(document instanceof Value.Mapping top)
                 || top.get(Policies.OVERRIDES).isEmpty()) {
             return List.of(common(document.where(), PolicyReader.read(document, "", problems)));
         }
-        Map<String, Value.Entry> common = new LinkedHashMap<>(top.entries());
-        common.remove(Policies.OVERRIDES);
-        List<PolicyLayer> layers = new ArrayList<>(read(new Value.Mapping(top.where(), common), problems));
+        List<PolicyLayer> layers = new ArrayList<>(layers(without(top, Policies.OVERRIDES), problems));
         Value overrides = top.get(Policies.OVERRIDES).orElseThrow();
         if (overrides instanceof Value.Mapping map) {
             map.entries().forEach((key, entry) -> layers.add(override(key, entry, problems)));

@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Derives what a run did to accounts from its plan, for the runs of versions that stored no {@link AccountChanges}. */
+/** Derives what a run did to accounts from its plan, if the node has no measured {@link AccountChanges}. */
 public final class AccountChangesFromPlan {
 
     private static final Pattern ADMIN = Pattern.compile("\\Auser='([^']+)'\\n");

@@ -8,8 +8,8 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
 
 /**
  * One line of a run's journal. Entries are append-only; a later entry records the outcome of an earlier one.
@@ -37,10 +37,8 @@ public sealed interface Entry {
      * @param checks the ids of the selected checks
      * @param nodes the inventory names of the selected nodes
      * @param undoes the run that this run undoes
-     * @param options the given or inherited login and policy options, with paths that work from any directory; empty in
-     *     journals from versions that did not record them
-     * @param directory the working directory, since an inventory may contain relative paths; empty in the same older
-     *     journals
+     * @param options the given or inherited login and policy options, with paths that work from any directory
+     * @param directory the working directory, since an inventory may contain relative paths; empty if it was not recorded
      */
     record Started(
             @JsonProperty("at") Instant at,
@@ -56,7 +54,7 @@ public sealed interface Entry {
             @JsonProperty("checks") List<String> checks,
             @JsonProperty("nodes") List<String> nodes,
             @JsonProperty("undoes") Optional<String> undoes,
-            @JsonProperty("options") Optional<List<String>> options,
+            @JsonProperty("options") List<String> options,
             @JsonProperty("directory") Optional<String> directory)
             implements Entry {
         public Started {
@@ -64,7 +62,7 @@ public sealed interface Entry {
             inventory = List.copyOf(inventory);
             checks = List.copyOf(checks);
             nodes = List.copyOf(nodes);
-            options = options.map(List::copyOf);
+            options = List.copyOf(options);
         }
 
         /** Returns the value of {@code --why}. */
@@ -93,7 +91,7 @@ public sealed interface Entry {
      * @param reloads the commands that make services reload their files
      * @param stage the kind of target: {@code account}, {@code inventory}, {@code node} or {@code cluster}
      * @param account the user, in the stage {@code account}
-     * @param access the logins and ports before and after; empty in the journals of older versions
+     * @param access the logins and ports before and after; empty if they were not recorded
      */
     record Planned(
             @JsonProperty("at") Instant at,
@@ -106,7 +104,7 @@ public sealed interface Entry {
             @JsonProperty("commands") List<CommandChange> commands,
             @JsonProperty("validations") List<Purpose> validations,
             @JsonProperty("reloads") List<Purpose> reloads,
-            @JsonProperty("stage") Optional<String> stage,
+            @JsonProperty("stage") String stage,
             @JsonProperty("account") Optional<String> account,
 
             @JsonProperty("access") @JsonInclude(JsonInclude.Include.NON_ABSENT)
@@ -119,12 +117,6 @@ public sealed interface Entry {
             commands = List.copyOf(commands);
             validations = List.copyOf(validations);
             reloads = List.copyOf(reloads);
-            if (stage.isEmpty()) {
-                // Journals of older versions have only the target's name. These words never change.
-                account = target.startsWith("account ") ? Optional.of(target.split(" ", 3)[1]) : Optional.empty();
-                String ofNode = target.startsWith("inventory entry ") ? "inventory" : "node";
-                stage = Optional.of(account.isPresent() ? "account" : members.isEmpty() ? ofNode : "cluster");
-            }
         }
 
         /** Creates the plan of a node, or of a cluster if there are members. */
@@ -150,7 +142,7 @@ public sealed interface Entry {
                     commands,
                     validations,
                     reloads,
-                    Optional.of(members.isEmpty() ? "node" : "cluster"),
+                    members.isEmpty() ? "node" : "cluster",
                     Optional.empty(),
                     Optional.empty());
         }
@@ -210,12 +202,13 @@ public sealed interface Entry {
      * The step that maintenance is about to start on a target, and what is needed to resume or abort it.
      *
      * @param target a node name; empty for the run itself
+     * @param values an object whose fields the maintenance defines
      */
     record Checkpoint(
             @JsonProperty("at") Instant at,
             @JsonProperty("target") String target,
             @JsonProperty("step") String step,
-            @JsonProperty("values") Map<String, List<String>> values)
+            @JsonProperty("values") JsonNode values)
             implements Entry {}
 
     /**
@@ -311,32 +304,24 @@ public sealed interface Entry {
             @JsonProperty("after") List<String> after,
             @JsonProperty("doubtful") List<String> doubtful) {}
 
-    /** A command and the command that undoes it. */
+    /**
+     * A command and the command that undoes it.
+     *
+     * @param keepsVote whether the node keeps its vote in the cluster while the command runs
+     */
     record CommandChange(
             @JsonProperty("command") String command,
             @JsonProperty("purpose") String purpose,
             @JsonProperty("undo") String undo,
             @JsonProperty("touches") List<String> touches,
-            @JsonProperty("kind") Optional<String> kind,
-
-            @JsonProperty("voteKept") @JsonInclude(JsonInclude.Include.NON_ABSENT)
-            Optional<Boolean> voteKept,
-
-            @JsonProperty("effects") @JsonInclude(JsonInclude.Include.NON_ABSENT)
-            Optional<List<List<String>>> stored) {
+            @JsonProperty("voteKept") boolean keepsVote,
+            @JsonProperty("effects") List<List<String>> stored) {
         public CommandChange {
             touches = List.copyOf(touches);
-            kind = kind.or(() -> Optional.of(
-                    StepKind.of(StoredEffects.read(stored, command, undo)).label()));
         }
 
         public CommandChange(String command, String purpose, String undo, List<String> touches) {
-            this(command, purpose, undo, touches, Optional.empty(), Optional.empty(), Optional.empty());
-        }
-
-        /** Older journals declare nothing. Of their commands, only those of the fail2ban fix keep the vote. */
-        public boolean keepsVote() {
-            return voteKept.orElseGet(() -> command.contains("fail2ban") && !namesClusterService(command));
+            this(command, purpose, undo, touches, /* keepsVote= */ false, List.of());
         }
 
         public CommandChange declaring(Effect... declared) {
@@ -344,48 +329,32 @@ public sealed interface Entry {
         }
 
         public CommandChange declaring(List<Effect> declared) {
-            return new CommandChange(
-                    command, purpose, undo, touches, Optional.empty(), voteKept, StoredEffects.write(declared));
+            return new CommandChange(command, purpose, undo, touches, keepsVote, StoredEffects.write(declared));
         }
 
         public List<Effect> effects() {
-            return StoredEffects.read(stored, command, undo);
+            return StoredEffects.read(stored);
         }
     }
 
-    /** A command and its purpose. */
+    /** A validation or a reload, and its purpose. */
     record Purpose(
             @JsonProperty("command") String command,
             @JsonProperty("purpose") String purpose,
-
-            @JsonProperty("voteKept") @JsonInclude(JsonInclude.Include.NON_ABSENT)
-            Optional<Boolean> voteKept,
-
-            @JsonProperty("effects") @JsonInclude(JsonInclude.Include.NON_ABSENT)
-            Optional<List<List<String>>> stored) {
+            @JsonProperty("voteKept") boolean keepsVote,
+            @JsonProperty("effects") List<List<String>> stored) {
+        /** Creates a step that changes nothing, such as a validation. */
         public Purpose(String command, String purpose) {
-            this(command, purpose, Optional.empty(), Optional.empty());
+            this(command, purpose, /* keepsVote= */ true, List.of());
         }
 
         public static Purpose of(Change.Reload reload) {
             return new Purpose(
-                    reload.command(),
-                    reload.purpose(),
-                    Optional.of(reload.keepsVote()),
-                    StoredEffects.write(reload.effects()));
+                    reload.command(), reload.purpose(), reload.keepsVote(), StoredEffects.write(reload.effects()));
         }
 
         public List<Effect> effects() {
-            return StoredEffects.read(stored, command, "");
+            return StoredEffects.read(stored);
         }
-
-        /** For a reload. Older journals declare nothing. */
-        public boolean keepsVote() {
-            return voteKept.orElseGet(() -> !namesClusterService(command));
-        }
-    }
-
-    private static boolean namesClusterService(String command) {
-        return command.matches("(?s).*\\b(corosync|pve-cluster|networking|ifreload|ifdown)\\b.*");
     }
 }

@@ -371,6 +371,8 @@ public final class JournalDirectory {
             Entry entry;
             try {
                 entry = LineCodec.read(line, previous);
+            } catch (LineCodec.NewerLineException e) {
+                throw new JournalException(e, "cannot read %s: %s", file, e.why());
             } catch (LineCodec.CorruptLineException e) {
                 throw new JournalException(e, "the journal %s is corrupt at line %d: %s", file, number, e.why());
             }

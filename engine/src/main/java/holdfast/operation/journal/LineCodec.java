@@ -1,6 +1,8 @@
 package holdfast.operation.journal;
 
 import holdfast.base.text.Digests;
+import holdfast.format.StoredFormat;
+import holdfast.format.journal.JournalUpgrade;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -38,6 +40,7 @@ final class LineCodec {
     static byte[] write(Entry entry, String previous) {
         ObjectNode json = MAPPER.createObjectNode();
         json.put("type", type(entry));
+        json.put(JournalUpgrade.VERSION, StoredFormat.JOURNAL.version());
         json.setAll((ObjectNode) MAPPER.<JsonNode>valueToTree(entry));
         if (entry instanceof Entry.Finished finished) {
             json.put("state", finished.state().label());
@@ -69,7 +72,12 @@ final class LineCodec {
                     "the hash chain is broken here: an earlier line was removed, modified or moved");
         }
         String type = json.path("type").asString("");
+        Optional<String> refusal = StoredFormat.JOURNAL.refusal(JournalUpgrade.versionOf(json));
+        if (refusal.isPresent()) {
+            throw new NewerLineException(refusal.get());
+        }
         try {
+            JournalUpgrade.upgradeLine((ObjectNode) json);
             return switch (type) {
                 case "started" -> MAPPER.treeToValue(json, Entry.Started.class);
                 case "planned" -> MAPPER.treeToValue(json, Entry.Planned.class);
@@ -81,6 +89,8 @@ final class LineCodec {
             };
         } catch (JacksonException e) {
             throw new CorruptLineException("not a valid '%s' entry: %s".formatted(type, e.getOriginalMessage()));
+        } catch (RuntimeException e) {
+            throw new CorruptLineException("not a valid '%s' entry: %s".formatted(type, e));
         }
     }
 
@@ -126,8 +136,18 @@ final class LineCodec {
         };
     }
 
-    /** Thrown if a line is corrupt. */
-    static final class CorruptLineException extends Exception {
+    /** Thrown if a line is intact, but has the format of a newer version. */
+    static final class NewerLineException extends CorruptLineException {
+
+        private static final long serialVersionUID = 1L;
+
+        NewerLineException(String why) {
+            super(why);
+        }
+    }
+
+    /** Thrown if a line cannot be read. */
+    static class CorruptLineException extends Exception {
 
         private static final long serialVersionUID = 1L;
 

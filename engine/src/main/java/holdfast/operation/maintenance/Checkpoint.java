@@ -1,136 +1,70 @@
 package holdfast.operation.maintenance;
 
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import holdfast.base.text.Plural;
 import holdfast.operation.journal.Entry;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.TreeMap;
-import java.util.stream.Stream;
+import java.util.Set;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.EnumNamingStrategies;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.MapperFeature;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
-/** The step that a node has reached, and everything needed to continue or abort from there. */
-public record Checkpoint(Step step, Map<String, List<String>> values) {
+/**
+ * The step that a node has reached, and everything needed to continue or abort from there.
+ *
+ * @param values the value of each key that is set
+ */
+public record Checkpoint(Step step, Map<CheckpointKey<?>, Object> values) {
 
     public static final Checkpoint EMPTY = new Checkpoint(Step.GATE, Map.of());
 
-    /** Journals store the labels of these keys. */
-    public enum Key {
-        /** The ID of the run that began the maintenance. */
-        ORIGIN,
-        /** How many runs of this maintenance preceded this one. */
-        ATTEMPT,
-        REQUEST,
-        LOCAL_DISKS,
-        PAUSE,
-        DEADLINE,
-        ACCEPT_CHANGES,
-        ALLOWED_REMOVALS,
-        ASSUMED_STARTS,
-        ASSUMED_MOUNTS,
-        /** Also present on each node, because an abort from another machine has no request. */
-        IN_PLACE,
-        /** Present once {@code --abort} was given. */
-        ABORTED,
-        /** Present on a node once its run has found that the cluster's lock is gone. Such a run can only be aborted. */
-        LOCK_LOST,
-        /** On the run: one node of each cluster whose lock is known to remain, because its release failed. */
-        LOCK_LEFT,
-        /** The member name, the cluster name, and the peers. */
-        NODE,
-        /** The restarts, shutdowns and package removals in the confirmed plan. */
-        APPROVED,
-        /** Present if the node is a QDevice server. */
-        QUORUM_SERVER,
-        /** Present if the gate found nothing to do. */
-        UNCHANGED,
-        GUESTS,
-        /** For each of them, its ID, the storages of its disks, and its bridges. */
-        GUEST_NEEDS,
-        /** The destinations that the confirmed plan showed, as {@code GUEST MEMBER}. */
-        PLANNED,
-        /** The guests that ran before an upgrade in place, and the ports of their bridges. */
-        RUNNING,
-        /** The guests whose migration back or start has failed. */
-        NOT_RETURNED,
-        /** The guests that are no longer returned or started. */
-        IGNORED,
-        /** The VMs that were paused or suspended before the maintenance. */
-        SUSPENDED,
-        /** Present once the run has paused with the node drained. */
-        PAUSED,
-        /** When HA could begin to return the guests. */
-        CLEARED_AT,
-        /** Present while holdfast's request for HA maintenance mode may be in effect. */
-        HA_MAINTENANCE,
-        /** The OSDs on which holdfast may have set {@code noout}. */
-        NOOUT,
-        /** The units that had failed before the maintenance. */
-        FAILED_UNITS,
-        /** The Ceph daemons that were running before the maintenance. */
-        CEPH_DAEMONS,
-        /** The findings before the maintenance. */
-        FINDINGS,
-        /** The digests of their faults. */
-        FAULTS,
-        /** The interfaces and storages that worked before the maintenance. */
-        WORKING,
-        /** The storages that became inactive when guests were shut down. */
-        SERVED_BY_GUESTS,
-        /** Each {@link MountUse} before the maintenance. Runs of older versions have none. */
-        MOUNTS,
-        /** The mount points that are required only after the guests have returned. */
-        LATE_MOUNTS,
-        /** The packages that were not fully installed before the maintenance. */
-        UNFINISHED,
-        /** The boot ID before the reboot. */
-        BOOT_ID,
-        /** The kernel that the reboot must start. */
-        KERNEL,
-        PACKAGES,
-        /** This and the following keys are each a {@link Remark}. */
-        GUEST_CHANGES,
-        DIFFERENCES,
-        KEPT_BACK,
-        NEW_FILES,
-        REBOOT_NEEDED,
-        WARNINGS,
-        LOGS
-    }
+    private static final JsonMapper MAPPER = JsonMapper.builder()
+            .enable(MapperFeature.INFER_RECORD_GETTERS_FROM_COMPONENTS_ONLY)
+            .enumNamingStrategy(EnumNamingStrategies.KEBAB_CASE)
+            // A lock is untrusted, so no field and no item may be null.
+            .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
+            .changeDefaultNullHandling(nulls -> JsonSetter.Value.forContentNulls(Nulls.FAIL))
+            .build();
 
     public Checkpoint {
-        values = Collections.unmodifiableMap(new TreeMap<>(values));
+        values = Map.copyOf(values);
     }
 
-    public List<String> get(Key key) {
-        return values.getOrDefault(MaintenanceRequest.label(key), List.of());
+    @SuppressWarnings("unchecked") // Only with() and read() add a value, and both use the key's type.
+    public <T> T get(CheckpointKey<T> key) {
+        return (T) values.getOrDefault(key, key.unset());
     }
 
-    public boolean has(Key key) {
-        return !get(key).isEmpty();
+    /** Whether a flag is true, a list has items, or an optional value is present. */
+    public boolean has(CheckpointKey<?> key) {
+        return values.containsKey(key);
     }
 
-    public Checkpoint with(Key key, Collection<String> list) {
-        Map<String, List<String>> changed = new TreeMap<>(values);
-        changed.put(MaintenanceRequest.label(key), List.copyOf(list));
-        changed.values().removeIf(List::isEmpty);
+    public <T> Checkpoint with(CheckpointKey<T> key, T value) {
+        Map<CheckpointKey<?>, Object> changed = new HashMap<>(values);
+        changed.put(key, value);
+        changed.remove(key, key.unset());
         return new Checkpoint(step, changed);
     }
 
-    public Checkpoint with(Key key, boolean isSet) {
-        return with(key, isSet ? List.of("true") : List.of());
+    public <T> Checkpoint without(CheckpointKey<T> key) {
+        return with(key, key.unset());
     }
 
-    public Checkpoint adding(Key key, Collection<String> more) {
-        return with(
-                key, Stream.concat(get(key).stream(), more.stream()).distinct().toList());
-    }
-
-    public Optional<String> first(Key key) {
-        return get(key).stream().findFirst();
+    public <T> Checkpoint adding(CheckpointKey<List<T>> key, Collection<T> more) {
+        Set<T> all = new LinkedHashSet<>(get(key));
+        all.addAll(more);
+        return with(key, List.copyOf(all));
     }
 
     public Checkpoint at(Step other) {
@@ -138,17 +72,17 @@ public record Checkpoint(Step step, Map<String, List<String>> values) {
     }
 
     public List<GuestMove> guests() {
-        return get(Key.GUESTS).stream().map(GuestMove::parse).toList();
+        return get(CheckpointKey.GUESTS);
     }
 
     /** Describes what holdfast has set and not cleared yet, given the guests that are not known to run on the node. */
     public List<String> stillSet(List<String> away) {
         List<String> set = new ArrayList<>();
-        if (has(Key.HA_MAINTENANCE)) {
+        if (has(CheckpointKey.HA_MAINTENANCE)) {
             set.add("HA maintenance mode");
         }
-        if (has(Key.NOOUT)) {
-            set.add("noout on " + String.join(", ", get(Key.NOOUT)));
+        if (has(CheckpointKey.NOOUT)) {
+            set.add("noout on " + String.join(", ", get(CheckpointKey.NOOUT)));
         }
         if (step.holdsNode() && !away.isEmpty()) {
             set.add("guests to return or start:  " + Plural.list(away, 20));
@@ -157,10 +91,33 @@ public record Checkpoint(Step step, Map<String, List<String>> values) {
     }
 
     public Entry.Checkpoint entry(Instant at, String target) {
-        return new Entry.Checkpoint(at, target, step.label(), values);
+        return new Entry.Checkpoint(at, target, step.label(), write(CheckpointKey.all()));
     }
 
     public static Checkpoint of(Entry.Checkpoint entry) {
-        return new Checkpoint(MaintenanceRequest.constant(Step.class, entry.step()), entry.values());
+        return read(entry.step(), entry.values(), CheckpointKey.all());
+    }
+
+    /** Returns the values of these keys as JSON. */
+    ObjectNode write(List<CheckpointKey<?>> keys) {
+        ObjectNode json = MAPPER.createObjectNode();
+        for (CheckpointKey<?> key : keys) {
+            if (has(key)) {
+                json.set(key.name(), MAPPER.valueToTree(get(key)));
+            }
+        }
+        return json;
+    }
+
+    /** Reverses {@link #write}, and ignores all other keys. */
+    static Checkpoint read(String step, JsonNode json, List<CheckpointKey<?>> keys) {
+        Map<CheckpointKey<?>, Object> values = new HashMap<>();
+        for (CheckpointKey<?> key : keys) {
+            if (json.hasNonNull(key.name())) {
+                values.put(key, MAPPER.treeToValue(json.get(key.name()), key.type()));
+                values.remove(key, key.unset());
+            }
+        }
+        return new Checkpoint(MaintenanceRequest.constant(Step.class, step), values);
     }
 }

@@ -1,5 +1,7 @@
 package holdfast.operation.maintenance;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
 import holdfast.base.text.Shell;
 import holdfast.model.proxmox.StartupOrder;
 import holdfast.model.quorum.GuestNeed;
@@ -12,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /**
  * What happens to a running guest while its node is maintained.
@@ -40,9 +41,6 @@ public record GuestMove(String guest, boolean managed, StartupOrder startup, Cou
                     move -> move.startup.order())
             .thenComparing(move -> move.action() != Action.SHUTDOWN)
             .thenComparingLong(move -> Job.id(move.guest));
-
-    private static final String COPIES = "copies:";
-    private static final String STAYS_AWAY = "stays-away";
 
     /** How a guest leaves its node. */
     public enum Action {
@@ -99,10 +97,6 @@ public record GuestMove(String guest, boolean managed, StartupOrder startup, Cou
 
     public Job.Migrate migration(String member, MaintenanceRequest request) {
         return new Job.Migrate(guest, member, interrupts() ? shutdownLimit(request) : Duration.ZERO);
-    }
-
-    public String approval() {
-        return MaintenanceRequest.label(action()) + " " + guest;
     }
 
     /** How long the guest may take to shut down. */
@@ -168,32 +162,33 @@ public record GuestMove(String guest, boolean managed, StartupOrder startup, Cou
         return String.join("\n", lines);
     }
 
-    /** Returns the entry of a journal. */
-    public String text() {
-        List<String> options = new ArrayList<>(List.of(managed ? "ha" : "-", startup.text()));
-        new TreeMap<>(disks()).forEach((storage, bytes) -> options.add(COPIES + storage + ":" + bytes));
-        if (!returns()) {
-            options.add(STAYS_AWAY);
-        }
-        String detail = switch (course) {
-            case Moves moves -> moves.member();
-            case Stays(var obstacle) -> obstacle.text();
-        };
-        return String.join(" ", guest, MaintenanceRequest.label(action()), String.join(",", options), detail);
+    /** The form in a journal. It has only the text of an obstacle, because no later decision depends on its kind. */
+    record Stored(
+            String guest,
+            boolean managed,
+            StartupOrder startup,
+            Optional<String> target,
+            Map<String, Long> disks,
+            boolean returns,
+            Optional<String> obstacle) {}
+
+    @JsonValue
+    Stored stored() {
+        return new Stored(
+                guest,
+                managed,
+                startup,
+                target(),
+                new TreeMap<>(disks()),
+                returns(),
+                obstacle().map(MoveObstacle::text));
     }
 
-    /** A journal has only the text of an obstacle. The decisions that depend on its kind are made before it is written. */
-    public static GuestMove parse(String text) {
-        String[] words = text.split(" ", 4);
-        List<String> options = List.of(words[2].split(","));
-        Map<String, Long> disks = options.stream()
-                .filter(option -> option.startsWith(COPIES))
-                .map(option -> option.split(":"))
-                .collect(Collectors.toMap(parts -> parts[1], parts -> Long.parseLong(parts[2])));
-        boolean stays = MaintenanceRequest.constant(Action.class, words[1]) == Action.SHUTDOWN;
-        Course course = stays
-                ? new Stays(new MoveObstacle.Stated(words[3]))
-                : new Moves(words[3], disks, !options.contains(STAYS_AWAY));
-        return new GuestMove(words[0], options.contains("ha"), StartupOrder.parse(words[2]), course);
+    @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+    static GuestMove of(Stored stored) {
+        Course course = stored.target().isPresent()
+                ? new Moves(stored.target().get(), stored.disks(), stored.returns())
+                : new Stays(new MoveObstacle.Stated(stored.obstacle().orElseThrow()));
+        return new GuestMove(stored.guest(), stored.managed(), stored.startup(), course);
     }
 }

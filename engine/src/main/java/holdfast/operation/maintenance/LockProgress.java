@@ -1,11 +1,33 @@
 package holdfast.operation.maintenance;
 
-import java.time.Instant;
+import static holdfast.operation.maintenance.CheckpointKey.BOOT_ID;
+import static holdfast.operation.maintenance.CheckpointKey.CEPH_DAEMONS;
+import static holdfast.operation.maintenance.CheckpointKey.CLEARED_AT;
+import static holdfast.operation.maintenance.CheckpointKey.GUESTS;
+import static holdfast.operation.maintenance.CheckpointKey.GUEST_NEEDS;
+import static holdfast.operation.maintenance.CheckpointKey.GUEST_PORTS;
+import static holdfast.operation.maintenance.CheckpointKey.HA_MAINTENANCE;
+import static holdfast.operation.maintenance.CheckpointKey.IGNORED;
+import static holdfast.operation.maintenance.CheckpointKey.IN_PLACE;
+import static holdfast.operation.maintenance.CheckpointKey.KERNEL;
+import static holdfast.operation.maintenance.CheckpointKey.LATE_MOUNTS;
+import static holdfast.operation.maintenance.CheckpointKey.MOUNTS;
+import static holdfast.operation.maintenance.CheckpointKey.NOOUT;
+import static holdfast.operation.maintenance.CheckpointKey.NOT_RETURNED;
+import static holdfast.operation.maintenance.CheckpointKey.PAUSED;
+import static holdfast.operation.maintenance.CheckpointKey.RUNNING;
+import static holdfast.operation.maintenance.CheckpointKey.SERVED_BY_GUESTS;
+import static holdfast.operation.maintenance.CheckpointKey.SUSPENDED;
+import static holdfast.operation.maintenance.CheckpointKey.UNFINISHED;
+import static holdfast.operation.maintenance.CheckpointKey.WORKING;
+
+import holdfast.format.StoredFormat;
+import holdfast.format.journal.JournalUpgrade;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import tools.jackson.core.JacksonException;
 import tools.jackson.core.json.JsonWriteFeature;
-import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -17,67 +39,82 @@ import tools.jackson.databind.node.ObjectNode;
 public record LockProgress(String member, Checkpoint checkpoint) {
 
     private static final String GUEST = "(vm|ct):\\d{1,9}";
-    private static final String WORKS = "(up|carrier|storage) \\S+|port \\S+ \\S+";
 
-    /** The keys that an abort needs, and their valid values. The request is never stored, because it has a command. */
-    private static final Map<Checkpoint.Key, String> KEYS = Map.ofEntries(
-            Map.entry(Checkpoint.Key.HA_MAINTENANCE, "[\\w.-]+"),
-            Map.entry(Checkpoint.Key.NOOUT, "osd\\.\\d{1,9}"),
-            Map.entry(Checkpoint.Key.GUESTS, "(?s)" + GUEST + " .*"),
-            Map.entry(Checkpoint.Key.GUEST_NEEDS, GUEST + "( \\S+)*"),
-            Map.entry(Checkpoint.Key.RUNNING, GUEST + "|\\S+ \\S+"),
-            Map.entry(Checkpoint.Key.CEPH_DAEMONS, "(mon|osd|mds)\\.[\\w.-]+"),
-            Map.entry(Checkpoint.Key.SUSPENDED, GUEST),
-            Map.entry(Checkpoint.Key.IGNORED, GUEST),
-            Map.entry(Checkpoint.Key.NOT_RETURNED, GUEST),
-            Map.entry(Checkpoint.Key.CLEARED_AT, "[\\d:.TZ-]+"),
-            Map.entry(Checkpoint.Key.BOOT_ID, "\\S+"),
-            Map.entry(Checkpoint.Key.KERNEL, "\\S+"),
-            Map.entry(Checkpoint.Key.IN_PLACE, "true"),
-            Map.entry(Checkpoint.Key.PAUSED, "true"),
-            Map.entry(Checkpoint.Key.WORKING, WORKS),
-            Map.entry(Checkpoint.Key.SERVED_BY_GUESTS, WORKS),
-            Map.entry(Checkpoint.Key.MOUNTS, "\\S+ /.*"),
-            Map.entry(Checkpoint.Key.LATE_MOUNTS, "/.*"),
-            Map.entry(Checkpoint.Key.UNFINISHED, "\\S+"));
+    /** The keys that an abort needs. The request is never stored, because it has a command. */
+    private static final List<CheckpointKey<?>> KEYS = List.of(
+            IN_PLACE,
+            GUESTS,
+            GUEST_NEEDS,
+            SUSPENDED,
+            RUNNING,
+            GUEST_PORTS,
+            WORKING,
+            MOUNTS,
+            CEPH_DAEMONS,
+            UNFINISHED,
+            PAUSED,
+            HA_MAINTENANCE,
+            CLEARED_AT,
+            NOOUT,
+            SERVED_BY_GUESTS,
+            LATE_MOUNTS,
+            BOOT_ID,
+            KERNEL,
+            NOT_RETURNED,
+            IGNORED);
 
     /** Returns one line of JSON, in ASCII. */
     public String text() {
         ObjectNode json = JsonMapper.shared()
                 .createObjectNode()
+                .put(JournalUpgrade.VERSION, StoredFormat.NODE_RECORD.version())
                 .put("member", member)
-                .put("step", checkpoint.step().label());
-        KEYS.keySet().stream()
-                .sorted()
-                .filter(checkpoint::has)
-                .forEach(key -> checkpoint.get(key).forEach(json.putArray(MaintenanceRequest.label(key))::add));
+                .put("step", checkpoint.step().label())
+                .set("values", checkpoint.write(KEYS));
         return JsonMapper.shared()
                 .writer()
                 .with(JsonWriteFeature.ESCAPE_NON_ASCII)
                 .writeValueAsString(json);
     }
 
-    /** Parses text from a node; empty if it is invalid. Other keys are ignored. */
+    /** Parses text from a node; empty if it is invalid or has a {@link #refusal}. Other keys are ignored. */
     public static Optional<LockProgress> parse(String text) {
         try {
-            JsonNode json = JsonMapper.shared().readTree(text);
-            Checkpoint checkpoint = Checkpoint.EMPTY.at(
-                    MaintenanceRequest.constant(Step.class, json.path("step").asString("")));
-            for (Map.Entry<Checkpoint.Key, String> key : KEYS.entrySet()) {
-                List<String> values = json.path(MaintenanceRequest.label(key.getKey()))
-                        .valueStream()
-                        .map(value -> value.asString(""))
-                        .toList();
-                if (!values.stream().allMatch(value -> value.matches(key.getValue()))) {
-                    return Optional.empty();
-                }
-                checkpoint = checkpoint.with(key.getKey(), values);
-            }
-            checkpoint.get(Checkpoint.Key.GUESTS).forEach(GuestMove::parse);
-            checkpoint.get(Checkpoint.Key.CLEARED_AT).forEach(Instant::parse);
-            return Optional.of(new LockProgress(json.path("member").asString(""), checkpoint));
+            ObjectNode json = JsonMapper.shared().readValue(text, ObjectNode.class);
+            JournalUpgrade.upgradeProgress(json);
+            Checkpoint checkpoint = Checkpoint.read(json.path("step").asString(""), json.path("values"), KEYS);
+            return refusal(text).isEmpty() && hasValidNames(checkpoint)
+                    ? Optional.of(new LockProgress(json.path("member").asString(""), checkpoint))
+                    : Optional.empty();
         } catch (RuntimeException invalid) {
             return Optional.empty();
         }
+    }
+
+    /** Returns what to do if a newer version has written the text. */
+    static Optional<String> refusal(String text) {
+        try {
+            return StoredFormat.NODE_RECORD.refusal(
+                    JournalUpgrade.versionOf(JsonMapper.shared().readTree(text)));
+        } catch (JacksonException invalid) {
+            return Optional.empty();
+        }
+    }
+
+    /** These names become arguments of commands, so none may look like an option. */
+    private static boolean hasValidNames(Checkpoint checkpoint) {
+        List<String> guests = new ArrayList<>(checkpoint.get(GUEST_NEEDS).keySet());
+        checkpoint.guests().forEach(move -> guests.add(move.guest()));
+        List.of(SUSPENDED, RUNNING, NOT_RETURNED, IGNORED).forEach(key -> guests.addAll(checkpoint.get(key)));
+        List<String> mountPoints = new ArrayList<>(checkpoint.get(LATE_MOUNTS));
+        checkpoint.get(MOUNTS).forEach(use -> mountPoints.add(use.point()));
+        return allMatch(guests, GUEST)
+                && allMatch(mountPoints, "/.*")
+                && allMatch(checkpoint.get(NOOUT), "osd\\.\\d{1,9}")
+                && allMatch(checkpoint.get(CEPH_DAEMONS), "(mon|osd|mds)\\.[\\w.-]+");
+    }
+
+    private static boolean allMatch(List<String> names, String pattern) {
+        return names.stream().allMatch(name -> name.matches(pattern));
     }
 }

@@ -60,7 +60,7 @@ public final class LockTakeover {
 
         /** Whether the node may be in use by a command or a person that no member knows of. */
         public boolean mayBeInUse() {
-            return step() == Step.RUN || (step() == Step.NOOUT && checkpoint().has(Checkpoint.Key.PAUSED));
+            return step() == Step.RUN || (step() == Step.NOOUT && checkpoint().has(CheckpointKey.PAUSED));
         }
 
         /** Whether the holder may still be waiting for a condition, which by default takes up to 30 minutes. */
@@ -73,11 +73,12 @@ public final class LockTakeover {
             Checkpoint state = checkpoint();
             List<String> actions = new ArrayList<>();
             if (state.step().holdsNode()) {
-                state.first(Checkpoint.Key.NOOUT)
-                        .ifPresent(first ->
-                                actions.add("clear noout on " + String.join(", ", state.get(Checkpoint.Key.NOOUT))));
-                state.first(Checkpoint.Key.HA_MAINTENANCE)
-                        .ifPresent(first -> actions.add("disable HA maintenance mode"));
+                if (state.has(CheckpointKey.NOOUT)) {
+                    actions.add("clear noout on " + String.join(", ", state.get(CheckpointKey.NOOUT)));
+                }
+                if (state.has(CheckpointKey.HA_MAINTENANCE)) {
+                    actions.add("disable HA maintenance mode");
+                }
                 state.guests()
                         .forEach(move -> actions.add(
                                 switch (move.action()) {
@@ -128,7 +129,9 @@ public final class LockTakeover {
                 .findFirst();
         List<String> refusals = new ArrayList<>();
         if (text.isEmpty() || (progress.isEmpty() && !text.get().isEmpty())) {
-            refusals.addAll(manualSteps("the lock has no valid record of the progress; ", record));
+            refusals.addAll(manualSteps(
+                    text.flatMap(LockProgress::refusal).orElse("the lock has no valid record of the progress") + "; ",
+                    record));
         } else if (!incomplete.isEmpty()) {
             refusals.addAll(incomplete);
         } else if (node.isEmpty()) {

@@ -15,6 +15,9 @@ import java.util.stream.Stream;
  */
 public record MaintainedNode(String name, String member, String cluster, List<String> peers, boolean isPartial) {
 
+    /** What a journal stores of a node, besides its inventory name. */
+    public record Identity(String member, String cluster, List<String> peers) {}
+
     public MaintainedNode {
         peers = List.copyOf(peers);
     }

@@ -85,49 +85,4 @@ public record MaintenanceRequest(
     static <T extends Enum<T>> T constant(Class<T> type, String label) {
         return Enum.valueOf(type, label.toUpperCase(Locale.ROOT).replace('-', '_'));
     }
-
-    public Checkpoint addTo(Checkpoint saved) {
-        return saved.with(
-                        Checkpoint.Key.REQUEST,
-                        List.of(
-                                String.valueOf(upgrade),
-                                label(reboot),
-                                command.orElse(""),
-                                String.valueOf(restartContainers),
-                                label(unmovable),
-                                waitLimit.toString(),
-                                shutdownLimit.toString()))
-                .with(Checkpoint.Key.LOCAL_DISKS, localDisks)
-                .with(Checkpoint.Key.PAUSE, List.of(label(pause)))
-                .with(
-                        Checkpoint.Key.DEADLINE,
-                        deadline.map(Instant::toString).stream().toList())
-                .with(Checkpoint.Key.ACCEPT_CHANGES, acceptChanges)
-                .with(Checkpoint.Key.ALLOWED_REMOVALS, allowedRemovals)
-                .with(Checkpoint.Key.IN_PLACE, inPlace)
-                .with(Checkpoint.Key.ASSUMED_STARTS, assumedStarts)
-                .with(Checkpoint.Key.ASSUMED_MOUNTS, assumedMounts);
-    }
-
-    public static MaintenanceRequest of(Checkpoint saved) {
-        List<String> values = saved.get(Checkpoint.Key.REQUEST);
-        return new MaintenanceRequest(
-                Boolean.parseBoolean(values.get(0)),
-                constant(Reboot.class, values.get(1)),
-                Optional.of(values.get(2)).filter(text -> !text.isEmpty()),
-                Boolean.parseBoolean(values.get(3)),
-                constant(Unmovable.class, values.get(4)),
-                Duration.parse(values.get(5)),
-                Duration.parse(values.get(6)),
-                saved.has(Checkpoint.Key.LOCAL_DISKS),
-                saved.first(Checkpoint.Key.PAUSE)
-                        .map(label -> constant(Pause.class, label))
-                        .orElse(Pause.NEVER),
-                saved.first(Checkpoint.Key.DEADLINE).map(Instant::parse),
-                saved.has(Checkpoint.Key.ACCEPT_CHANGES),
-                saved.get(Checkpoint.Key.ALLOWED_REMOVALS),
-                saved.has(Checkpoint.Key.IN_PLACE),
-                saved.get(Checkpoint.Key.ASSUMED_STARTS),
-                saved.get(Checkpoint.Key.ASSUMED_MOUNTS));
-    }
 }

@@ -35,21 +35,22 @@ public final class MaintenanceState {
     /** The state at the beginning of a confirmed plan. */
     public static MaintenanceState of(String run, MaintenanceRequest request, List<NodePlan> plans) {
         Map<String, Checkpoint> checkpoints = new LinkedHashMap<>();
-        checkpoints.put(RUN, request.addTo(Checkpoint.EMPTY.with(Checkpoint.Key.ORIGIN, List.of(run))));
+        checkpoints.put(RUN, beginning(run, request));
         // A container that does not return is restarted again by the maintenance of the member that has received it.
-        Map<Set<String>, List<String>> passedOn = new HashMap<>();
+        Map<Set<String>, List<ApprovedAction>> passedOn = new HashMap<>();
         for (NodePlan plan : plans) {
-            List<String> ofEarlierMembers = passedOn.computeIfAbsent(plan.node().lane(), lane -> new ArrayList<>());
+            List<ApprovedAction> ofEarlierMembers =
+                    passedOn.computeIfAbsent(plan.node().lane(), lane -> new ArrayList<>());
             checkpoints.put(
                     plan.node().name(),
                     naming(plan.node(), Checkpoint.EMPTY)
-                            .with(Checkpoint.Key.QUORUM_SERVER, plan.servesQuorum())
-                            .with(Checkpoint.Key.PLANNED, plan.destinations())
-                            .with(Checkpoint.Key.APPROVED, plan.approvals())
-                            .adding(Checkpoint.Key.APPROVED, ofEarlierMembers));
+                            .with(CheckpointKey.QUORUM_SERVER, plan.servesQuorum())
+                            .with(CheckpointKey.PLANNED, plan.destinations())
+                            .with(CheckpointKey.APPROVED, plan.approvals())
+                            .adding(CheckpointKey.APPROVED, ofEarlierMembers));
             plan.guests().stream()
                     .filter(move -> move.interrupts() && !move.returns())
-                    .forEach(move -> ofEarlierMembers.add(move.approval()));
+                    .forEach(move -> ofEarlierMembers.add(ApprovedAction.interruptionOf(move)));
         }
         return new MaintenanceState(checkpoints);
     }
@@ -63,8 +64,8 @@ public final class MaintenanceState {
                 next.put(
                         plan.node().name(),
                         naming(plan.node(), Checkpoint.EMPTY.at(Step.DONE))
-                                .with(Checkpoint.Key.UNCHANGED, true)
-                                .with(Checkpoint.Key.REBOOT_NEEDED, reasons));
+                                .with(CheckpointKey.UNCHANGED, true)
+                                .with(CheckpointKey.REBOOT_NEEDED, reasons));
             }
         }
         return new MaintenanceState(next);
@@ -74,20 +75,21 @@ public final class MaintenanceState {
     public static MaintenanceState aborting(
             String run, MaintenanceRequest request, Map<MaintainedNode, Checkpoint> reached) {
         Map<String, Checkpoint> checkpoints = new LinkedHashMap<>();
-        checkpoints.put(
-                RUN,
-                request.addTo(Checkpoint.EMPTY
-                        .with(Checkpoint.Key.ORIGIN, List.of(run))
-                        .with(Checkpoint.Key.ABORTED, true)));
+        checkpoints.put(RUN, beginning(run, request).with(CheckpointKey.ABORTED, true));
         reached.forEach((node, checkpoint) -> checkpoints.put(node.name(), naming(node, checkpoint)));
         return new MaintenanceState(checkpoints);
     }
 
+    private static Checkpoint beginning(String run, MaintenanceRequest request) {
+        return Checkpoint.EMPTY
+                .with(CheckpointKey.ORIGIN, Optional.of(run))
+                .with(CheckpointKey.REQUEST, Optional.of(request));
+    }
+
     private static Checkpoint naming(MaintainedNode node, Checkpoint checkpoint) {
         return checkpoint.with(
-                Checkpoint.Key.NODE,
-                Stream.concat(Stream.of(node.member(), node.cluster()), node.peers().stream())
-                        .toList());
+                CheckpointKey.NODE,
+                Optional.of(new MaintainedNode.Identity(node.member(), node.cluster(), node.peers())));
     }
 
     /**
@@ -168,37 +170,35 @@ public final class MaintenanceState {
         return entries.stream()
                 .flatMap(entry -> entry instanceof Entry.Checkpoint checkpoint
                                 && checkpoint.target().equals(RUN)
-                        ? Checkpoint.of(checkpoint).get(Checkpoint.Key.ORIGIN).stream()
+                        ? Checkpoint.of(checkpoint).get(CheckpointKey.ORIGIN).stream()
                         : Stream.empty())
                 .findFirst();
     }
 
     /** The ID of the first run. It identifies the maintenance in the cluster's lock and on the nodes. */
     public String origin() {
-        return checkpoint(RUN).get(Checkpoint.Key.ORIGIN).getFirst();
+        return checkpoint(RUN).get(CheckpointKey.ORIGIN).orElseThrow();
     }
 
     private int attempt() {
-        return checkpoint(RUN).get(Checkpoint.Key.ATTEMPT).stream()
-                .mapToInt(Integer::parseInt)
-                .sum();
+        return checkpoint(RUN).get(CheckpointKey.ATTEMPT);
     }
 
     public MaintenanceRequest request() {
-        return MaintenanceRequest.of(checkpoint(RUN));
+        return checkpoint(RUN).get(CheckpointKey.REQUEST).orElseThrow();
     }
 
     public boolean wasAborted() {
-        return checkpoint(RUN).has(Checkpoint.Key.ABORTED);
+        return checkpoint(RUN).has(CheckpointKey.ABORTED);
     }
 
     /** Whether an abort has already ended this node's upgrade. */
     public boolean hasAbortedUpgrade(MaintainedNode node) {
-        return step(node) == Step.GATE && checkpoint(node.name()).has(Checkpoint.Key.PACKAGES);
+        return step(node) == Step.GATE && checkpoint(node.name()).has(CheckpointKey.PACKAGES);
     }
 
     public Set<String> locksLeft() {
-        return Set.copyOf(checkpoint(RUN).get(Checkpoint.Key.LOCK_LEFT));
+        return Set.copyOf(checkpoint(RUN).get(CheckpointKey.LOCK_LEFT));
     }
 
     /** Returns the state for a run that resumes or aborts this maintenance. */
@@ -206,9 +206,10 @@ public final class MaintenanceState {
         Map<String, Checkpoint> next = new LinkedHashMap<>(checkpoints);
         next.put(
                 RUN,
-                request.addTo(checkpoint(RUN))
-                        .with(Checkpoint.Key.ATTEMPT, List.of(String.valueOf(attempt() + 1)))
-                        .with(Checkpoint.Key.ABORTED, abort));
+                checkpoint(RUN)
+                        .with(CheckpointKey.REQUEST, Optional.of(request))
+                        .with(CheckpointKey.ATTEMPT, attempt() + 1)
+                        .with(CheckpointKey.ABORTED, abort));
         return new MaintenanceState(next);
     }
 
@@ -217,9 +218,9 @@ public final class MaintenanceState {
         return checkpoints.entrySet().stream()
                 .filter(entry -> !entry.getKey().equals(RUN))
                 .map(entry -> {
-                    List<String> values = entry.getValue().get(Checkpoint.Key.NODE);
-                    return new MaintainedNode(
-                            entry.getKey(), values.get(0), values.get(1), values.subList(2, values.size()));
+                    MaintainedNode.Identity node =
+                            entry.getValue().get(CheckpointKey.NODE).orElseThrow();
+                    return new MaintainedNode(entry.getKey(), node.member(), node.cluster(), node.peers());
                 })
                 .toList();
     }

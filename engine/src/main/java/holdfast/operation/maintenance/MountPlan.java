@@ -118,8 +118,6 @@ public record MountPlan(List<MountUse> uses, List<String> manual, List<String> o
         List<String> late = manual.stream()
                 .filter(point -> !isNeededBeforeStart(point, request))
                 .toList();
-        return state.with(
-                        Checkpoint.Key.MOUNTS, uses.stream().map(MountUse::text).toList())
-                .with(Checkpoint.Key.LATE_MOUNTS, late);
+        return state.with(CheckpointKey.MOUNTS, uses).with(CheckpointKey.LATE_MOUNTS, late);
     }
 }

@@ -22,14 +22,4 @@ public record MountUse(String user, String point) {
                         .toList(),
                 8);
     }
-
-    /** The form that journals store. */
-    String text() {
-        return user + " " + point;
-    }
-
-    public static MountUse parse(String text) {
-        String[] words = text.split(" ", 2);
-        return new MountUse(words[0], words[1]);
-    }
 }

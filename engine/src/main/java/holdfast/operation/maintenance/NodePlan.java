@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -71,19 +72,22 @@ public record NodePlan(
         return refusing(Simulation.refusal(removals, "--yes does not confirm that"));
     }
 
-    /** Returns {@code GUEST MEMBER} for each guest that holdfast itself moves. */
-    List<String> destinations() {
-        return guests.stream()
-                .filter(move -> !move.managed() && move.action() != GuestMove.Action.SHUTDOWN)
-                .map(move -> move.guest() + " " + move.target().orElseThrow())
-                .toList();
+    /** Returns the destination of each guest that holdfast itself moves. */
+    Map<String, String> destinations() {
+        Map<String, String> destinations = new TreeMap<>();
+        for (GuestMove move : guests) {
+            if (!move.managed()) {
+                move.target().ifPresent(member -> destinations.put(move.guest(), member));
+            }
+        }
+        return destinations;
     }
 
     /** What the operator confirms with this plan, such as {@code restart ct:200} and {@code remove chrony}. */
-    List<String> approvals() {
+    List<ApprovedAction> approvals() {
         return Stream.concat(
-                        guests.stream().filter(GuestMove::interrupts).map(GuestMove::approval),
-                        removals.stream().map(Simulation::approval))
+                        guests.stream().filter(GuestMove::interrupts).map(ApprovedAction::interruptionOf),
+                        removals.stream().map(ApprovedAction::removalOf))
                 .toList();
     }
 }

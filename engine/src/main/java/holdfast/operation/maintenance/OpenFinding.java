@@ -92,10 +92,6 @@ public record OpenFinding(
         return isOwn || fault.key().equals(Rejoin.SHARED_KEY);
     }
 
-    public String key() {
-        return check + (failed ? " fail" : " unknown");
-    }
-
     public String describe() {
         return "%s %s: %s".formatted(check, failed ? "fails" : "is unknown", message);
     }

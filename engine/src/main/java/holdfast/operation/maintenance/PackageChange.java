@@ -123,13 +123,4 @@ public record PackageChange(String name, String before, String after) {
                                 ? "%s %s (not fully installed)".formatted(name, before)
                                 : "%s %s -> %s".formatted(name, before, after);
     }
-
-    public String text() {
-        return String.join(" ", name, before, after);
-    }
-
-    public static PackageChange parse(String text) {
-        String[] words = text.split(" ", -1);
-        return new PackageChange(words[0], words[1], words[2]);
-    }
 }

@@ -114,7 +114,7 @@ public final class RecordedMaintenance {
     public boolean needsAbort() {
         return progress.wasAborted()
                 || progress.nodes().stream()
-                        .anyMatch(node -> progress.checkpoint(node.name()).has(Checkpoint.Key.LOCK_LOST));
+                        .anyMatch(node -> progress.checkpoint(node.name()).has(CheckpointKey.LOCK_LOST));
     }
 
     /** The step that a node has reached. */
@@ -124,7 +124,7 @@ public final class RecordedMaintenance {
 
     /** Whether a node is drained and waits for the operator. */
     public boolean isPaused(String node) {
-        return step(node) == Step.NOOUT && progress.checkpoint(node).has(Checkpoint.Key.PAUSED) && !needsAbort();
+        return step(node) == Step.NOOUT && progress.checkpoint(node).has(CheckpointKey.PAUSED) && !needsAbort();
     }
 
     /** Returns all parts as one run, with the start of the first and the end of the last. */

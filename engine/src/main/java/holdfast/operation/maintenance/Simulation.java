@@ -125,10 +125,6 @@ public record Simulation(List<PackageChange> changes, List<String> keptBack, Lis
         return changes.stream().flatMap(change -> change.refusal().stream()).toList();
     }
 
-    public static String approval(String removed) {
-        return "remove " + removed;
-    }
-
     /** Returns the refusal of these removals; empty if there are none. */
     public static List<String> refusal(List<String> removals, String why) {
         return removals.isEmpty()

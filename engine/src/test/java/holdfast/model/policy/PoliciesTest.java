@@ -344,4 +344,22 @@ final class PoliciesTest {
             }
         }
     }
+
+    @ParameterizedTest
+    @CsvSource({"1, ''", "2, upgrade holdfast", "first, version number"})
+    void fileOfANewerFormatIsRefusedWithoutOtherErrors(String format, String error) {
+        Problems problems = new Problems();
+        String key = error.isEmpty() ? "max_auth_tries" : "later_key";
+        Value file = Yaml.read("policy.yml", "{format: %s, sshd: {%s: 2}}".formatted(format, key), problems)
+                .orElseThrow();
+
+        Policies policies = Policies.of(List.of(file), problems);
+
+        if (error.isEmpty()) {
+            assertThat(policies.base().get(PolicyKeys.SSHD_MAX_AUTH_TRIES)).isEqualTo(2);
+            assertThat(problems.list()).isEmpty();
+        } else {
+            assertThat(problems.list()).singleElement().asString().contains(error);
+        }
+    }
 }

@@ -1,5 +1,6 @@
 package holdfast.model.policy;
 
+import holdfast.format.StoredFormat;
 import holdfast.model.policy.ValueSyntax.Field;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -27,6 +28,13 @@ final class PolicyPages {
                 section(properties, key.section()).put(key.name(), schema);
             }
         }
+        properties.put(
+                Policies.FORMAT,
+                new TreeMap<>(Map.of(
+                        "description",
+                        "Only in a policy file: the version of its format.",
+                        "const",
+                        StoredFormat.POLICY.version())));
         properties.put(
                 Policies.OVERRIDES,
                 new TreeMap<>(Map.of(
@@ -171,7 +179,8 @@ final class PolicyPages {
                 3. The `holdfast:` maps in the inventory, from the group `all` down to the host.
 
                 Maps are merged key by key, and lists are replaced. See `inventories/policy-example.yml` for an example and
-                `inventories/schema/policy.schema.json` for a JSON Schema that editors can use.
+                `inventories/schema/policy.schema.json` for a JSON Schema that editors can use. A file can state the version of its
+                format with `format: 1`, which is the default. holdfast refuses a version that is newer than its own.
 
                 Each key of `overrides` lists inventory groups or hosts, separated by commas. Its value can set any key but `waivers`.
                 A list there extends the common one, except in `vars`. A host's value takes precedence over a group's. Among groups,

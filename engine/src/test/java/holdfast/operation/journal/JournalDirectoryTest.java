@@ -62,7 +62,7 @@ final class JournalDirectoryTest {
                 List.of("sshd.root-login"),
                 List.of("pve1", "pve2"),
                 Optional.empty(),
-                Optional.empty(),
+                List.of(),
                 Optional.empty());
     }
 

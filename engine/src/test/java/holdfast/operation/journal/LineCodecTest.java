@@ -3,7 +3,6 @@ package holdfast.operation.journal;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.base.text.Digests;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -30,10 +29,10 @@ final class LineCodecTest {
                     List.of("sshd.root-login"),
                     List.of("pve1"),
                     Optional.of("other"),
-                    Optional.of(List.of("-b")),
+                    List.of("-b"),
                     Optional.of("/srv")),
             """
-            {"type":"started","at":"2026-12-17T20:11:09Z","run":"run","command":"fix","check":false,"operator":"maria",\
+            {"type":"started","format":2,"at":"2026-12-17T20:11:09Z","run":"run","command":"fix","check":false,"operator":"maria",\
             "controller":"desk","version":"0.1.0","arguments":["fix"],"inventory":["fleet.yml"],"limit":"prod",\
             "checks":["sshd.root-login"],"nodes":["pve1"],"undoes":"other","options":["-b"],"directory":"/srv\"""",
             new Entry.Planned(
@@ -58,21 +57,21 @@ final class LineCodecTest {
                     List.of(new Entry.Purpose("test", "valid")),
                     List.of(new Entry.Purpose("reload", "read"))),
             """
-            {"type":"planned","at":"2026-12-17T20:11:09Z","target":"cluster lab","node":"pve1","members":["pve1","pve2"],\
+            {"type":"planned","format":2,"at":"2026-12-17T20:11:09Z","target":"cluster lab","node":"pve1","members":["pve1","pve2"],\
             "checks":["firewall.enabled"],"guarded":true,"files":[{"path":"/etc/x","before":null,"after":"YQ==",\
             "existed":false,"exists":true,"beforeDigest":null,"afterDigest":"ca97","live":true,"keptOnNode":false,\
-            "diff":"+a"}],"commands":[{"command":"do","purpose":"why","undo":"undo","touches":["/etc/y"],"kind":"other"}],\
-            "validations":[{"command":"test","purpose":"valid"}],"reloads":[{"command":"reload","purpose":"read"}],\
+            "diff":"+a"}],"commands":[{"command":"do","purpose":"why","undo":"undo","touches":["/etc/y"],"voteKept":false,"effects":[]}],\
+            "validations":[{"command":"test","purpose":"valid","voteKept":true,"effects":[]}],"reloads":[{"command":"reload","purpose":"read","voteKept":true,"effects":[]}],\
             "stage":"cluster","account":null""",
             new Entry.Step(AT, "pve1", "validate", "well"),
             """
-            {"type":"step","at":"2026-12-17T20:11:09Z","target":"pve1","step":"validate","message":"well\"""",
+            {"type":"step","format":2,"at":"2026-12-17T20:11:09Z","target":"pve1","step":"validate","message":"well\"""",
             new Entry.Finished(AT, "pve1", Entry.State.ROLLED_BACK, "why"),
             """
-            {"type":"finished","at":"2026-12-17T20:11:09Z","target":"pve1","state":"rolled-back","message":"why\"""",
+            {"type":"finished","format":2,"at":"2026-12-17T20:11:09Z","target":"pve1","state":"rolled-back","message":"why\"""",
             new Entry.Ended(AT, 4),
             """
-            {"type":"ended","at":"2026-12-17T20:11:09Z","exitCode":4""");
+            {"type":"ended","format":2,"at":"2026-12-17T20:11:09Z","exitCode":4""");
 
     @Test
     void eachEntryTypeHasStableFieldNamesAndOrder() throws LineCodec.CorruptLineException {
@@ -81,26 +80,5 @@ final class LineCodecTest {
             assertThat(new String(written, UTF_8)).startsWith(line.getValue() + ",\"previous\":\"0000");
             assertThat(LineCodec.read(written, LineCodec.INITIAL_DIGEST)).isEqualTo(line.getKey());
         }
-    }
-
-    private static Entry.Planned planned(String target, String members, String more) {
-        String open = """
-                {"type":"planned","at":"%s","target":"%s","node":"pve1","members":[%s],"checks":[],"guarded":true,\
-                "files":[],"commands":[],"validations":[],"reloads":[]%s,"previous":"%s\"""".formatted(AT, target, members, more, LineCodec.INITIAL_DIGEST);
-        return Entry.Planned.parse(open + ",\"digest\":\"" + Digests.sha256(open) + "\"}")
-                .orElseThrow();
-    }
-
-    @Test
-    void nameOfATargetDecidesItsStageOnlyInOlderJournals() {
-        assertThat(planned("account ops on pve1", "", "").stage()).contains("account");
-        assertThat(planned("account ops on pve1", "", "").account()).contains("ops");
-        assertThat(planned("inventory entry pve1", "", "").stage()).contains("inventory");
-        assertThat(planned("pve1", "", "").stage()).contains("node");
-        assertThat(planned("cluster lab", "\"pve1\"", "").stage()).contains("cluster");
-
-        assertThat(planned("account ops on pve1", "", ",\"stage\":\"node\"").account())
-                .isEmpty();
-        assertThat(planned("reworded", "", ",\"stage\":\"inventory\"").stage()).contains("inventory");
     }
 }

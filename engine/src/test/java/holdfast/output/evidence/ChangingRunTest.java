@@ -50,7 +50,7 @@ final class ChangingRunTest {
                     List.of(),
                     List.of("pve1"),
                     Optional.empty(),
-                    Optional.empty(),
+                    List.of(),
                     Optional.empty()));
             journal.add(planned("pve1", "systemctl start timer"));
             journal.add(planned("cluster lab", "logger '" + GRANT + ": INC-1'"));

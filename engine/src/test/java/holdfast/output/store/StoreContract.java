@@ -607,7 +607,7 @@ abstract class StoreContract {
                     List.of(),
                     List.of(),
                     Optional.empty(),
-                    Optional.empty(),
+                    List.of(),
                     Optional.empty()));
             journal.add(new Entry.Ended(NOW, 0));
         }

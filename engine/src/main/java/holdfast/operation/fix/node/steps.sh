@@ -236,7 +236,7 @@ running() { # FILE...
 }
 
 # Retires the rollbacks of earlier runs, because this run builds on the current state. A leftover unit would revert
-# confirmed changes at the next boot, and its script may be from a version that does not detect later runs.
+# confirmed changes at the next boot. Their scripts are replaced, so that a manual rollback has today's safeguards.
 close_former() {
     for d in "$BASE"/*; do
         former=${d##*/}

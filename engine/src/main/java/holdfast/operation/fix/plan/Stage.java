@@ -2,7 +2,6 @@ package holdfast.operation.fix.plan;
 
 import holdfast.operation.journal.Entry;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The kinds of targets, in the order in which a fix applies them. */
@@ -21,7 +20,7 @@ public enum Stage {
 
     public static Stage of(Entry.Planned entry) {
         return Stream.of(values())
-                .filter(stage -> entry.stage().equals(Optional.of(stage.label())))
+                .filter(stage -> entry.stage().equals(stage.label()))
                 .findFirst()
                 .orElse(NODE);
     }

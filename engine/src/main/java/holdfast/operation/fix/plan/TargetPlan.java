@@ -274,16 +274,15 @@ public record TargetPlan(
                                         command.purpose(),
                                         command.undo(),
                                         command.touches(),
-                                        Optional.empty(),
-                                        Optional.of(command.keepsVote()),
-                                        Optional.empty())
+                                        command.keepsVote(),
+                                        List.of())
                                 .declaring(command.effects()))
                         .toList(),
                 validations.stream()
                         .map(validate -> new Entry.Purpose(validate.command(), validate.purpose()))
                         .toList(),
                 reloads.stream().map(Entry.Purpose::of).toList(),
-                Optional.of(stage.label()),
+                stage.label(),
                 account,
                 JournaledAccessRules.of(access));
     }

@@ -12,8 +12,6 @@ final class AccountSteps {
             new Step("create the account %s without a password", "remove the account %s"),
             new Step("authorize the listed keys for %s", "remove the keys that the fix authorized for %s"),
             new Step("expire the account %s", "renew the expired account %s"),
-            // The wording in older journals.
-            new Step("authorize host.admin_keys for %s", "remove the keys that the fix authorized for %s"),
             new Step("allow %s to use sudo without a password", "remove the sudo rule for %s"));
 
     private AccountSteps() {}

@@ -98,7 +98,7 @@ public final class UndoFromNodes {
                 List.of(),
                 List.of(),
                 Optional.empty(),
-                Optional.empty(),
+                List.of(),
                 Optional.empty());
         RecordedRun recorded = new RecordedRun(
                 run,
@@ -245,7 +245,7 @@ public final class UndoFromNodes {
                         .map(one -> new Entry.Purpose(one.command(), one.command()))
                         .toList(),
                 read.reloads(),
-                Optional.of((members.isEmpty() ? Stage.NODE : Stage.CLUSTER).label()),
+                (members.isEmpty() ? Stage.NODE : Stage.CLUSTER).label(),
                 Optional.empty(),
                 read.access());
     }

@@ -84,7 +84,7 @@ final class UndoGuard {
                 .withoutKeys(withheld);
         boolean wasClosed = closesRoot(entry, Entry.FileChange::before);
         boolean isClosed = closesRoot(entry, Entry.FileChange::after);
-        // Older journals and custom checks do not record root's sources.
+        // Root's sources may not be recorded, as for a user's check file.
         boolean switchesRoot = wasClosed != isClosed
                 && JournaledAccessRules.reversed(entry).values().stream()
                         .noneMatch(recorded -> recorded.has(AccessRule.Layer.ROOT_LOGIN));

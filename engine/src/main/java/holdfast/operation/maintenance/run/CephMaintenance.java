@@ -1,9 +1,10 @@
 package holdfast.operation.maintenance.run;
 
 import holdfast.operation.maintenance.CephRecovery;
-import holdfast.operation.maintenance.Checkpoint;
+import holdfast.operation.maintenance.CheckpointKey;
 import holdfast.operation.maintenance.Gate;
 import holdfast.operation.maintenance.MaintainedNode;
+import holdfast.operation.maintenance.NodeDifference;
 import holdfast.operation.maintenance.NodeStatus;
 import holdfast.operation.maintenance.Operations;
 import holdfast.remote.node.NodeException;
@@ -15,18 +16,18 @@ import java.util.TreeSet;
 /** Sets and clears {@code noout} on a node's OSDs, and recognizes Ceph daemons that will not return by themselves. */
 record CephMaintenance(MaintainedNode node, Operations operations, NodeTracker tracker) {
 
-    /** The OSDs that ran at the gate. */
+    /** Returns the node's OSDs that were running before the maintenance. */
     List<String> osds() {
-        return Gate.osds(tracker.state().get(Checkpoint.Key.CEPH_DAEMONS));
+        return Gate.osds(tracker.state().get(CheckpointKey.CEPH_DAEMONS));
     }
 
     void setNoout() throws StopException, InterruptedException, NodeException {
-        if (!osds().isEmpty() && !tracker.state().has(Checkpoint.Key.NOOUT)) {
+        if (!osds().isEmpty() && !tracker.state().has(CheckpointKey.NOOUT)) {
             // The operator's own flags are not recorded, so they are never cleared.
             CephRecovery ceph = tracker.retry(() -> operations.cluster(node)).ceph();
-            tracker.save(Checkpoint.Key.NOOUT, ceph.withoutNoout(osds()));
+            tracker.save(CheckpointKey.NOOUT, ceph.withoutNoout(osds()));
         }
-        List<String> own = tracker.state().get(Checkpoint.Key.NOOUT);
+        List<String> own = tracker.state().get(CheckpointKey.NOOUT);
         if (!own.isEmpty()) {
             tracker.announce("set noout on " + String.join(", ", own));
             operations.setNoout(node, own, true);
@@ -34,42 +35,48 @@ record CephMaintenance(MaintainedNode node, Operations operations, NodeTracker t
     }
 
     void clearNoout() throws StopException, InterruptedException, NodeException {
-        List<String> osds = tracker.state().get(Checkpoint.Key.NOOUT);
+        List<String> osds = tracker.state().get(CheckpointKey.NOOUT);
         if (!osds.isEmpty()) {
             tracker.announce("clear noout on " + String.join(", ", osds));
             operations.setNoout(node, osds, false);
-            tracker.save(Checkpoint.Key.NOOUT, List.of());
+            tracker.save(CheckpointKey.NOOUT, List.of());
         }
     }
 
-    static String notRunning(String daemon) {
-        return "the Ceph daemon %s is not running".formatted(daemon);
-    }
-
-    /** Returns the daemons that ran at the gate, and do not run now. */
-    List<String> stopped(NodeStatus status) {
-        return tracker.state().get(Checkpoint.Key.CEPH_DAEMONS).stream()
+    /** Returns the daemons that were running before the maintenance, and are not running now. */
+    List<NodeDifference> stopped(NodeStatus status) {
+        return tracker.state().get(CheckpointKey.CEPH_DAEMONS).stream()
                 .filter(daemon -> !status.cephDaemons().contains(daemon))
                 .sorted()
+                .map(NodeDifference.Kind.CEPH_DAEMON::of)
                 .toList();
     }
 
     /**
-     * Describes the node's daemons that are still starting.
+     * Describes the node's daemons that are still starting, and that the maintenance must wait for.
      *
-     * @param down the OSDs that Ceph waits for; accepting one of them does not make Ceph clean
-     * @throws StopException if one is dead, because no wait changes that
+     * @param down the OSDs that Ceph reports as down
+     * @throws StopException if the service of such a daemon has failed or is stopped, because no wait changes that
      */
     List<String> starting(NodeStatus status, Set<String> down) throws StopException {
-        List<String> accepted = tracker.state().get(Checkpoint.Key.DIFFERENCES);
-        List<String> stopped = stopped(status).stream()
-                .filter(daemon -> down.contains(daemon) || !accepted.contains(notRunning(daemon)))
-                .toList();
-        refuse(stopped.stream().filter(status::isDead).toList(), down);
-        return stopped.stream().map("the Ceph daemon %s is starting"::formatted).toList();
+        List<String> starting = new ArrayList<>();
+        List<String> dead = new ArrayList<>();
+        for (NodeDifference stopped : stopped(status)) {
+            String daemon = stopped.subject();
+            // The operator can accept a missing daemon, but Ceph does not become clean while one of its OSDs is down.
+            boolean isRequired =
+                    down.contains(daemon) || !stopped.isAmong(tracker.state().get(CheckpointKey.DIFFERENCES));
+            if (isRequired && status.isDead(daemon)) {
+                dead.add(daemon);
+            } else if (isRequired) {
+                starting.add("the Ceph daemon %s is starting".formatted(daemon));
+            }
+        }
+        stopIfAny(dead, down);
+        return starting;
     }
 
-    /** Stops if one of these OSDs is dead, on any member. */
+    /** Stops if no member is running or starting the service of one of these OSDs. */
     void refuseDead(Set<String> down) throws StopException, NodeException {
         Set<String> dead = new TreeSet<>(down);
         for (String member : node.members()) {
@@ -78,16 +85,16 @@ record CephMaintenance(MaintainedNode node, Operations operations, NodeTracker t
                 dead.removeIf(osd -> !status.isDead(osd));
             }
         }
-        refuse(List.copyOf(dead), down);
+        stopIfAny(List.copyOf(dead), down);
     }
 
-    private static void refuse(List<String> dead, Set<String> down) throws StopException {
+    private static void stopIfAny(List<String> dead, Set<String> down) throws StopException {
         if (dead.isEmpty()) {
             return;
         }
         List<String> lines = new ArrayList<>();
         for (String daemon : dead) {
-            lines.add(notRunning(daemon) + ": its service has failed or is stopped");
+            lines.add(NodeDifference.Kind.CEPH_DAEMON.of(daemon).describe() + ": its service has failed or is stopped");
             lines.add("see the cause on its node: systemctl status ceph-" + daemon.replaceFirst("\\.", "@"));
         }
         if (dead.stream().noneMatch(down::contains)) {

@@ -2,6 +2,7 @@ package holdfast.operation.maintenance.run;
 
 import holdfast.base.text.Shell;
 import holdfast.operation.maintenance.Checkpoint;
+import holdfast.operation.maintenance.CheckpointKey;
 import holdfast.operation.maintenance.GuestMove;
 import holdfast.operation.maintenance.Job;
 import holdfast.operation.maintenance.MaintainedNode;
@@ -65,7 +66,7 @@ final class DisplacedGuests {
             Map<String, String> suspended = operations.suspended(node.name());
             for (String guest : here) {
                 if (suspended.containsKey(guest)
-                        != state.get(Checkpoint.Key.SUSPENDED).contains(guest)) {
+                        != state.get(CheckpointKey.SUSPENDED).contains(guest)) {
                     changes.add("%s is now %s".formatted(guest, suspended.getOrDefault(guest, "running")));
                 }
             }

@@ -5,6 +5,7 @@ import holdfast.base.text.Digests;
 import holdfast.base.text.Plural;
 import holdfast.model.proxmox.CephStatus;
 import holdfast.operation.maintenance.Checkpoint;
+import holdfast.operation.maintenance.CheckpointKey;
 import holdfast.operation.maintenance.MaintainedNode;
 import holdfast.operation.maintenance.MaintenanceRequest;
 import holdfast.operation.maintenance.OpenFinding;
@@ -16,15 +17,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Compares the high and critical findings of a node and its cluster before and after the maintenance. */
 record FindingComparison(MaintainedNode node, MaintenanceRequest request, Operations operations, NodeTracker tracker) {
 
     /** How long a node may take after its return to pass its checks, such as to synchronize its clock. */
     private static final Duration SETTLING = Duration.ofMinutes(3);
-
-    private static final FaultEntry CHECK_ITSELF = new FaultEntry("", Optional.empty());
 
     /** Scans before the maintenance. A severe check that is unknown is repeated, because the node is still busy. */
     List<OpenFinding> before() throws StopException, InterruptedException {
@@ -44,18 +42,17 @@ record FindingComparison(MaintainedNode node, MaintenanceRequest request, Operat
         return findings.stream().filter(OpenFinding::severe).toList();
     }
 
-    /** Each check has one entry even without faults. Journals of older versions have none. */
+    /** Returns the checkpoint with the severe findings of this scan. */
     Checkpoint record(Checkpoint state, List<OpenFinding> scanned) {
-        List<OpenFinding> findings = severe(scanned);
-        return state.with(
-                        Checkpoint.Key.FINDINGS,
-                        findings.stream().map(OpenFinding::key).toList())
-                .with(
-                        Checkpoint.Key.FAULTS,
-                        findings.stream()
-                                .flatMap(finding -> Stream.concat(Stream.of(CHECK_ITSELF), finding.faults().stream())
-                                        .map(fault -> digest(finding, withoutPort(fault))))
-                                .toList());
+        Checkpoint recorded = state.without(CheckpointKey.FAILED_CHECKS).without(CheckpointKey.UNKNOWN_CHECKS);
+        List<String> digests = new ArrayList<>();
+        for (OpenFinding finding : severe(scanned)) {
+            recorded = recorded.adding(
+                    finding.failed() ? CheckpointKey.FAILED_CHECKS : CheckpointKey.UNKNOWN_CHECKS,
+                    List.of(finding.check()));
+            finding.faults().forEach(fault -> digests.add(digest(finding, withoutPort(fault))));
+        }
+        return recorded.with(CheckpointKey.FAULTS, Optional.of(new CheckpointKey.KnownFaults(digests)));
     }
 
     /** Ceph's daemons and NFS choose other ports at each start, so an open port is identified by its program. */
@@ -94,7 +91,7 @@ record FindingComparison(MaintainedNode node, MaintenanceRequest request, Operat
                     .toList();
             if (!codes.isEmpty()) {
                 tracker.add(
-                        Checkpoint.Key.WARNINGS,
+                        CheckpointKey.WARNINGS,
                         List.of("Ceph reports %s; migrate its keys when all nodes are upgraded"
                                 .formatted(String.join(", ", codes))));
             }
@@ -110,33 +107,33 @@ record FindingComparison(MaintainedNode node, MaintenanceRequest request, Operat
 
     /** A check that can no longer be evaluated has not passed. */
     private Optional<String> worsening(OpenFinding finding) {
-        List<String> before = tracker.state().get(Checkpoint.Key.FINDINGS);
-        List<String> known = tracker.state().get(Checkpoint.Key.FAULTS);
-        List<FaultEntry> added = finding.faults().stream()
-                // Journals of older versions have the digests with ports.
-                .filter(fault ->
-                        !known.contains(digest(finding, withoutPort(fault))) && !known.contains(digest(finding, fault)))
-                .filter(fault -> !isKeyMigration(finding, fault) && !OpenFinding.isWarning(fault))
-                .toList();
-        if (before.contains(finding.check() + " fail")) {
-            return added.isEmpty() || !known.contains(digest(finding, CHECK_ITSELF))
-                    ? Optional.empty()
-                    : Optional.of("new fault (%s) in a check that already failed: %s"
-                            .formatted(
-                                    Plural.list(
-                                            added.stream()
-                                                    .map(FaultEntry::toString)
-                                                    .toList(),
-                                            3),
-                                    finding.describe()));
+        Checkpoint before = tracker.state();
+        List<String> added = addedFaults(finding);
+        if (before.get(CheckpointKey.FAILED_CHECKS).contains(finding.check())) {
+            boolean hasNewFault = before.has(CheckpointKey.FAULTS) && !added.isEmpty();
+            return hasNewFault
+                    ? Optional.of("new fault (%s) in a check that already failed: %s"
+                            .formatted(Plural.list(added, 3), finding.describe()))
+                    : Optional.empty();
         }
-        if (before.contains(finding.key())
-                || (added.isEmpty() && !finding.faults().isEmpty())) {
+        boolean wasUnknown = before.get(CheckpointKey.UNKNOWN_CHECKS).contains(finding.check());
+        boolean hasOnlyHarmlessFaults = added.isEmpty() && !finding.faults().isEmpty();
+        if ((wasUnknown && !finding.failed()) || hasOnlyHarmlessFaults) {
             return Optional.empty();
         }
-        return Optional.of((before.contains(finding.check() + " unknown")
-                        ? "a check was unknown before, so this finding may be old: "
-                        : "new finding: ")
+        return Optional.of((wasUnknown ? "a check was unknown before, so this finding may be old: " : "new finding: ")
                 + finding.describe());
+    }
+
+    private List<String> addedFaults(OpenFinding finding) {
+        List<String> known = tracker.state()
+                .get(CheckpointKey.FAULTS)
+                .map(CheckpointKey.KnownFaults::digests)
+                .orElse(List.of());
+        return finding.faults().stream()
+                .filter(fault -> !known.contains(digest(finding, withoutPort(fault))))
+                .filter(fault -> !isKeyMigration(finding, fault) && !OpenFinding.isWarning(fault))
+                .map(FaultEntry::toString)
+                .toList();
     }
 }

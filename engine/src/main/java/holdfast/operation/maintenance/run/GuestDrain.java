@@ -3,7 +3,7 @@ package holdfast.operation.maintenance.run;
 import holdfast.base.text.Plural;
 import holdfast.model.proxmox.GuestStarts;
 import holdfast.operation.maintenance.Blockers;
-import holdfast.operation.maintenance.Checkpoint;
+import holdfast.operation.maintenance.CheckpointKey;
 import holdfast.operation.maintenance.DrainOrder;
 import holdfast.operation.maintenance.GuestMove;
 import holdfast.operation.maintenance.GuestPlan;
@@ -19,6 +19,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -135,11 +136,10 @@ final class GuestDrain {
                     .toList();
             StopException.throwIfAny(tracker.retry(() -> new DiskSpace(node, operations).lacking(sameTarget, target)));
         }
-        String planned = tracker.state().get(Checkpoint.Key.PLANNED).stream()
-                .map(row -> row.split(" ", -1))
-                .filter(row -> row[0].equals(move.guest()) && !row[1].equals(target))
-                .map(row -> " instead of %s, because of the members' present load".formatted(row[1]))
-                .findFirst()
+        String planned = Optional.ofNullable(
+                        tracker.state().get(CheckpointKey.PLANNED).get(move.guest()))
+                .filter(member -> !member.equals(target))
+                .map(" instead of %s, because of the members' present load"::formatted)
                 .orElse("");
         tracker.announce("%s %s to %s%s"
                 .formatted(move.interrupts() ? "restart and move" : "migrate", move.guest(), target, planned));

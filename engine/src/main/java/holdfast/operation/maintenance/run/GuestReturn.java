@@ -1,7 +1,7 @@
 package holdfast.operation.maintenance.run;
 
 import holdfast.model.proxmox.StartObstacle;
-import holdfast.operation.maintenance.Checkpoint;
+import holdfast.operation.maintenance.CheckpointKey;
 import holdfast.operation.maintenance.GuestMove;
 import holdfast.operation.maintenance.Job;
 import holdfast.operation.maintenance.MaintainedNode;
@@ -39,7 +39,7 @@ final class GuestReturn {
 
     private List<GuestMove> moves() {
         return tracker.state().guests().stream()
-                .filter(move -> !tracker.state().get(Checkpoint.Key.IGNORED).contains(move.guest()))
+                .filter(move -> !tracker.state().get(CheckpointKey.IGNORED).contains(move.guest()))
                 .toList();
     }
 
@@ -56,7 +56,7 @@ final class GuestReturn {
             });
         } catch (StopException e) {
             tracker.add(
-                    Checkpoint.Key.NOT_RETURNED,
+                    CheckpointKey.NOT_RETURNED,
                     copied.stream().map(GuestMove::guest).toList());
             throw new StopException(
                     String.valueOf(e.getMessage()),
@@ -152,7 +152,7 @@ final class GuestReturn {
                         .map(why -> "%s cannot return yet: %s".formatted(move.guest(), why))
                         .toList());
         if (!unmet.isEmpty()) {
-            tracker.add(Checkpoint.Key.NOT_RETURNED, List.of(move.guest()));
+            tracker.add(CheckpointKey.NOT_RETURNED, List.of(move.guest()));
             throw new StopException(
                     String.join("\n", unmet),
                     "mount it on the node; if the guest's hookscript does that, add --assume-starts "
@@ -165,7 +165,7 @@ final class GuestReturn {
         try {
             jobs.finish(node.name(), new Job.Start(move.guest()));
         } catch (StopException e) {
-            tracker.add(Checkpoint.Key.NOT_RETURNED, List.of(move.guest()));
+            tracker.add(CheckpointKey.NOT_RETURNED, List.of(move.guest()));
             throw new StopException(
                     String.valueOf(e.getMessage()),
                     "correct the cause and try again, or add --accept-changes to leave the guest stopped");
@@ -183,7 +183,7 @@ final class GuestReturn {
                     .formatted(move.interrupts() ? "restart and move" : "migrate", move.guest(), host));
             jobs.migrate(host, move.migration(node.member(), request));
         } catch (StopException e) {
-            tracker.add(Checkpoint.Key.NOT_RETURNED, List.of(move.guest()));
+            tracker.add(CheckpointKey.NOT_RETURNED, List.of(move.guest()));
             throw new StopException(
                     "%s could not return from %s: %s".formatted(move.guest(), host, e.getMessage()),
                     ADVICE.formatted("it"));
@@ -192,7 +192,7 @@ final class GuestReturn {
 
     /** A guest that stopped after its migration may have crashed, so the run stops once for it. */
     private StopException stopped(GuestMove move) throws StopException, InterruptedException {
-        tracker.add(Checkpoint.Key.IGNORED, List.of(move.guest()));
+        tracker.add(CheckpointKey.IGNORED, List.of(move.guest()));
         return new StopException(
                 "%s was running before the maintenance, but runs on no member now; start it if necessary. --resume and --abort ignore it"
                         .formatted(move.guest()));
@@ -210,7 +210,7 @@ final class GuestReturn {
     /** Records each guest that is not where and as it was. */
     void report() throws StopException, InterruptedException {
         tracker.save(
-                Checkpoint.Key.GUEST_CHANGES,
+                CheckpointKey.GUEST_CHANGES,
                 tracker.retry(() -> DisplacedGuests.ofOneNode(node, tracker.state(), operations)));
     }
 }

@@ -2,7 +2,7 @@ package holdfast.operation.maintenance.run;
 
 import holdfast.base.text.Shell;
 import holdfast.model.proxmox.HighAvailability;
-import holdfast.operation.maintenance.Checkpoint;
+import holdfast.operation.maintenance.CheckpointKey;
 import holdfast.operation.maintenance.GuestMove;
 import holdfast.operation.maintenance.MaintainedNode;
 import holdfast.operation.maintenance.Operations;
@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -26,9 +27,7 @@ record HaMaintenance(MaintainedNode node, Operations operations, NodeTracker tra
         if (node.peers().isEmpty() || ha.services().isEmpty() || (ha.inMaintenance(node.member()) && !isOwn())) {
             return;
         }
-        tracker.save(tracker.state()
-                .with(Checkpoint.Key.HA_MAINTENANCE, List.of(node.member()))
-                .with(Checkpoint.Key.CLEARED_AT, false));
+        tracker.save(tracker.state().with(CheckpointKey.HA_MAINTENANCE, true).without(CheckpointKey.CLEARED_AT));
         tracker.announce("enable HA maintenance mode");
         operations.setHaMaintenance(node, true);
         awaitMode(true);
@@ -36,14 +35,14 @@ record HaMaintenance(MaintainedNode node, Operations operations, NodeTracker tra
 
     /** Whether this maintenance has set the mode. */
     boolean isOwn() {
-        return tracker.state().has(Checkpoint.Key.HA_MAINTENANCE);
+        return tracker.state().has(CheckpointKey.HA_MAINTENANCE);
     }
 
     void disable(boolean confirm) throws StopException, InterruptedException, NodeException {
         if (!isOwn()) {
             return;
         }
-        if (!tracker.state().has(Checkpoint.Key.CLEARED_AT)) {
+        if (!tracker.state().has(CheckpointKey.CLEARED_AT)) {
             markReturn();
         }
         tracker.announce("disable HA maintenance mode");
@@ -51,12 +50,12 @@ record HaMaintenance(MaintainedNode node, Operations operations, NodeTracker tra
         if (confirm) {
             awaitMode(false);
         }
-        tracker.save(Checkpoint.Key.HA_MAINTENANCE, List.of());
+        tracker.save(CheckpointKey.HA_MAINTENANCE, false);
     }
 
     /** Records that a migration that fails from now on is one back to the node. */
     void markReturn() throws StopException, InterruptedException {
-        tracker.save(Checkpoint.Key.CLEARED_AT, List.of(tracker.now().toString()));
+        tracker.save(CheckpointKey.CLEARED_AT, Optional.of(tracker.now()));
     }
 
     void awaitMode(boolean enabled) throws StopException, InterruptedException {

@@ -2,7 +2,7 @@ package holdfast.operation.maintenance.run;
 
 import holdfast.base.text.Plural;
 import holdfast.model.proxmox.HighAvailability;
-import holdfast.operation.maintenance.Checkpoint;
+import holdfast.operation.maintenance.CheckpointKey;
 import holdfast.operation.maintenance.ClusterStatus;
 import holdfast.operation.maintenance.GuestMove;
 import holdfast.operation.maintenance.MaintainedNode;
@@ -40,7 +40,7 @@ final class HaReturn {
             return;
         }
         List<String> guests = moves.stream().map(GuestMove::guest).toList();
-        if (guests.stream().anyMatch(tracker.state().get(Checkpoint.Key.NOT_RETURNED)::contains)) {
+        if (guests.stream().anyMatch(tracker.state().get(CheckpointKey.NOT_RETURNED)::contains)) {
             // The run has already stopped for these failures, and now tries again.
             tracker.await(() -> operations.cluster(node).haActivity());
             ha.markReturn();
@@ -87,7 +87,7 @@ final class HaReturn {
         Operations.JobResult result = jobs.run(host, move.migration(node.member(), request));
         if (!result.succeeded()) {
             tracker.add(
-                    Checkpoint.Key.WARNINGS,
+                    CheckpointKey.WARNINGS,
                     List.of("HA did not accept the return of %s: %s"
                             .formatted(move.guest(), result.output().replace("\n", "; "))));
         }
@@ -126,13 +126,10 @@ final class HaReturn {
     }
 
     private void stopForFailures(List<String> away) throws StopException, InterruptedException, NodeException {
-        Instant cleared = tracker.state()
-                .first(Checkpoint.Key.CLEARED_AT)
-                .map(Instant::parse)
-                .orElse(tracker.now());
+        Instant cleared = tracker.state().get(CheckpointKey.CLEARED_AT).orElse(tracker.now());
         List<String> failed = ha.failed(away, cleared);
         if (!failed.isEmpty()) {
-            tracker.add(Checkpoint.Key.NOT_RETURNED, failed);
+            tracker.add(CheckpointKey.NOT_RETURNED, failed);
             throw new StopException(
                     "HA could not move %s back to this node; see the cause in the log of its migration or start task"
                             .formatted(Plural.list(failed, 8)),

@@ -2,6 +2,7 @@ package holdfast.operation.maintenance.run;
 
 import holdfast.base.text.Shell;
 import holdfast.operation.maintenance.Checkpoint;
+import holdfast.operation.maintenance.CheckpointKey;
 import holdfast.operation.maintenance.GuestMove;
 import holdfast.operation.maintenance.Job;
 import holdfast.operation.maintenance.MaintainedNode;
@@ -21,14 +22,14 @@ final class Leftovers {
     static List<String> of(MaintainedNode node, Checkpoint state, Operations operations) throws InterruptedException {
         List<String> left = new ArrayList<>();
         String member = Shell.word(node.member());
-        if (state.has(Checkpoint.Key.NOOUT)) {
-            List<String> osds = state.get(Checkpoint.Key.NOOUT);
+        if (state.has(CheckpointKey.NOOUT)) {
+            List<String> osds = state.get(CheckpointKey.NOOUT);
             left.add("noout on %s; to clear it: ceph osd unset-group noout %s"
                     .formatted(
                             String.join(", ", osds),
                             osds.stream().map(Shell::word).collect(Collectors.joining(" "))));
         }
-        boolean isInMaintenance = state.has(Checkpoint.Key.HA_MAINTENANCE);
+        boolean isInMaintenance = state.has(CheckpointKey.HA_MAINTENANCE);
         if (isInMaintenance) {
             left.add(
                     "HA maintenance mode; when the node can run HA's guests again: ha-manager crm-command node-maintenance disable "

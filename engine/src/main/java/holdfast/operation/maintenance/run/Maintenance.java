@@ -3,6 +3,7 @@ package holdfast.operation.maintenance.run;
 import holdfast.operation.fix.apply.Recorder;
 import holdfast.operation.journal.JournalException;
 import holdfast.operation.maintenance.Checkpoint;
+import holdfast.operation.maintenance.CheckpointKey;
 import holdfast.operation.maintenance.Gate;
 import holdfast.operation.maintenance.GuestMove;
 import holdfast.operation.maintenance.MaintainedNode;
@@ -127,7 +128,7 @@ public final class Maintenance {
         if (!locksLeft.equals(state.locksLeft())) {
             try {
                 journal.add(state.checkpoint(MaintenanceState.RUN)
-                        .with(Checkpoint.Key.LOCK_LEFT, locksLeft)
+                        .with(CheckpointKey.LOCK_LEFT, List.copyOf(locksLeft))
                         .entry(pacing.now(), MaintenanceState.RUN));
             } catch (JournalException e) {
                 listener.progress(state.nodes().getLast().name(), Step.DONE, e.why());
@@ -137,7 +138,7 @@ public final class Maintenance {
 
     private boolean clusterServesQuorum(MaintainedNode node) {
         return node.members().stream()
-                .anyMatch(member -> state.checkpoint(member).has(Checkpoint.Key.QUORUM_SERVER));
+                .anyMatch(member -> state.checkpoint(member).has(CheckpointKey.QUORUM_SERVER));
     }
 
     private void runLanes(int parallel, List<MaintainedNode> nodes, boolean mayProceed) {
@@ -159,10 +160,10 @@ public final class Maintenance {
     /** The maintenance of a later member can move a guest again, so what each node has reported may be outdated. */
     private void compareGuests(List<MaintainedNode> lane) {
         List<MaintainedNode> begun = lane.stream()
-                .filter(node -> reached(node).has(Checkpoint.Key.GUESTS)
-                        || reached(node).has(Checkpoint.Key.GUEST_CHANGES))
+                .filter(node ->
+                        reached(node).has(CheckpointKey.GUESTS) || reached(node).has(CheckpointKey.GUEST_CHANGES))
                 .toList();
-        if (begun.size() < 2 || begun.stream().noneMatch(node -> reached(node).has(Checkpoint.Key.GUEST_CHANGES))) {
+        if (begun.size() < 2 || begun.stream().noneMatch(node -> reached(node).has(CheckpointKey.GUEST_CHANGES))) {
             return;
         }
         try {
@@ -219,7 +220,7 @@ public final class Maintenance {
     }
 
     private boolean wasMaintained(MaintainedNode node) {
-        return state.step(node) == Step.DONE && !state.checkpoint(node.name()).has(Checkpoint.Key.UNCHANGED);
+        return state.step(node) == Step.DONE && !state.checkpoint(node.name()).has(CheckpointKey.UNCHANGED);
     }
 
     private boolean hasFailed(MaintainedNode node) {
@@ -277,7 +278,7 @@ public final class Maintenance {
         }
         if (lock(node).isLost() && tracker.state().step().holdsNode()) {
             try {
-                tracker.saveInJournal(tracker.state().with(Checkpoint.Key.LOCK_LOST, true));
+                tracker.saveInJournal(tracker.state().with(CheckpointKey.LOCK_LOST, true));
             } catch (StopException e) {
                 reason += "\n" + e.getMessage();
             }
@@ -289,7 +290,7 @@ public final class Maintenance {
     }
 
     private GuestStates guestStates(MaintainedNode node, Checkpoint reached) {
-        if (!reached.step().holdsNode() || !reached.has(Checkpoint.Key.GUESTS)) {
+        if (!reached.step().holdsNode() || !reached.has(CheckpointKey.GUESTS)) {
             return GuestStates.unread(reached);
         }
         listener.progress(node.name(), reached.step(), "locate the guests for the summary");
@@ -314,7 +315,7 @@ public final class Maintenance {
                     List.of("the node is drained, and may be shut down or rebooted now"),
                     guestStates(node, reached)));
         }
-        if (reached.has(Checkpoint.Key.UNCHANGED)) {
+        if (reached.has(CheckpointKey.UNCHANGED)) {
             return NodeOutcome.of(node, NodeOutcome.Status.UNCHANGED, reached, List.of());
         }
         if (state.step(node) != Step.DONE && state.request().pause() == MaintenanceRequest.Pause.DONE) {

@@ -1,9 +1,10 @@
 package holdfast.operation.maintenance.run;
 
-import holdfast.operation.maintenance.Checkpoint;
+import holdfast.operation.maintenance.CheckpointKey;
 import holdfast.operation.maintenance.MaintainedNode;
 import holdfast.operation.maintenance.Mount;
 import holdfast.operation.maintenance.MountUse;
+import holdfast.operation.maintenance.NodeDifference;
 import holdfast.operation.maintenance.Operations;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Phase;
@@ -12,38 +13,36 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Compares a node's mounts with those at the gate. Proxmox VE reports an empty mount point as an active storage. */
+/** Compares a node's mounts with those before its maintenance. Proxmox VE reports an empty mount point as an active storage. */
 record MountComparison(MaintainedNode node, Operations operations, NodeTracker tracker) {
     /** A file system that a guest serves cannot be mounted before that guest has started again. */
     void deferThoseOfGuests() throws StopException, InterruptedException {
         List<MountUse> lost = tracker.retry(() -> lost(/* withLate= */ false));
         tracker.add(
-                Checkpoint.Key.LATE_MOUNTS,
+                CheckpointKey.LATE_MOUNTS,
                 lost.stream()
                         .map(MountUse::point)
                         .filter(point -> !point.equals(Mount.ROOT))
                         .toList());
     }
 
-    List<String> differences(boolean withLate) throws NodeException {
+    List<NodeDifference> differences(boolean withLate) throws NodeException {
         try {
             List<MountUse> lost = lost(withLate);
-            return lost.stream().map(use -> describe(use, lost)).distinct().toList();
+            return lost.stream().map(use -> difference(use, lost)).distinct().toList();
         } catch (NodeException e) {
             if (e.phase() != Phase.PROBE) {
                 throw e;
             }
             // The operator must be able to accept this, as any other difference.
-            return List.of("the mounts cannot be read (findmnt)");
+            return List.of(NodeDifference.Kind.MOUNTS_UNKNOWN.of(""));
         }
     }
 
-    private static String describe(MountUse use, List<MountUse> lost) {
+    private static NodeDifference difference(MountUse use, List<MountUse> lost) {
         return use.point().equals(Mount.ROOT)
-                ? "the storage %s was on the root file system, and another mount now hides its files"
-                        .formatted(use.user())
-                : "%s is not mounted as before, or does not respond; mount it again for %s"
-                        .formatted(use.point(), MountUse.users(lost, use.point()));
+                ? NodeDifference.Kind.HIDDEN_STORAGE.of(use.user())
+                : new NodeDifference(NodeDifference.Kind.MOUNT, use.point(), MountUse.users(lost, use.point()));
     }
 
     /** Whether the guest needs a mount that was not required before the first guest returned. */
@@ -67,11 +66,11 @@ record MountComparison(MaintainedNode node, Operations operations, NodeTracker t
     }
 
     private Stream<MountUse> recorded() {
-        return tracker.state().get(Checkpoint.Key.MOUNTS).stream().map(MountUse::parse);
+        return tracker.state().get(CheckpointKey.MOUNTS).stream();
     }
 
     private boolean isLate(MountUse use) {
-        return tracker.state().get(Checkpoint.Key.LATE_MOUNTS).contains(use.point());
+        return tracker.state().get(CheckpointKey.LATE_MOUNTS).contains(use.point());
     }
 
     /** Returns the recorded uses whose file system is not in place now. */

@@ -2,9 +2,12 @@ package holdfast.operation.maintenance.run;
 
 import holdfast.operation.maintenance.CephRecovery;
 import holdfast.operation.maintenance.Checkpoint;
+import holdfast.operation.maintenance.CheckpointKey;
 import holdfast.operation.maintenance.GuestMove;
 import holdfast.operation.maintenance.MaintainedNode;
 import holdfast.operation.maintenance.MaintenanceRequest;
+import holdfast.operation.maintenance.NodeDifference;
+import holdfast.operation.maintenance.NodeResource;
 import holdfast.operation.maintenance.NodeStatus;
 import holdfast.operation.maintenance.Operations;
 import holdfast.operation.maintenance.Step;
@@ -77,8 +80,8 @@ final class NodeAbort {
 
     private Checkpoint ended() {
         return tracker.state()
-                .with(Checkpoint.Key.HA_MAINTENANCE, false)
-                .with(Checkpoint.Key.NOOUT, false)
+                .with(CheckpointKey.HA_MAINTENANCE, false)
+                .without(CheckpointKey.NOOUT)
                 .at(Step.GATE);
     }
 
@@ -97,7 +100,7 @@ final class NodeAbort {
         }
         tracker.save(tracker.state().at(Step.CLEAR));
         ceph.clearNoout();
-        boolean hasGuests = tracker.state().has(Checkpoint.Key.GUESTS);
+        boolean hasGuests = tracker.state().has(CheckpointKey.GUESTS);
         if (!notUp.isEmpty()) {
             leaveGuests(notUp);
             return;
@@ -106,23 +109,23 @@ final class NodeAbort {
         if (!request.acceptChanges()) {
             awaitDaemons();
         }
-        List<String> differences = comparison.remaining();
+        List<NodeDifference> differences = comparison.remaining();
         if (hasGuests && !differences.isEmpty()) {
-            throw new StopException(String.join("\n", differences), comparison.advice());
+            throw new StopException(String.join("\n", NodeDifference.describeAll(differences)), comparison.advice());
         }
-        tracker.add(Checkpoint.Key.DIFFERENCES, differences);
+        tracker.add(CheckpointKey.DIFFERENCES, differences);
         if (hasGuests) {
             returnGuests();
         } else {
             ha.disable(false);
         }
-        if (!tracker.state().has(Checkpoint.Key.IN_PLACE)) {
+        if (!tracker.state().has(CheckpointKey.IN_PLACE)) {
             new GuestReturn(present, request, operations, tracker).report();
         }
         List<String> faults = cephNow().faults();
         if (!faults.isEmpty()) {
             tracker.add(
-                    Checkpoint.Key.WARNINGS,
+                    CheckpointKey.WARNINGS,
                     List.of(
                             "Ceph is not clean, so its data may lack redundancy, and no further node can be maintained: %s; see ceph health detail"
                                     .formatted(String.join("; ", faults))));
@@ -136,7 +139,7 @@ final class NodeAbort {
             ha.disable(false);
         }
         tracker.save(tracker.state().at(Step.MOVE_BACK));
-        if (tracker.state().has(Checkpoint.Key.GUESTS)) {
+        if (tracker.state().has(CheckpointKey.GUESTS)) {
             throw new StopException("the node is not up or cannot be read, so its guests were not returned%s\n%s"
                     .formatted(again("it is up"), String.join("\n", notUp)));
         }
@@ -252,7 +255,7 @@ final class NodeAbort {
         List<GuestMove> away = tracker.state().guests().stream()
                 .filter(move -> !status.guests().contains(move.guest()))
                 .toList();
-        Set<String> working = comparison.working();
+        List<NodeResource> working = comparison.working();
 
         boolean keepsHaGuests = false;
         for (GuestMove move : away) {
@@ -263,7 +266,7 @@ final class NodeAbort {
             }
             if (!obstacles.isEmpty()) {
                 reasons.add("%s was not returned: %s".formatted(move.guest(), String.join("; ", obstacles)));
-                tracker.add(Checkpoint.Key.IGNORED, List.of(move.guest()));
+                tracker.add(CheckpointKey.IGNORED, List.of(move.guest()));
                 keepsHaGuests |= move.isMovedByHa();
             }
         }
@@ -273,17 +276,17 @@ final class NodeAbort {
     /** With {@code --accept-changes}, one guest that cannot return does not keep the others away. */
     private void moveBack(GuestReturn guests) throws StopException, InterruptedException, NodeException {
         while (true) {
-            List<String> ignored = tracker.state().get(Checkpoint.Key.IGNORED);
+            List<String> ignored = tracker.state().get(CheckpointKey.IGNORED);
             try {
                 guests.moveBack(/* isAbort= */ true);
                 return;
             } catch (StopException e) {
                 if (!request.acceptChanges()
-                        || ignored.containsAll(tracker.state().get(Checkpoint.Key.NOT_RETURNED))) {
+                        || ignored.containsAll(tracker.state().get(CheckpointKey.NOT_RETURNED))) {
                     throw e;
                 }
                 reasons.addAll(e.withoutAdvice());
-                tracker.add(Checkpoint.Key.IGNORED, tracker.state().get(Checkpoint.Key.NOT_RETURNED));
+                tracker.add(CheckpointKey.IGNORED, tracker.state().get(CheckpointKey.NOT_RETURNED));
             }
         }
     }

@@ -1,44 +1,49 @@
 package holdfast.operation.maintenance.run;
 
 import holdfast.operation.maintenance.Checkpoint;
+import holdfast.operation.maintenance.CheckpointKey;
 import holdfast.operation.maintenance.MaintainedNode;
 import holdfast.operation.maintenance.MaintenanceRequest;
+import holdfast.operation.maintenance.NodeDifference;
+import holdfast.operation.maintenance.NodeResource;
 import holdfast.operation.maintenance.Operations;
 import holdfast.operation.maintenance.Step;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Phase;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 
 /** Records what works on a node before its maintenance, and requires it again before guests return. */
 record NodeComparison(MaintainedNode node, MaintenanceRequest request, Operations operations, NodeTracker tracker) {
 
     static final String ADVICE = "repair the node, or add --accept-changes to return its guests regardless";
 
-    private static final String STORAGE = "storage ";
-    private static final String BOOTED = "the node booted kernel ";
-
     /** Returns the checkpoint with the node's present state. */
     Checkpoint record(Checkpoint state) throws StopException, InterruptedException {
-        return state.with(Checkpoint.Key.WORKING, tracker.retry(this::working))
-                .with(Checkpoint.Key.UNFINISHED, tracker.retry(() -> operations.unfinished(node.name())));
+        return state.with(CheckpointKey.WORKING, tracker.retry(this::working))
+                .with(CheckpointKey.UNFINISHED, List.copyOf(tracker.retry(() -> operations.unfinished(node.name()))));
     }
 
-    /** Returns the rows of the interfaces and storages that work now. */
-    Set<String> working() throws NodeException {
-        Set<String> working = new TreeSet<>(operations.interfaces(node.name()));
+    /** Returns the interfaces and storages that work now. */
+    List<NodeResource> working() throws NodeException {
+        List<NodeResource> working = new ArrayList<>(interfaces());
         working.addAll(storages());
         return working;
     }
 
-    private List<String> storages() throws NodeException {
+    private List<NodeResource> interfaces() throws NodeException {
+        return operations.interfaces(node.name()).stream()
+                .sorted()
+                .map(NodeResource::parse)
+                .toList();
+    }
+
+    private List<NodeResource> storages() throws NodeException {
         return operations.storages(node.name(), Operations.LOCALHOST).keySet().stream()
-                .map(STORAGE::concat)
+                .sorted()
+                .map(NodeResource.Kind.STORAGE::of)
                 .toList();
     }
 
@@ -49,11 +54,12 @@ record NodeComparison(MaintainedNode node, MaintenanceRequest request, Operation
     /** A storage that a guest serves cannot be active before that guest has started again. */
     void deferStoragesOfGuests() throws StopException, InterruptedException {
         mounts().deferThoseOfGuests();
-        List<String> active = tracker.retry(this::storages);
+        List<NodeResource> active = tracker.retry(this::storages);
         tracker.add(
-                Checkpoint.Key.SERVED_BY_GUESTS,
-                tracker.state().get(Checkpoint.Key.WORKING).stream()
-                        .filter(row -> row.startsWith(STORAGE) && !active.contains(row))
+                CheckpointKey.SERVED_BY_GUESTS,
+                tracker.state().get(CheckpointKey.WORKING).stream()
+                        .filter(resource -> resource.isStorage() && !active.contains(resource))
+                        .map(NodeResource::name)
                         .toList());
     }
 
@@ -64,10 +70,10 @@ record NodeComparison(MaintainedNode node, MaintenanceRequest request, Operation
     /** Waits until the node works as before, and runs the kernel for which it was rebooted. */
     void require() throws StopException, InterruptedException {
         await(request.waitLimit(), () -> {
-            List<String> differences = unaccepted(differences(false));
+            List<NodeDifference> differences = unaccepted(differences(false));
             // No wait changes the kernel.
-            if (differences.stream().anyMatch(difference -> difference.startsWith(BOOTED))) {
-                throw new StopException(String.join("\n", differences) + "\n" + ADVICE);
+            if (differences.stream().anyMatch(difference -> difference.kind() == NodeDifference.Kind.KERNEL)) {
+                throw new StopException(String.join("\n", NodeDifference.describeAll(differences)) + "\n" + ADVICE);
             }
             return differences;
         });
@@ -75,27 +81,36 @@ record NodeComparison(MaintainedNode node, MaintenanceRequest request, Operation
 
     /** Stops if a guest has not survived an upgrade in place. It waits only for one that is restarting. */
     void requireGuests() throws StopException, InterruptedException {
-        if (tracker.state().has(Checkpoint.Key.RUNNING)) {
-            await(request.briefly(), () -> unaccepted(new RunningGuests(node, operations, tracker).differences()));
+        RunningGuests guests = new RunningGuests(node, operations, tracker);
+        if (guests.isRecorded()) {
+            await(request.briefly(), () -> unaccepted(guests.differences()));
         }
     }
 
     /** Waits for the storages and mounts that were not required before the guests returned. */
     void requireStoragesOfGuests() throws StopException, InterruptedException {
-        if (tracker.state().has(Checkpoint.Key.SERVED_BY_GUESTS)
-                || tracker.state().has(Checkpoint.Key.LATE_MOUNTS)) {
+        if (tracker.state().has(CheckpointKey.SERVED_BY_GUESTS)
+                || tracker.state().has(CheckpointKey.LATE_MOUNTS)) {
             await(request.waitLimit(), () -> unaccepted(differences(true)));
         }
     }
 
     /** Returns the differences that remain after a short wait. */
-    List<String> remaining() throws StopException, InterruptedException {
-        return tracker.unmet(request.briefly(), () -> unaccepted(all(false)));
+    List<NodeDifference> remaining() throws StopException, InterruptedException {
+        List<NodeDifference> remaining = new ArrayList<>();
+        List<String> unmet = tracker.unmet(request.briefly(), () -> {
+            remaining.clear();
+            remaining.addAll(unaccepted(all(false)));
+            return NodeDifference.describeAll(remaining);
+        });
+        boolean isUnreadable = remaining.isEmpty() && !unmet.isEmpty();
+        return isUnreadable ? unmet.stream().map(NodeDifference.Kind.OTHER::of).toList() : remaining;
     }
 
-    private void await(Duration atMost, NodeTracker.Condition differences) throws StopException, InterruptedException {
+    private void await(Duration atMost, NodeTracker.Attempt<List<NodeDifference>> differences)
+            throws StopException, InterruptedException {
         tracker.await(atMost, () -> {
-            List<String> unmet = new ArrayList<>(differences.unmet());
+            List<String> unmet = new ArrayList<>(NodeDifference.describeAll(differences.result()));
             if (!unmet.isEmpty()) {
                 unmet.add(advice());
             }
@@ -115,83 +130,84 @@ record NodeComparison(MaintainedNode node, MaintenanceRequest request, Operation
             tracker.await(() -> operations.status(node.name()).notUp());
             new JobRunner(operations, tracker).awaitEarlier(List.of(node.name()));
             tracker.add(
-                    Checkpoint.Key.DIFFERENCES,
+                    CheckpointKey.DIFFERENCES,
                     tracker.retry(() -> all(tracker.state().step() == Step.MOVE_BACK)));
-            tracker.add(Checkpoint.Key.IGNORED, tracker.state().get(Checkpoint.Key.NOT_RETURNED));
+            tracker.add(CheckpointKey.IGNORED, tracker.state().get(CheckpointKey.NOT_RETURNED));
         }
     }
 
     /** Removes the accepted differences that no longer exist, so that the summary does not report them. */
     void forgetRepaired() throws StopException, InterruptedException {
-        List<String> accepted = new ArrayList<>(tracker.state().get(Checkpoint.Key.DIFFERENCES));
+        List<NodeDifference> accepted = tracker.state().get(CheckpointKey.DIFFERENCES);
+        if (accepted.isEmpty()) {
+            return;
+        }
         tracker.unmet(Duration.ZERO, () -> {
-            if (!accepted.isEmpty() && accepted.retainAll(all(true))) {
-                tracker.save(Checkpoint.Key.DIFFERENCES, accepted);
+            List<NodeDifference> present = all(true);
+            List<NodeDifference> kept =
+                    accepted.stream().filter(one -> one.isAmong(present)).toList();
+            if (!kept.equals(accepted)) {
+                tracker.save(CheckpointKey.DIFFERENCES, kept);
             }
             return List.of();
         });
     }
 
-    /** Describes the storages and bridges of a guest that worked at the gate, and do not now. */
-    List<String> missing(String guest, Set<String> now) {
-        List<String> before = tracker.state().get(Checkpoint.Key.WORKING);
-        // Older journals do not have these, so the guest may need any storage.
-        List<String> needs = tracker.state().get(Checkpoint.Key.GUEST_NEEDS).stream()
-                .map(row -> List.of(row.split(" ")))
-                .filter(row -> row.getFirst().equals(guest))
-                .findFirst()
-                .orElseGet(() -> before.stream()
-                        .filter(row -> row.startsWith(STORAGE))
-                        .map(row -> row.substring(STORAGE.length()))
-                        .toList());
+    /** Describes the storages and bridges of a guest that worked before the maintenance, and do not now. */
+    List<String> missing(String guest, List<NodeResource> now) {
+        List<NodeResource> before = tracker.state().get(CheckpointKey.WORKING);
+        List<NodeResource> lost =
+                before.stream().filter(resource -> !now.contains(resource)).toList();
         List<String> missing = new ArrayList<>();
-        for (String name : needs) {
-            if (before.contains(STORAGE + name)
-                    && !now.contains(STORAGE + name)
-                    && !tracker.state().get(Checkpoint.Key.SERVED_BY_GUESTS).contains(STORAGE + name)) {
-                missing.add("the storage %s is not active".formatted(name));
+        for (String name : tracker.state().get(CheckpointKey.GUEST_NEEDS).getOrDefault(guest, List.of())) {
+            if (lost.contains(NodeResource.Kind.STORAGE.of(name))
+                    && !isServedByGuest(NodeResource.Kind.STORAGE.of(name))) {
+                missing.add(NodeDifference.Kind.STORAGE.of(name).describe());
             }
-            if ((before.contains("up " + name) && !now.contains("up " + name))
-                    || (hasUplink(name, before) && !hasUplink(name, now))) {
+            if (lost.contains(NodeResource.Kind.UP.of(name)) || (hasUplink(name, before) && !hasUplink(name, now))) {
                 missing.add("the bridge %s is down or has no port with a carrier".formatted(name));
             }
         }
         return missing;
     }
 
+    private boolean isServedByGuest(NodeResource resource) {
+        return resource.isStorage()
+                && tracker.state().get(CheckpointKey.SERVED_BY_GUESTS).contains(resource.name());
+    }
+
     /** Any port counts, because a network card may have been replaced. */
-    private static boolean hasUplink(String bridge, Collection<String> rows) {
-        return rows.stream()
-                .filter(row -> row.startsWith("carrier "))
-                .anyMatch(row -> rows.contains("port %s %s".formatted(row.substring("carrier ".length()), bridge)));
+    private static boolean hasUplink(String bridge, List<NodeResource> working) {
+        return working.stream()
+                .filter(resource -> resource.kind() == NodeResource.Kind.PORT
+                        && resource.bridge().equals(bridge))
+                .anyMatch(port -> working.contains(NodeResource.Kind.CARRIER.of(port.name())));
     }
 
     /** Returns the packages that are not fully installed, other than these. */
-    List<String> unfinished(List<String> except) throws NodeException {
+    List<NodeDifference> unfinished(List<String> except) throws NodeException {
         return operations.unfinished(node.name()).stream()
                 .filter(name -> !except.contains(name))
                 .sorted()
-                .map("the package %s is not fully installed"::formatted)
+                .map(NodeDifference.Kind.PACKAGE::of)
                 .toList();
     }
 
     /** Also includes the differences that have a wait of their own. */
-    private List<String> all(boolean withGuests) throws NodeException {
-        List<String> all = new ArrayList<>(new RunningGuests(node, operations, tracker).differences());
-        new CephMaintenance(node, operations, tracker)
-                .stopped(operations.status(node.name()))
-                .forEach(daemon -> all.add(CephMaintenance.notRunning(daemon)));
+    private List<NodeDifference> all(boolean withGuests) throws NodeException {
+        List<NodeDifference> all = new ArrayList<>(new RunningGuests(node, operations, tracker).differences());
+        all.addAll(new CephMaintenance(node, operations, tracker).stopped(operations.status(node.name())));
         all.addAll(differences(withGuests));
         return all;
     }
 
-    private List<String> differences(boolean withGuests) throws NodeException {
-        List<String> missing = new ArrayList<>(tracker.state().get(Checkpoint.Key.WORKING));
+    private List<NodeDifference> differences(boolean withGuests) throws NodeException {
+        List<NodeResource> missing = new ArrayList<>(tracker.state().get(CheckpointKey.WORKING));
         if (!withGuests) {
-            missing.removeAll(tracker.state().get(Checkpoint.Key.SERVED_BY_GUESTS));
+            missing.removeIf(this::isServedByGuest);
         }
-        missing.removeAll(operations.interfaces(node.name()));
-        List<String> differences = new ArrayList<>();
+        missing.removeAll(interfaces());
+        List<NodeDifference> differences = new ArrayList<>();
         otherKernel().ifPresent(differences::add);
         try {
             missing.removeAll(storages());
@@ -200,45 +216,45 @@ record NodeComparison(MaintainedNode node, MaintenanceRequest request, Operation
                 throw e;
             }
             // The list can hang on a broken storage, and the operator must be able to accept that.
-            missing.removeIf(row -> row.startsWith(STORAGE));
-            differences.add("the storages cannot be listed (pvesm status)");
+            missing.removeIf(NodeResource::isStorage);
+            differences.add(NodeDifference.Kind.STORAGES_UNKNOWN.of(""));
         }
-        for (String row : missing) {
-            String[] words = row.split(" ", -1);
-            // An interface that is gone has no carrier and no master.
-            if (words[0].equals("up") || row.startsWith(STORAGE) || !missing.contains("up " + words[1])) {
-                differences.add(describe(words, missing));
+        for (NodeResource resource : missing) {
+            // An interface that is gone has no carrier and no bridge either.
+            boolean isImplied =
+                    (resource.kind() == NodeResource.Kind.CARRIER || resource.kind() == NodeResource.Kind.PORT)
+                            && missing.contains(NodeResource.Kind.UP.of(resource.name()));
+            if (!isImplied) {
+                differences.add(lossOf(resource, missing));
             }
         }
         differences.addAll(mounts().differences(withGuests));
-        differences.addAll(unfinished(tracker.state().get(Checkpoint.Key.UNFINISHED)));
+        differences.addAll(unfinished(tracker.state().get(CheckpointKey.UNFINISHED)));
         return differences;
     }
 
-    private static String describe(String[] words, List<String> missing) {
-        String port = "port " + words[1] + " ";
-        return switch (words[0]) {
-            case "up" ->
-                "the interface %s%s is missing or down"
-                        .formatted(
-                                words[1],
-                                missing.stream()
-                                        .filter(row -> row.startsWith(port))
-                                        .map(row -> ", a port of %s,".formatted(row.substring(port.length())))
-                                        .findFirst()
-                                        .orElse(""));
-            case "carrier" -> "the interface %s has no carrier".formatted(words[1]);
-            case "port" -> "the interface %s is no longer a port of %s".formatted(words[1], words[2]);
-            default -> "the storage %s is not active".formatted(words[1]);
+    private static NodeDifference lossOf(NodeResource resource, List<NodeResource> missing) {
+        String name = resource.name();
+        return switch (resource.kind()) {
+            case UP -> new NodeDifference(NodeDifference.Kind.INTERFACE, name, bridgeOf(name, missing));
+            case CARRIER -> NodeDifference.Kind.CARRIER.of(name);
+            case PORT -> new NodeDifference(NodeDifference.Kind.PORT, name, resource.bridge());
+            case STORAGE -> NodeDifference.Kind.STORAGE.of(name);
         };
     }
 
-    private Optional<String> otherKernel() throws NodeException {
-        Optional<String> expected = tracker.state().first(Checkpoint.Key.KERNEL);
-        if (expected.isEmpty()
-                || tracker.state()
-                        .get(Checkpoint.Key.BOOT_ID)
-                        .contains(operations.status(node.name()).bootId())) {
+    private static String bridgeOf(String port, List<NodeResource> resources) {
+        return resources.stream()
+                .filter(resource -> resource.kind() == NodeResource.Kind.PORT
+                        && resource.name().equals(port))
+                .map(NodeResource::bridge)
+                .findFirst()
+                .orElse("");
+    }
+
+    private Optional<NodeDifference> otherKernel() throws NodeException {
+        Optional<String> expected = tracker.state().get(CheckpointKey.KERNEL);
+        if (expected.isEmpty() || !hasRebooted()) {
             return Optional.empty();
         }
         String running = operations.kernels(node.name()).running();
@@ -247,14 +263,20 @@ record NodeComparison(MaintainedNode node, MaintenanceRequest request, Operation
         }
         return Optional.of(
                 running.isEmpty()
-                        ? "the version of the running kernel could not be read"
-                        : BOOTED + running + " instead of " + expected.get());
+                        ? NodeDifference.Kind.KERNEL_UNKNOWN.of("")
+                        : new NodeDifference(NodeDifference.Kind.KERNEL, running, expected.get()));
     }
 
-    List<String> unaccepted(List<String> differences) {
+    private boolean hasRebooted() throws NodeException {
+        return !tracker.state()
+                .get(CheckpointKey.BOOT_ID)
+                .equals(Optional.of(operations.status(node.name()).bootId()));
+    }
+
+    List<NodeDifference> unaccepted(List<NodeDifference> differences) {
+        List<NodeDifference> accepted = tracker.state().get(CheckpointKey.DIFFERENCES);
         return differences.stream()
-                .filter(difference ->
-                        !tracker.state().get(Checkpoint.Key.DIFFERENCES).contains(difference))
+                .filter(difference -> !difference.isAmong(accepted))
                 .toList();
     }
 }

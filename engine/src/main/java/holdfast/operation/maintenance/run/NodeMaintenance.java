@@ -2,7 +2,8 @@ package holdfast.operation.maintenance.run;
 
 import holdfast.base.text.Shell;
 import holdfast.model.quorum.GuestNeed;
-import holdfast.operation.maintenance.Checkpoint;
+import holdfast.operation.maintenance.ApprovedAction;
+import holdfast.operation.maintenance.CheckpointKey;
 import holdfast.operation.maintenance.ClusterQueries;
 import holdfast.operation.maintenance.ClusterStatus;
 import holdfast.operation.maintenance.Gate;
@@ -22,12 +23,12 @@ import holdfast.remote.node.Phase;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The state machine for one node. It continues from any checkpoint, because each step first reads the actual state. */
@@ -83,7 +84,7 @@ final class NodeMaintenance {
                 case GATE -> {
                     if (!passGate()) {
                         tracker.save(tracker.state()
-                                .with(Checkpoint.Key.UNCHANGED, true)
+                                .with(CheckpointKey.UNCHANGED, true)
                                 .at(Step.DONE));
                         return;
                     }
@@ -101,9 +102,9 @@ final class NodeMaintenance {
                 case NOOUT -> {
                     ceph.setNoout();
                     if (request.pause() == MaintenanceRequest.Pause.DRAINED
-                            && !tracker.state().has(Checkpoint.Key.PAUSED)) {
+                            && !tracker.state().has(CheckpointKey.PAUSED)) {
                         awaitSafe();
-                        tracker.save(tracker.state().with(Checkpoint.Key.PAUSED, true));
+                        tracker.save(tracker.state().with(CheckpointKey.PAUSED, true));
                         return;
                     }
                 }
@@ -147,7 +148,7 @@ final class NodeMaintenance {
 
     private void recordRebootNeeded() throws StopException, InterruptedException {
         tracker.save(
-                Checkpoint.Key.REBOOT_NEEDED,
+                CheckpointKey.REBOOT_NEEDED,
                 Gate.pendingReboot(status(), tracker.retry(() -> operations.scan(node, Gate.RUNNING::equals))));
     }
 
@@ -156,7 +157,7 @@ final class NodeMaintenance {
         jobs.awaitEarlier(node.members());
         Simulation simulation = request.upgrade() ? upgrader.simulate() : Simulation.NOTHING;
         if (!tracker.retry(() -> gate.hasWork(node, simulation))) {
-            tracker.save(Checkpoint.Key.KEPT_BACK, simulation.keptBack());
+            tracker.save(CheckpointKey.KEPT_BACK, simulation.keptBack());
             if (request.inPlace()) {
                 recordRebootNeeded();
             }
@@ -169,35 +170,26 @@ final class NodeMaintenance {
         StopException.throwIfAny(upgrader.refusals(simulation));
         StopException.throwIfAny(unapproved(plan)
                 .map(move -> "the confirmed plan did not include this action, which is now needed: %s; start a new run"
-                        .formatted(move.approval()))
+                        .formatted(ApprovedAction.interruptionOf(move).describe()))
                 .toList());
         NodeStatus status = status();
+        Map<String, List<String>> needs = new TreeMap<>();
+        plan.needs()
+                .forEach((guest, names) ->
+                        needs.put(guest, names.stream().sorted().toList()));
+        List<String> suspended = plan.guests().isEmpty()
+                ? List.of()
+                : List.copyOf(
+                        tracker.retry(() -> operations.suspended(node.name())).keySet());
         tracker.save(comparison
                 .record(findings.record(plan.mounts().record(tracker.state(), request), before))
-                .with(
-                        Checkpoint.Key.GUESTS,
-                        plan.guests().stream().map(GuestMove::text).toList())
-                .with(
-                        Checkpoint.Key.GUEST_NEEDS,
-                        new TreeMap<>(plan.needs())
-                                .entrySet().stream()
-                                        .map(guest -> Stream.concat(
-                                                        Stream.of(guest.getKey()),
-                                                        guest.getValue().stream()
-                                                                .filter(name -> name.matches("[\\w.-]+"))
-                                                                .sorted())
-                                                .collect(Collectors.joining(" ")))
-                                        .toList())
-                .with(
-                        Checkpoint.Key.SUSPENDED,
-                        plan.guests().isEmpty()
-                                ? List.of()
-                                : tracker.retry(() -> operations.suspended(node.name()))
-                                        .keySet())
-                .with(Checkpoint.Key.IN_PLACE, request.inPlace())
-                .with(Checkpoint.Key.FAILED_UNITS, status.failedUnits())
-                .with(Checkpoint.Key.CEPH_DAEMONS, status.cephDaemons())
-                .with(Checkpoint.Key.WARNINGS, plan.remarks().getOrDefault(Remark.WARNINGS, List.of())));
+                .with(CheckpointKey.GUESTS, plan.guests())
+                .with(CheckpointKey.GUEST_NEEDS, needs)
+                .with(CheckpointKey.SUSPENDED, suspended)
+                .with(CheckpointKey.IN_PLACE, request.inPlace())
+                .with(CheckpointKey.FAILED_UNITS, List.copyOf(status.failedUnits()))
+                .with(CheckpointKey.CEPH_DAEMONS, List.copyOf(status.cephDaemons()))
+                .with(CheckpointKey.WARNINGS, plan.remarks().getOrDefault(Remark.WARNINGS, List.of())));
         return true;
     }
 
@@ -234,7 +226,7 @@ final class NodeMaintenance {
     private Stream<GuestMove> unapproved(NodePlan plan) {
         return plan.guests().stream()
                 .filter(move -> move.interrupts()
-                        && !tracker.state().get(Checkpoint.Key.APPROVED).contains(move.approval()));
+                        && !tracker.state().get(CheckpointKey.APPROVED).contains(ApprovedAction.interruptionOf(move)));
     }
 
     private NodeStatus status() throws StopException, InterruptedException {
@@ -311,8 +303,8 @@ final class NodeMaintenance {
         }
         tracker.await(() -> operations.status(node.name()).notUp());
         NodeStatus status = status();
-        List<String> before = tracker.state().get(Checkpoint.Key.BOOT_ID);
-        if (!before.isEmpty() && !before.contains(status.bootId())) {
+        Optional<String> before = tracker.state().get(CheckpointKey.BOOT_ID);
+        if (before.isPresent() && !before.get().equals(status.bootId())) {
             return;
         }
         List<OpenFinding> readiness = tracker.retry(() -> gate.beforeReboot(node));
@@ -328,8 +320,8 @@ final class NodeMaintenance {
         Kernels kernels = tracker.retry(() -> operations.kernels(node.name()));
         // Saving may have to wait for the lock, so it comes before the last look at the cluster.
         tracker.save(tracker.state()
-                .with(Checkpoint.Key.BOOT_ID, List.of(status.bootId()))
-                .with(Checkpoint.Key.KERNEL, kernels.next().stream().toList()));
+                .with(CheckpointKey.BOOT_ID, Optional.of(status.bootId()))
+                .with(CheckpointKey.KERNEL, kernels.next()));
         awaitSafe();
         tracker.announce("reboot" + reason.map(" (%s)"::formatted).orElse(""));
         operations.reboot(node.name(), status.bootId());
@@ -339,7 +331,7 @@ final class NodeMaintenance {
     /** Shows the warnings of the checks and of the upgrade, while the operator can still interrupt the run. */
     private void warnOfBootLoader(List<OpenFinding> readiness) throws StopException, InterruptedException {
         List<String> warnings = new ArrayList<>(Gate.bootWarnings(readiness));
-        tracker.add(Checkpoint.Key.WARNINGS, warnings);
+        tracker.add(CheckpointKey.WARNINGS, warnings);
         if (request.upgrade()) {
             for (String message :
                     tracker.retry(() -> operations.upgradeLog(node.name())).bootMessages()) {
@@ -418,8 +410,7 @@ final class NodeMaintenance {
     private List<String> ownFaults(NodeStatus status, Set<String> downOsds) throws StopException {
         List<String> starting = ceph.starting(status, downOsds);
         StopException.throwIfAny(status.failedUnits().stream()
-                .filter(unit ->
-                        !tracker.state().get(Checkpoint.Key.FAILED_UNITS).contains(unit))
+                .filter(unit -> !tracker.state().get(CheckpointKey.FAILED_UNITS).contains(unit))
                 .map(unit ->
                         "the unit %s has failed; repair it, or clear its state with 'systemctl reset-failed'; to see its error: journalctl -b -u %s"
                                 .formatted(unit, Shell.word(unit)))

@@ -2,7 +2,9 @@ package holdfast.operation.maintenance.run;
 
 import holdfast.operation.journal.Entry;
 import holdfast.operation.maintenance.Checkpoint;
+import holdfast.operation.maintenance.CheckpointKey;
 import holdfast.operation.maintenance.MaintainedNode;
+import holdfast.operation.maintenance.NodeDifference;
 import holdfast.operation.maintenance.PackageChange;
 import holdfast.operation.maintenance.Remark;
 import holdfast.operation.maintenance.Step;
@@ -64,28 +66,26 @@ public record NodeOutcome(
                 state.step(),
                 reasons,
                 state.stillSet(guests.away()),
-                state.get(Checkpoint.Key.PACKAGES).stream()
-                        .map(PackageChange::parse)
-                        .toList(),
+                state.get(CheckpointKey.PACKAGES),
                 Map.of(
                         Remark.GUEST_CHANGES,
-                        state.get(Checkpoint.Key.GUEST_CHANGES),
+                        state.get(CheckpointKey.GUEST_CHANGES),
                         Remark.GUEST_STATES,
                         guests.lines(),
                         Remark.DIFFERENCES,
-                        state.get(Checkpoint.Key.DIFFERENCES),
+                        NodeDifference.describeAll(state.get(CheckpointKey.DIFFERENCES)),
                         Remark.KEPT_BACK,
-                        state.get(Checkpoint.Key.KEPT_BACK),
+                        state.get(CheckpointKey.KEPT_BACK),
                         Remark.NEW_FILES,
-                        state.get(Checkpoint.Key.NEW_FILES),
+                        state.get(CheckpointKey.NEW_FILES),
                         Remark.REBOOT_NEEDED,
-                        state.get(Checkpoint.Key.REBOOT_NEEDED),
+                        state.get(CheckpointKey.REBOOT_NEEDED),
                         Remark.WARNINGS,
-                        state.get(Checkpoint.Key.WARNINGS),
+                        state.get(CheckpointKey.WARNINGS),
                         Remark.LOGS,
-                        state.get(Checkpoint.Key.LOGS)),
-                state.has(Checkpoint.Key.BOOT_ID) && state.step().compareTo(Step.REBOOT) > 0,
-                state.has(Checkpoint.Key.LOCK_LOST));
+                        state.get(CheckpointKey.LOGS)),
+                state.has(CheckpointKey.BOOT_ID) && state.step().compareTo(Step.REBOOT) > 0,
+                state.has(CheckpointKey.LOCK_LOST));
     }
 
     public boolean failed() {

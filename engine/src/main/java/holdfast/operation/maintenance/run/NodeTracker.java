@@ -5,6 +5,7 @@ import holdfast.operation.fix.apply.Recorder;
 import holdfast.operation.journal.Entry;
 import holdfast.operation.journal.JournalException;
 import holdfast.operation.maintenance.Checkpoint;
+import holdfast.operation.maintenance.CheckpointKey;
 import holdfast.operation.maintenance.MaintainedNode;
 import holdfast.operation.maintenance.Pacing;
 import holdfast.operation.maintenance.UnwritableException;
@@ -84,8 +85,8 @@ final class NodeTracker {
             lock.take(node, state.step());
             return List.of();
         });
-        if (state.has(Checkpoint.Key.LOCK_LOST)) {
-            saveInJournal(state.with(Checkpoint.Key.LOCK_LOST, false));
+        if (state.has(CheckpointKey.LOCK_LOST)) {
+            saveInJournal(state.with(CheckpointKey.LOCK_LOST, false));
         }
         share();
     }
@@ -106,11 +107,11 @@ final class NodeTracker {
         }
     }
 
-    void save(Checkpoint.Key key, Collection<String> values) throws StopException, InterruptedException {
-        save(state.with(key, values));
+    <T> void save(CheckpointKey<T> key, T value) throws StopException, InterruptedException {
+        save(state.with(key, value));
     }
 
-    void add(Checkpoint.Key key, Collection<String> values) throws StopException, InterruptedException {
+    <T> void add(CheckpointKey<List<T>> key, Collection<T> values) throws StopException, InterruptedException {
         if (!values.isEmpty()) {
             save(state.adding(key, values));
         }

@@ -1,7 +1,9 @@
 package holdfast.operation.maintenance.run;
 
-import holdfast.operation.maintenance.Checkpoint;
+import holdfast.operation.maintenance.BridgePort;
+import holdfast.operation.maintenance.CheckpointKey;
 import holdfast.operation.maintenance.MaintainedNode;
+import holdfast.operation.maintenance.NodeDifference;
 import holdfast.operation.maintenance.Operations;
 import holdfast.remote.node.NodeException;
 import java.util.ArrayList;
@@ -18,50 +20,67 @@ record RunningGuests(MaintainedNode node, Operations operations, NodeTracker tra
 
     /** Call this last before each attempt at the upgrade, because users may start, stop and migrate guests until then. */
     void record() throws StopException, InterruptedException {
-
-        Set<String> rows = tracker.retry(this::rows);
+        Set<String> guests = tracker.retry(this::guests);
+        List<BridgePort> ports = new ArrayList<>(tracker.retry(this::ports));
         // Other bridges, such as Docker's, gain and lose ports by themselves.
-        Set<String> bridges = rows.stream()
-                .filter(row -> row.matches(GUEST_PORT + " .*"))
-                .map(RunningGuests::bridge)
+        Set<String> guestBridges = ports.stream()
+                .filter(port -> port.name().matches(GUEST_PORT))
+                .map(BridgePort::bridge)
                 .collect(Collectors.toSet());
-        rows.removeIf(row -> row.contains(" ") && !bridges.contains(bridge(row)));
-        tracker.add(Checkpoint.Key.RUNNING, rows);
-    }
-
-    private static String bridge(String row) {
-        return row.substring(row.indexOf(' ') + 1);
-    }
-
-    /** Returns the IDs of the guests that run and are not paused, and the rows {@code PORT BRIDGE}. */
-    private Set<String> rows() throws NodeException {
-        Set<String> rows = new TreeSet<>(operations.status(node.name()).guests());
-        if (rows.stream().anyMatch(guest -> guest.startsWith("vm:"))) {
-            rows.removeAll(operations.suspended(node.name()).keySet());
+        ports.removeIf(port -> !guestBridges.contains(port.bridge()));
+        if (!guests.isEmpty() || !ports.isEmpty()) {
+            tracker.save(
+                    tracker.state().adding(CheckpointKey.RUNNING, guests).adding(CheckpointKey.GUEST_PORTS, ports));
         }
-        rows.addAll(operations.ports(node.name()));
-        return rows;
     }
 
-    List<String> differences() throws NodeException {
-        List<String> before = tracker.state().get(Checkpoint.Key.RUNNING);
-        if (before.isEmpty()) {
+    boolean isRecorded() {
+        return tracker.state().has(CheckpointKey.RUNNING) || tracker.state().has(CheckpointKey.GUEST_PORTS);
+    }
+
+    /** Returns the guests that run and are not paused. */
+    private Set<String> guests() throws NodeException {
+        Set<String> guests = new TreeSet<>(operations.status(node.name()).guests());
+        if (guests.stream().anyMatch(guest -> guest.startsWith("vm:"))) {
+            guests.removeAll(operations.suspended(node.name()).keySet());
+        }
+        return guests;
+    }
+
+    private List<BridgePort> ports() throws NodeException {
+        return operations.ports(node.name()).stream()
+                .sorted()
+                .map(BridgePort::parse)
+                .toList();
+    }
+
+    List<NodeDifference> differences() throws NodeException {
+        if (!isRecorded()) {
             return List.of();
         }
-        Set<String> now = rows();
-        List<String> differences = new ArrayList<>();
-        for (String row : before.stream().filter(row -> !now.contains(row)).toList()) {
-            String[] words = row.split(" ", -1);
-            String id = ":" + words[0].replaceFirst("^" + GUEST_PORT + "$", "$1");
-            Optional<String> owner =
-                    before.stream().filter(guest -> guest.endsWith(id)).findFirst();
-            if (words.length == 1) {
-                differences.addFirst(row + " no longer runs on this node");
-            } else if (owner.map(now::contains).orElse(true)) {
-                differences.add("the interface %s%s is down or no longer a port of %s"
-                        .formatted(words[0], owner.map(" of "::concat).orElse(""), words[1]));
+        Set<String> guests = guests();
+        List<BridgePort> ports = ports();
+        List<NodeDifference> differences = new ArrayList<>();
+        for (String guest : tracker.state().get(CheckpointKey.RUNNING)) {
+            if (!guests.contains(guest)) {
+                differences.addFirst(NodeDifference.Kind.GUEST.of(guest));
+            }
+        }
+        for (BridgePort port : tracker.state().get(CheckpointKey.GUEST_PORTS)) {
+            Optional<String> owner = ownerOf(port);
+            boolean leftWithItsGuest = owner.isPresent() && !guests.contains(owner.get());
+            if (!ports.contains(port) && !leftWithItsGuest) {
+                differences.add(new NodeDifference(
+                        NodeDifference.Kind.GUEST_PORT, port.name(), port.bridge(), owner.orElse("")));
             }
         }
         return differences;
+    }
+
+    private Optional<String> ownerOf(BridgePort port) {
+        String id = ":" + port.name().replaceFirst("^" + GUEST_PORT + "$", "$1");
+        return tracker.state().get(CheckpointKey.RUNNING).stream()
+                .filter(guest -> guest.endsWith(id))
+                .findFirst();
     }
 }

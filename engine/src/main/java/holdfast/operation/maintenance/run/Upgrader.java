@@ -1,14 +1,15 @@
 package holdfast.operation.maintenance.run;
 
 import holdfast.base.text.Plural;
-import holdfast.operation.maintenance.Checkpoint;
+import holdfast.operation.maintenance.ApprovedAction;
+import holdfast.operation.maintenance.CheckpointKey;
 import holdfast.operation.maintenance.Gate;
 import holdfast.operation.maintenance.Job;
 import holdfast.operation.maintenance.MaintainedNode;
 import holdfast.operation.maintenance.MaintenanceRequest;
 import holdfast.operation.maintenance.NetworkPackages;
+import holdfast.operation.maintenance.NodeDifference;
 import holdfast.operation.maintenance.Operations;
-import holdfast.operation.maintenance.PackageChange;
 import holdfast.operation.maintenance.Simulation;
 import holdfast.remote.node.NodeException;
 import java.time.Duration;
@@ -66,11 +67,11 @@ final class Upgrader {
 
     /** Returns why this upgrade is not permitted, or is not the one that the operator confirmed. */
     List<String> refusals(Simulation simulation) {
-        List<String> approved = tracker.state().get(Checkpoint.Key.APPROVED);
+        List<ApprovedAction> approved = tracker.state().get(CheckpointKey.APPROVED);
         return simulation.refusals().isEmpty()
                 ? Simulation.refusal(
                         simulation.removals(request).stream()
-                                .filter(name -> !approved.contains(Simulation.approval(name)))
+                                .filter(name -> !approved.contains(ApprovedAction.removalOf(name)))
                                 .toList(),
                         "the confirmed plan did not show that")
                 : simulation.refusals();
@@ -89,7 +90,7 @@ final class Upgrader {
             }
             simulation = latest;
         }
-        tracker.save(Checkpoint.Key.KEPT_BACK, simulation.keptBack());
+        tracker.save(CheckpointKey.KEPT_BACK, simulation.keptBack());
         if (request.inPlace()) {
             prepareInPlace(simulation);
         }
@@ -129,17 +130,13 @@ final class Upgrader {
     private List<String> recordResult() throws NodeException, StopException, InterruptedException {
         Operations.UpgradeLog log = operations.upgradeLog(node.name());
         tracker.save(tracker.state()
-                .with(Checkpoint.Key.LOGS, log.files())
+                .with(CheckpointKey.LOGS, log.files())
                 .adding(
-                        Checkpoint.Key.WARNINGS,
+                        CheckpointKey.WARNINGS,
                         log.bootMessages().stream().map(Gate::bootWarning).toList())
-                .with(
-                        Checkpoint.Key.PACKAGES,
-                        operations.upgraded(node.name()).stream()
-                                .map(PackageChange::text)
-                                .toList())
-                .with(Checkpoint.Key.NEW_FILES, operations.newFiles(node.name())));
+                .with(CheckpointKey.PACKAGES, operations.upgraded(node.name()))
+                .with(CheckpointKey.NEW_FILES, operations.newFiles(node.name())));
         NodeComparison comparison = new NodeComparison(node, request, operations, tracker);
-        return comparison.unaccepted(comparison.unfinished(List.of()));
+        return NodeDifference.describeAll(comparison.unaccepted(comparison.unfinished(List.of())));
     }
 }

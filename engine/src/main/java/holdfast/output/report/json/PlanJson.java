@@ -3,6 +3,7 @@ package holdfast.output.report.json;
 import holdfast.audit.result.PlanDocument;
 import holdfast.base.text.Clean;
 import holdfast.base.yaml.Value;
+import holdfast.format.SavedPlanFormat;
 import java.io.StringWriter;
 import java.util.List;
 import java.util.Optional;
@@ -64,8 +65,8 @@ public final class PlanJson {
     public static PlanDocument read(Value json) {
         String schema = text(json, "schema");
         if (!schema.equals(SCHEMA)) {
-            throw new IllegalArgumentException(
-                    "its schema is '%s', and this version reads %s".formatted(Clean.line(schema, 60), SCHEMA));
+            throw new IllegalArgumentException(SavedPlanFormat.refusal(schema)
+                    .orElse("its schema is '%s', and this version reads %s".formatted(Clean.line(schema, 60), SCHEMA)));
         }
         return new PlanDocument(
                 text(json, "run"),
@@ -76,7 +77,9 @@ public final class PlanJson {
                 list(
                         json,
                         "refusals",
-                        one -> new PlanDocument.Refusal(text(one, "target"), text(one, "check"), text(one, "reason"))));
+                        one -> new PlanDocument.Refusal(text(one, "target"), text(one, "check"), text(one, "reason"))),
+                List.of(),
+                SavedPlanFormat.recordsKeptClients(text(json, "version")));
     }
 
     private static PlanDocument.Target target(Value json) {

@@ -38,7 +38,7 @@ final class JournaledAccessRulesTest {
                                 List.of(),
                                 List.of(),
                                 List.of(),
-                                Optional.empty(),
+                                "node",
                                 Optional.empty(),
                                 access)
                         .line())

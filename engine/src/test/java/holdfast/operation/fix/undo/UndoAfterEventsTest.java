@@ -73,7 +73,7 @@ final class UndoAfterEventsTest {
                                 List.of(),
                                 List.of(),
                                 undoes,
-                                Optional.empty(),
+                                List.of(),
                                 Optional.empty()),
                         plan,
                         new Entry.Finished(Instant.EPOCH, plan.target(), Entry.State.APPLIED, "")),

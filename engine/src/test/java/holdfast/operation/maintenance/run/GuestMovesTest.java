@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import holdfast.model.proxmox.StartupOrder;
 import holdfast.model.quorum.GuestNeed;
 import holdfast.model.quorum.MoveObstacle;
-import holdfast.operation.maintenance.Checkpoint;
 import holdfast.operation.maintenance.Gate;
 import holdfast.operation.maintenance.GuestMove;
 import holdfast.operation.maintenance.MaintenanceRequest;
@@ -98,7 +97,7 @@ class GuestMovesTest extends SimulatedRuns {
         fleet.nodes.get("a1").afterBoot = () -> {
             failed.paused = true;
         };
-        NodeOutcome outcome = start(with(plain(), Checkpoint.Key.PAUSE, "done")).getFirst();
+        NodeOutcome outcome = start(with(plain(), "pause", "done")).getFirst();
         assertThat(outcome.status()).isEqualTo(NodeOutcome.Status.DONE);
         assertThat(outcome.remarks().get(Remark.GUEST_CHANGES))
                 .containsExactly(
@@ -172,7 +171,7 @@ class GuestMovesTest extends SimulatedRuns {
             assertThat(reasons(outcomes)).contains("vm:100", "--accept-changes");
         }
         first.rejectsGuests = !repaired;
-        MaintenanceRequest once = with(plain(), Checkpoint.Key.PAUSE, "done");
+        MaintenanceRequest once = with(plain(), "pause", "done");
         NodeOutcome outcome = resume(repaired ? once : accepting(once), false).getFirst();
         assertThat(outcome.status()).isEqualTo(NodeOutcome.Status.DONE);
         assertThat(outcome.remarks().get(Remark.GUEST_CHANGES))
@@ -182,7 +181,7 @@ class GuestMovesTest extends SimulatedRuns {
 
     @Test
     void spaceIsCheckedBeforeEachMoveAndReturn() throws InterruptedException {
-        MaintenanceRequest request = with(plain(), Checkpoint.Key.LOCAL_DISKS, "true");
+        MaintenanceRequest request = with(plain(), "localDisks", true);
         fleet.addGuest("vm:100", "a1", false).disks = Map.of("local", 60L << 30);
         fleet.addGuest("vm:101", "a1", false).disks = Map.of("local", 50L << 30);
         assertThat(reasons(start(request))).contains("need 110 GiB in local on a2, where 100 GiB can be used");
@@ -203,8 +202,7 @@ class GuestMovesTest extends SimulatedRuns {
         SimulatedFleet.Guest guest = fleet.addGuest("vm:100", "a1", true);
         guest.disks = Map.of("local", 60L << 30);
         fleet.nodes.get("a1").afterBoot = () -> fleet.nodes.get("a1").storages.put("local", 0L);
-        assertThat(statuses(start(with(plain(), Checkpoint.Key.LOCAL_DISKS, "true"))))
-                .startsWith("STOPPED CLEAR");
+        assertThat(statuses(start(with(plain(), "localDisks", true)))).startsWith("STOPPED CLEAR");
         fleet.restart(Duration.ofMinutes(5));
         assertThat(guest.node).isEqualTo("a2");
         assertThat(reasons(resume(plain(), true))).contains("need 60 GiB", "--accept-changes");
@@ -216,9 +214,7 @@ class GuestMovesTest extends SimulatedRuns {
     void disksOfVmThatTaskHasLockedAreNotAReasonToShutItDown() throws InterruptedException {
         unmovable("vm:100", "").lock = "backup";
         fleet.nodes.get("a1").tasks.add("vzdump");
-        assertThat(plan(with(EVERYTHING, Checkpoint.Key.LOCAL_DISKS, "true"))
-                        .getFirst()
-                        .refusals())
+        assertThat(plan(with(EVERYTHING, "localDisks", true)).getFirst().refusals())
                 .singleElement()
                 .asString()
                 .contains("try again when the task has ended");
@@ -256,9 +252,6 @@ class GuestMovesTest extends SimulatedRuns {
         assertThat(plan(EVERYTHING).getFirst().refusals())
                 .hasSize(isRefused ? 1 : 0)
                 .allMatch(refusal -> refusal.contains(guest));
-        assertThat(plan(with(plain(), Checkpoint.Key.IN_PLACE, "true"))
-                        .getFirst()
-                        .refusals())
-                .isEmpty();
+        assertThat(plan(with(plain(), "inPlace", true)).getFirst().refusals()).isEmpty();
     }
 }

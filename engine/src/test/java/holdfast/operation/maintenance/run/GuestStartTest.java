@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import holdfast.model.proxmox.GuestStarts;
 import holdfast.model.proxmox.StartObstacle;
 import holdfast.model.proxmox.StartupOrder;
-import holdfast.operation.maintenance.Checkpoint;
 import holdfast.operation.maintenance.MaintenanceRequest;
 import holdfast.operation.maintenance.MaintenanceRequest.Unmovable;
 import holdfast.operation.maintenance.NodePlan;
@@ -50,14 +49,14 @@ final class GuestStartTest extends SimulatedRuns {
             throws InterruptedException {
         stage(guest, recorded(state));
         String id = guest.substring(3);
-        assertThat(plan(with(EVERYTHING, Checkpoint.Key.ASSUMED_STARTS, "999"))
+        assertThat(plan(with(EVERYTHING, "assumedStarts", List.of("999")))
                         .getFirst()
                         .refusals())
                 .singleElement()
                 .asString()
                 .contains(guest, missing, repair, "--assume-starts " + id);
 
-        List<NodeOutcome> outcomes = start(with(EVERYTHING, Checkpoint.Key.ASSUMED_STARTS, id));
+        List<NodeOutcome> outcomes = start(with(EVERYTHING, "assumedStarts", List.of(id)));
         assertThat(statuses(outcomes)).containsOnly("DONE");
         assertThat(outcomes.getFirst().remarks().get(Remark.WARNINGS)).anyMatch(line -> line.contains(missing));
     }

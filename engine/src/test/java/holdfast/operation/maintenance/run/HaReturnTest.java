@@ -3,12 +3,15 @@ package holdfast.operation.maintenance.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.model.proxmox.GuestPlacement;
+import holdfast.model.proxmox.StartupOrder;
 import holdfast.operation.maintenance.Checkpoint;
+import holdfast.operation.maintenance.CheckpointKey;
 import holdfast.operation.maintenance.GuestMove;
 import holdfast.operation.maintenance.MaintenanceRequest;
 import holdfast.operation.maintenance.MaintenanceRequest.Reboot;
 import holdfast.operation.maintenance.MaintenanceRequest.Unmovable;
 import holdfast.operation.maintenance.Remark;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -59,7 +62,7 @@ final class HaReturnTest extends SimulatedRuns {
         fleet.addGuest("vm:100", "a1", true).isKeptTogether = true;
         fleet.nodeAffinities.add(
                 new GuestPlacement.NodeAffinity("prefer-a2", Set.of("vm:100"), Map.of("a2", 2), false, false));
-        start(with(plain(), Checkpoint.Key.PAUSE, "done"));
+        start(with(plain(), "pause", "done"));
         assertThat(fleet.started).doesNotContain("migrate-100");
     }
 
@@ -67,8 +70,7 @@ final class HaReturnTest extends SimulatedRuns {
     void guestThatHaStartsElsewhereIsAcceptedAndReported() throws InterruptedException {
         fleet.rebalancesOnStart = true;
         fleet.addGuest("vm:100", "a1", true).movable = false;
-        MaintenanceRequest request =
-                with(request(Reboot.ALWAYS, null, false, Unmovable.STOP), Checkpoint.Key.PAUSE, "done");
+        MaintenanceRequest request = with(request(Reboot.ALWAYS, null, false, Unmovable.STOP), "pause", "done");
         assertThat(plan(request).getFirst().remarks().get(Remark.WARNINGS))
                 .singleElement()
                 .asString()
@@ -83,9 +85,10 @@ final class HaReturnTest extends SimulatedRuns {
 
     @Test
     void journalKeepsThatGuestStaysAway() {
-        GuestMove move = GuestMove.parse("vm:100 migrate ha,order=1 a2");
-        assertThat(move.returns()).isTrue();
-        assertThat(GuestMove.parse(move.stayingAway().text())).isEqualTo(move.stayingAway());
+        GuestMove move =
+                new GuestMove("vm:100", true, StartupOrder.parse("order=1"), new GuestMove.Moves("a2", Map.of(), true));
+        Checkpoint saved = Checkpoint.EMPTY.with(CheckpointKey.GUESTS, List.of(move, move.stayingAway()));
+        assertThat(Checkpoint.of(saved.entry(Instant.EPOCH, "a1")).guests()).containsExactly(move, move.stayingAway());
     }
 
     @Test

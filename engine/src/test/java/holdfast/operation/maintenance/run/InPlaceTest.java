@@ -2,7 +2,7 @@ package holdfast.operation.maintenance.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.operation.maintenance.Checkpoint;
+import holdfast.operation.maintenance.CheckpointKey;
 import holdfast.operation.maintenance.MaintenanceRequest;
 import holdfast.operation.maintenance.MaintenanceRequest.Reboot;
 import holdfast.operation.maintenance.MaintenanceRequest.Unmovable;
@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class InPlaceTest extends SimulatedRuns {
 
     private static final MaintenanceRequest DRAINED = request(Reboot.NEVER, null, false, Unmovable.REFUSE);
-    private static final MaintenanceRequest IN_PLACE = with(DRAINED, Checkpoint.Key.IN_PLACE, "true");
+    private static final MaintenanceRequest IN_PLACE = with(DRAINED, "inPlace", true);
 
     private SimulatedFleet.Node first;
 
@@ -79,7 +79,7 @@ class InPlaceTest extends SimulatedRuns {
                 fleet.restart(Duration.ofSeconds(attempt * 200L));
                 boolean isRecorded = MaintenanceState.replay(fleet.journal)
                         .checkpoint(MaintenanceState.RUN)
-                        .has(Checkpoint.Key.ORIGIN);
+                        .has(CheckpointKey.ORIGIN);
                 outcomes = isRecorded ? resume(IN_PLACE, abort) : run(state);
             }
             assertOnlyUpgraded(fault + " " + operation);

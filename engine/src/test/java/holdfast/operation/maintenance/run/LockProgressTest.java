@@ -71,7 +71,14 @@ class LockProgressTest extends SimulatedRuns {
                 "{'step':'run','guests':['vm:1']}",
                 "{'step':'run','guests':['vm:1;id migrate - x']}",
                 "{'step':'run','working':['port']}",
-                "{'step':'run','cleared-at':['1']}"
+                "{'step':'run','cleared-at':['soon']}",
+                "{'format':99,'step':'run'}",
+                "{'format':2,'step':'run','values':{'noout':['--yes-i-really-mean-it']}}",
+                "{'format':2,'step':'run','values':{'noout':[null]}}",
+                "{'format':2,'step':'run','values':{'failed':1,'unfinished':[null]}}",
+                "{'format':2,'step':'run','values':{'guests':[{'guest':'vm:1'}]}}",
+                "{'format':2,'step':'run','values':{'working':[{'kind':'port'}]}}",
+                "{'format':2,'step':'run','values':{'running':['vm:1;id']}}"
             })
     void forgedProgressIsRejected(String text) {
         assertThat(LockProgress.parse(text.replace('\'', '"'))).isEmpty();
@@ -79,7 +86,8 @@ class LockProgressTest extends SimulatedRuns {
 
     @Test
     void progressCannotSupplyACommandOrHosts() {
-        assertThat(LockProgress.parse("{\"step\":\"run\",\"request\":[\"id\"],\"node\":[\"other\"]}")
+        assertThat(LockProgress.parse(
+                                "{\"format\":2,\"step\":\"run\",\"values\":{\"request\":{\"command\":\"id\"},\"node\":{\"member\":\"other\"}}}")
                         .orElseThrow()
                         .checkpoint()
                         .values())

@@ -2,7 +2,7 @@ package holdfast.operation.maintenance.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.operation.maintenance.Checkpoint;
+import holdfast.operation.maintenance.CheckpointKey;
 import holdfast.operation.maintenance.Gate;
 import holdfast.operation.maintenance.MaintenanceRequest.Reboot;
 import holdfast.operation.maintenance.MaintenanceRequest.Unmovable;
@@ -45,7 +45,7 @@ class MaintenanceTest extends SimulatedRuns {
             fleet.restart(Duration.ofSeconds(random.nextBoolean() ? attempt * 10L : random.nextInt(300)));
             boolean recorded = MaintenanceState.replay(fleet.journal)
                     .checkpoint(MaintenanceState.RUN)
-                    .has(Checkpoint.Key.ORIGIN);
+                    .has(CheckpointKey.ORIGIN);
             outcomes = recorded ? resume(EVERYTHING, abort) : run(state);
         }
         assertRestored(scenario);

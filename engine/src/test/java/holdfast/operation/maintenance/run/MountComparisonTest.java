@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.operation.journal.Entry;
 import holdfast.operation.maintenance.Checkpoint;
+import holdfast.operation.maintenance.CheckpointKey;
 import holdfast.operation.maintenance.LockProgress;
 import holdfast.operation.maintenance.MaintenanceRequest;
 import holdfast.operation.maintenance.Mount;
+import holdfast.operation.maintenance.MountUse;
 import holdfast.operation.maintenance.Remark;
+import java.util.List;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -16,7 +19,7 @@ import org.junit.jupiter.api.Test;
 @NullUnmarked
 final class MountComparisonTest extends SimulatedRuns {
     private static final Mount BY_HAND = new Mount("/mnt/nas", false, true, false);
-    private static final MaintenanceRequest ASSUMING = with(EVERYTHING, Checkpoint.Key.ASSUMED_MOUNTS, "/mnt/nas");
+    private static final MaintenanceRequest ASSUMING = with(EVERYTHING, "assumedMounts", List.of("/mnt/nas"));
     private final SimulatedFleet.Node node = fleet.nodes.get("a1");
     private final SimulatedFleet.Guest guest = fleet.addGuest("vm:100", "a1", false);
 
@@ -47,8 +50,8 @@ final class MountComparisonTest extends SimulatedRuns {
         assertThat(LockProgress.parse(fleet.progress.get("a"))
                         .orElseThrow()
                         .checkpoint()
-                        .get(Checkpoint.Key.MOUNTS))
-                .contains("nas /mnt/nas");
+                        .get(CheckpointKey.MOUNTS))
+                .contains(new MountUse("nas", "/mnt/nas"));
 
         node.nasMount = BY_HAND;
         assertThat(statuses(resume(ASSUMING, false))).containsOnly("DONE");
@@ -88,7 +91,7 @@ final class MountComparisonTest extends SimulatedRuns {
     void runWithoutRecordOfMountsResumes() throws InterruptedException {
         start(ASSUMING);
         fleet.journal.replaceAll(entry -> entry instanceof Entry.Checkpoint saved
-                ? Checkpoint.of(saved).with(Checkpoint.Key.MOUNTS, false).entry(fleet.now(), saved.target())
+                ? Checkpoint.of(saved).without(CheckpointKey.MOUNTS).entry(fleet.now(), saved.target())
                 : entry);
         assertThat(statuses(resume(EVERYTHING, false))).containsOnly("DONE");
     }
@@ -116,7 +119,7 @@ final class MountComparisonTest extends SimulatedRuns {
 
     @Test
     void guestWhoseHookscriptMountsItsStorageStartsWithoutIt() throws InterruptedException {
-        start(with(EVERYTHING, Checkpoint.Key.ASSUMED_STARTS, "100"));
+        start(with(EVERYTHING, "assumedStarts", List.of("100")));
         assertThat(fleet.started).contains("start-100");
     }
 

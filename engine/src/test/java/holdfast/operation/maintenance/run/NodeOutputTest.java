@@ -13,6 +13,8 @@ import holdfast.audit.result.Finding.Status;
 import holdfast.audit.result.Resolution;
 import holdfast.model.policy.Waiver;
 import holdfast.model.proxmox.MigrationPrecondition.Disk;
+import holdfast.model.proxmox.StartupOrder;
+import holdfast.model.quorum.MoveObstacle;
 import holdfast.operation.maintenance.CephRecovery;
 import holdfast.operation.maintenance.Gate;
 import holdfast.operation.maintenance.GuestMove;
@@ -148,11 +150,12 @@ class NodeOutputTest {
 
     @Test
     void diskMustFitOnItsOwnNodeAtFullSize() {
-        GuestMove move = GuestMove.parse("vm:100 shutdown - unplaced");
+        GuestMove move = new GuestMove(
+                "vm:100", false, StartupOrder.NONE, new GuestMove.Stays(new MoveObstacle.Stated("unplaced")));
         List<Disk> thin = List.of(new Disk("local-lvm:vm-100-disk-0", 100, 40, true));
         Map<String, Long> home = new HashMap<>(Map.of("local-lvm", 100L));
         GuestMove first = GuestPlanner.returning(move, "pve2", thin, home);
-        assertThat(GuestMove.parse(first.text()).disks()).isEqualTo(Map.of("local-lvm", 100L));
+        assertThat(first.disks()).isEqualTo(Map.of("local-lvm", 100L));
         assertThat(GuestPlanner.returning(move, "pve2", thin, home)
                         .obstacle()
                         .orElseThrow()

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import holdfast.model.proxmox.GuestPlacement;
 import holdfast.model.proxmox.HighAvailability;
 import holdfast.model.quorum.MoveObstacle;
-import holdfast.operation.maintenance.Checkpoint;
 import holdfast.operation.maintenance.ClusterStatus;
 import holdfast.operation.maintenance.HaScheduling;
 import holdfast.operation.maintenance.MaintenanceRequest;
@@ -49,7 +48,7 @@ class OthersAtWorkTest extends SimulatedRuns {
 
         assertThat(String.join("", plan(plain()).getFirst().refusals()))
                 .matches(text -> command == null ? text.isEmpty() : text.endsWith(command));
-        assertThat(plan(with(UPGRADE, Checkpoint.Key.IN_PLACE, "true")))
+        assertThat(plan(with(UPGRADE, "inPlace", true)))
                 .allMatch(plan -> plan.refusals().isEmpty());
         assertThat(statuses(run(state))).startsWith(command == null ? "DONE" : "REFUSED GATE");
     }
@@ -147,10 +146,7 @@ class OthersAtWorkTest extends SimulatedRuns {
                 .asString()
                 .contains("HA agent on a3", "systemctl enable --now");
         assertThat(plans.get(1).refusals()).isEmpty();
-        assertThat(plan(with(UPGRADE, Checkpoint.Key.IN_PLACE, "true"))
-                        .getFirst()
-                        .refusals())
-                .isEmpty();
+        assertThat(plan(with(UPGRADE, "inPlace", true)).getFirst().refusals()).isEmpty();
     }
 
     @ParameterizedTest

@@ -2,11 +2,7 @@ package holdfast.operation.maintenance.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.model.proxmox.StartupOrder;
-import holdfast.model.quorum.MoveObstacle;
 import holdfast.operation.journal.JournalDirectory;
-import holdfast.operation.maintenance.Checkpoint;
-import holdfast.operation.maintenance.GuestMove;
 import holdfast.operation.maintenance.MaintenanceRequest;
 import holdfast.operation.maintenance.MaintenanceRequest.Reboot;
 import holdfast.operation.maintenance.MaintenanceRequest.Unmovable;
@@ -30,8 +26,7 @@ class PauseTest extends SimulatedRuns {
     void pauseLeavesOneNodeDrainedEvenWithoutUpgrade() throws InterruptedException {
         busyCluster();
         fleet.withCluster("b").updates = List.of();
-        MaintenanceRequest request =
-                with(request(Reboot.NEVER, null, true, Unmovable.SHUTDOWN), Checkpoint.Key.PAUSE, "drained");
+        MaintenanceRequest request = with(request(Reboot.NEVER, null, true, Unmovable.SHUTDOWN), "pause", "drained");
         List<NodeOutcome> outcomes = start(request);
         assertThat(statuses(outcomes))
                 .startsWith("PAUSED")
@@ -56,7 +51,7 @@ class PauseTest extends SimulatedRuns {
     @Test
     void pauseBeginsOnlyWithCleanCeph() throws InterruptedException {
         busyCluster();
-        MaintenanceState state = confirmed(with(EVERYTHING, Checkpoint.Key.PAUSE, "drained"));
+        MaintenanceState state = confirmed(with(EVERYTHING, "pause", "drained"));
         fleet.after(30, () -> fleet.cephCleanAt.put("a", Instant.MAX));
         assertThat(statuses(run(state))).startsWith("STOPPED NOOUT");
     }
@@ -64,7 +59,7 @@ class PauseTest extends SimulatedRuns {
     @Test
     void pauseAfterEachNodeReleasesLock() throws InterruptedException {
         busyCluster();
-        MaintenanceRequest request = with(EVERYTHING, Checkpoint.Key.PAUSE, "done");
+        MaintenanceRequest request = with(EVERYTHING, "pause", "done");
         assertThat(statuses(start(request))).containsExactly("DONE", "NOT_STARTED", "NOT_STARTED");
         assertRestored("");
         assertThat(resume(request, false)).map(NodeOutcome::isPaused).containsExactly(false, false, true);
@@ -75,10 +70,8 @@ class PauseTest extends SimulatedRuns {
     @Test
     void deadlineFinishesStartedNodeAndStartsNoOther() throws InterruptedException {
         busyCluster();
-        List<NodeOutcome> outcomes = start(with(
-                EVERYTHING,
-                Checkpoint.Key.DEADLINE,
-                Instant.EPOCH.plusSeconds(60).toString()));
+        List<NodeOutcome> outcomes =
+                start(with(EVERYTHING, "deadline", Instant.EPOCH.plusSeconds(60).toString()));
         assertThat(statuses(outcomes)).containsExactly("DONE", "NOT_STARTED", "NOT_STARTED");
         assertThat(outcomes.get(1).reasons()).containsExactly("the deadline has passed");
         assertRestored("");
@@ -91,9 +84,7 @@ class PauseTest extends SimulatedRuns {
         fleet.nodes.get("a1").tasks.add("vzdump");
         fleet.after(600, fleet.nodes.get("a1").tasks::clear);
         assertThat(start(with(
-                        EVERYTHING,
-                        Checkpoint.Key.DEADLINE,
-                        Instant.EPOCH.plusSeconds(60).toString())))
+                        EVERYTHING, "deadline", Instant.EPOCH.plusSeconds(60).toString())))
                 .allMatch(NodeOutcome::isPaused);
         assertThat(fleet.started).isEmpty();
         assertRestored("");
@@ -120,15 +111,5 @@ class PauseTest extends SimulatedRuns {
         assertThat(statuses(run(state.continued(request(Reboot.NEVER, "true", false, Unmovable.REFUSE), abort))))
                 .containsExactly(abort ? "ABORTED" : "DONE");
         assertThat(fleet.locks).isEmpty();
-    }
-
-    @Test
-    void guestsInJournalOfEarlierVersionAreRead() {
-        assertThat(GuestMove.parse("vm:100 shutdown ha the other members lack memory"))
-                .isEqualTo(new GuestMove(
-                        "vm:100",
-                        true,
-                        StartupOrder.NONE,
-                        new GuestMove.Stays(new MoveObstacle.Stated("the other members lack memory"))));
     }
 }

@@ -2,7 +2,6 @@ package holdfast.operation.maintenance.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.operation.maintenance.Checkpoint;
 import holdfast.operation.maintenance.MachineVersion;
 import holdfast.operation.maintenance.MachineVersion.Use;
 import holdfast.operation.maintenance.MaintenanceRequest;
@@ -21,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class QemuUpgradeTest extends SimulatedRuns {
 
     private static final MaintenanceRequest IN_PLACE =
-            with(request(Reboot.NEVER, null, false, Unmovable.REFUSE), Checkpoint.Key.IN_PLACE, "true");
+            with(request(Reboot.NEVER, null, false, Unmovable.REFUSE), "inPlace", true);
 
     private NodePlan planUpgrade(String from, String to, MaintenanceRequest request, MachineVersion... machines)
             throws InterruptedException {
@@ -54,7 +53,7 @@ final class QemuUpgradeTest extends SimulatedRuns {
         NodePlan plan = planUpgrade(
                 "11.0.0-3",
                 "11.1.0-1",
-                with(IN_PLACE, Checkpoint.Key.ASSUMED_STARTS, "100"),
+                with(IN_PLACE, "assumedStarts", List.of("100")),
                 new MachineVersion("vm:100", Use.RESTART, "pc-i440fx-5.1", true),
                 new MachineVersion("vm:101", Use.STOPPED, "pc-i440fx-5.1", true),
                 new MachineVersion("vm:102", Use.RESTART, "pc-q35-10.0", false));

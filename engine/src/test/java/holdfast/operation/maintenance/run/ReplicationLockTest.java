@@ -2,7 +2,6 @@ package holdfast.operation.maintenance.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.operation.maintenance.Checkpoint;
 import holdfast.operation.maintenance.SshOperations;
 import java.time.Instant;
 import java.util.List;
@@ -59,7 +58,7 @@ final class ReplicationLockTest extends SimulatedRuns {
     @Test
     void returnByHaThatLackedItsLockIsRequestedAgain() throws InterruptedException {
         fleet.addGuest("vm:100", "a1", true).haLockFailures = 3;
-        assertThat(statuses(start(with(plain(), Checkpoint.Key.PAUSE, "done")))).startsWith("DONE");
+        assertThat(statuses(start(with(plain(), "pause", "done")))).startsWith("DONE");
         assertThat(fleet.guests.get("vm:100").node).isEqualTo("a1");
     }
 }

@@ -2,8 +2,10 @@ package holdfast.operation.maintenance.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.operation.journal.Entry;
 import holdfast.operation.journal.JournalException;
 import holdfast.operation.maintenance.Checkpoint;
+import holdfast.operation.maintenance.CheckpointKey;
 import holdfast.operation.maintenance.MaintenanceRequest;
 import holdfast.operation.maintenance.MaintenanceRequest.Pause;
 import holdfast.operation.maintenance.MaintenanceRequest.Reboot;
@@ -17,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.NullUnmarked;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Plans, starts, resumes and aborts runs on a {@link SimulatedFleet}. */
 @NullUnmarked
@@ -129,13 +132,19 @@ abstract class SimulatedRuns {
                 .noneMatch(guest -> guest.movable && guest.id.startsWith("vm:") && guest.stops > 0);
     }
 
-    /** Returns the request with one more option. */
-    static MaintenanceRequest with(MaintenanceRequest request, Checkpoint.Key option, String... values) {
-        return MaintenanceRequest.of(request.addTo(Checkpoint.EMPTY).with(option, List.of(values)));
+    /** Returns the request with another value for one of its components, as a journal stores that value. */
+    static MaintenanceRequest with(MaintenanceRequest request, String component, Object value) {
+        Entry.Checkpoint saved = Checkpoint.EMPTY
+                .with(CheckpointKey.REQUEST, Optional.of(request))
+                .entry(Instant.EPOCH, "");
+        saved.values()
+                .withObjectProperty("request")
+                .set(component, JsonMapper.shared().valueToTree(value));
+        return Checkpoint.of(saved).get(CheckpointKey.REQUEST).orElseThrow();
     }
 
     static MaintenanceRequest accepting(MaintenanceRequest request) {
-        return with(request, Checkpoint.Key.ACCEPT_CHANGES, "true");
+        return with(request, "acceptChanges", true);
     }
 
     static String reasons(List<NodeOutcome> outcomes) {

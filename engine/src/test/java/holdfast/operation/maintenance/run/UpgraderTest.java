@@ -2,7 +2,6 @@ package holdfast.operation.maintenance.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.operation.maintenance.Checkpoint;
 import holdfast.operation.maintenance.MaintainedNode;
 import holdfast.operation.maintenance.MaintenanceState;
 import holdfast.operation.maintenance.PackageChange;
@@ -89,7 +88,7 @@ class UpgraderTest extends SimulatedRuns {
                 .singleElement()
                 .asString()
                 .endsWith("--allow-removal chrony");
-        assertThat(plan(with(plain(), Checkpoint.Key.ALLOWED_REMOVALS, "chrony"))
+        assertThat(plan(with(plain(), "allowedRemovals", List.of("chrony")))
                         .getFirst()
                         .unattended()
                         .refusals())
@@ -108,7 +107,7 @@ class UpgraderTest extends SimulatedRuns {
         assertThat(statuses(outcomes)).startsWith(beforeGate ? "REFUSED GATE" : "STOPPED UPGRADE");
         assertThat(reasons(outcomes)).contains("would remove chrony, and the confirmed plan did not show that");
         assertThat(fleet.started).isEmpty();
-        assertThat(statuses(resume(with(plain(), Checkpoint.Key.ALLOWED_REMOVALS, "chrony"), false)))
+        assertThat(statuses(resume(with(plain(), "allowedRemovals", List.of("chrony")), false)))
                 .containsOnly("DONE");
     }
 

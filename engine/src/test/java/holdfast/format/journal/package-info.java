@@ -1,0 +1,4 @@
+@NullMarked
+package holdfast.format.journal;
+
+import org.jspecify.annotations.NullMarked;
