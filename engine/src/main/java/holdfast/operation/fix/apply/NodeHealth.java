@@ -1,26 +1,18 @@
 package holdfast.operation.fix.apply;
 
 import holdfast.base.text.Clean;
-import holdfast.base.text.Shell;
-import holdfast.model.netfilter.Nat;
-import holdfast.model.proxmox.MemberLogins;
 import holdfast.model.proxmox.Membership;
-import holdfast.model.proxmox.PmxcfsMount;
 import holdfast.operation.fix.login.LoginRound;
 import holdfast.operation.fix.login.Logins;
 import holdfast.operation.fix.node.HealthItem;
-import holdfast.operation.fix.node.NodeScript;
-import holdfast.operation.fix.node.PasswordLogins;
+import holdfast.operation.fix.node.HealthTester;
+import holdfast.operation.fix.node.HealthTester.Failure;
 import holdfast.operation.fix.plan.Peers;
 import holdfast.operation.fix.plan.TargetPlan;
-import holdfast.remote.node.HostKey;
-import holdfast.remote.node.HostKeyScanner;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Phase;
 import holdfast.remote.node.Target;
 import holdfast.remote.probe.Reading;
-import holdfast.remote.probe.ScriptFile;
-import holdfast.remote.probe.SourceReader;
 import holdfast.remote.session.Parallel;
 import holdfast.remote.session.RootSession;
 import holdfast.remote.session.Sessions;
@@ -30,32 +22,23 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /**
  * The health check that all guarded changes share. It runs before and after the change on every node that the change affects:
  * what worked before must work afterwards, whatever the change was meant to do.
  */
-public final class NodeHealth {
+final class NodeHealth {
 
     static final String STEP = "health check";
 
-    private static final String FUNCTIONS = "peer_ssh_text=%s\ndatacenter_text=%s\n%s%s%s"
-            .formatted(
-                    Shell.quote(MemberLogins.NETWORK_SSH),
-                    Shell.quote(SourceReader.code(SourceReader.DATACENTER)),
-                    MemberLogins.NETWORK_SSH,
-                    PasswordLogins.FUNCTIONS,
-                    PmxcfsMount.FUNCTIONS + Nat.FUNCTIONS + ScriptFile.beside(NodeHealth.class, "health.sh"));
+    private static final String ALREADY_FAILING =
+            "%s was already failing before the change and will not be verified: %s";
 
     private static final int PARALLEL = 16;
     private static final int ATTEMPTS_BEFORE = 3;
-    private static final Duration LIMIT = Duration.ofSeconds(50);
     private static final Duration PAUSE = Duration.ofSeconds(2);
 
     /** How long a service that was just reloaded may keep failing. */
@@ -63,15 +46,6 @@ public final class NodeHealth {
 
     /** How long a successful test after one member's change also serves as the baseline of the next member. */
     private static final Duration RECENT = Duration.ofSeconds(30);
-
-    private static final Pattern TIMEOUT = Pattern.compile("(?i)timed out|timeout");
-
-    /** An sshd does this for a moment because of MaxStartups, or always because of hosts.deny or pam_access. */
-    private static final Pattern DROPPED =
-            Pattern.compile("(?i)kex_exchange_identification|connection (closed|reset) by");
-
-    /** Never retried: sshd and fail2ban count failed logins. */
-    private static final Pattern DENIED = Pattern.compile("(?i)permission denied|host key");
 
     private final Sessions sessions;
     private final Logins logins;
@@ -112,13 +86,6 @@ public final class NodeHealth {
     /** What worked on one node before the change. */
     record Baseline(Target node, List<HealthItem> working) {}
 
-    /** An item that does not work. */
-    public record Failure(HealthItem item, boolean timedOut, String why) {
-        boolean isTransient() {
-            return timedOut || DROPPED.matcher(why).find();
-        }
-    }
-
     /**
      * Determines what works now, if the change is guarded. A timeout is inconclusive, so it is retried and then stops a
      * fix. It does not stop an undo, which may be what ends the timeouts.
@@ -135,35 +102,21 @@ public final class NodeHealth {
         }
         attempt.step(STEP);
         attempt.memberResults = recent;
-        List<Tested> all = Parallel.map(PARALLEL, plan.verifiedOn(), member -> {
-            Target node = member.target();
-            for (int tries = 1; ; tries++) {
-                try {
-                    if (tries == 1 && node.name().equals(attempt.target.name())) {
-                        return baseline(node, session, plan.peers(), plan, recent);
-                    }
-                    try (RootSession own = logins.open(node, System.nanoTime())) {
-                        return baseline(node, own, peers(own), plan, recent);
-                    }
-                } catch (NodeException e) {
-                    // A rejected login is not repeated: sshd and fail2ban count it.
-                    if (tries == ATTEMPTS_BEFORE || plan.isUndo() || e.phase() == Phase.AUTHENTICATE) {
-                        return unreachable(node, e);
-                    }
-                    Thread.sleep(PAUSE.toMillis());
-                }
-            }
-        });
+        List<Tested> all =
+                Parallel.map(PARALLEL, plan.verifiedOn(), member -> testBefore(member.target(), attempt, session));
         for (Tested tested : all) {
+            if (tested.error().isPresent()) {
+                String what = "the health of " + tested.baseline().node().name();
+                if (!plan.isUndo()) {
+                    throw untested(what, tested.error().get());
+                }
+                notes.accept(ALREADY_FAILING.formatted(what, tested.error().get()));
+            }
             for (Failure failure : tested.failures()) {
                 if (failure.timedOut() && !plan.isUndo()) {
-                    throw new StepFailedException(
-                            true,
-                            "%s could not be tested before the change (%s), so a failure caused by the change would go unnoticed; check the nodes' load and network, then try again"
-                                    .formatted(failure.item().what(), failure.why()));
+                    throw untested(failure.item().what(), failure.why());
                 }
-                notes.accept("%s was already failing before the change and will not be verified: %s"
-                        .formatted(failure.item().what(), failure.why()));
+                notes.accept(ALREADY_FAILING.formatted(failure.item().what(), failure.why()));
             }
         }
         return all.stream()
@@ -172,44 +125,59 @@ public final class NodeHealth {
                 .toList();
     }
 
-    private record Tested(Baseline baseline, List<Failure> failures) {}
+    /**
+     * One node before the change.
+     *
+     * @param error why no test could run there
+     */
+    private record Tested(Baseline baseline, List<Failure> failures, Optional<String> error) {}
 
-    private static Tested unreachable(Target node, NodeException problem) {
-        HealthItem all = new HealthItem("the health of " + node.name(), List.of());
-        return new Tested(
-                new Baseline(node, List.of()), List.of(new Failure(all, true, Clean.line(problem.why(), 300))));
+    private static StepFailedException untested(String what, String why) {
+        return new StepFailedException(
+                true,
+                "%s could not be tested before the change (%s), so a failure caused by the change would go unnoticed; check the nodes' load and network, then try again"
+                        .formatted(what, why));
+    }
+
+    /** Uses the open session for the first try on the node that makes the change, and otherwise a new login. */
+    private Tested testBefore(Target node, Attempt attempt, RootSession open) throws InterruptedException {
+        for (int tries = 1; ; tries++) {
+            try {
+                if (tries == 1 && node.name().equals(attempt.target.name())) {
+                    return baseline(new HealthTester(sessions, node, open), attempt.plan.peers(), attempt);
+                }
+                try (RootSession own = logins.open(node, System.nanoTime())) {
+                    return baseline(new HealthTester(sessions, node, own), peers(own), attempt);
+                }
+            } catch (NodeException e) {
+                // A rejected login is not repeated: sshd and fail2ban count it.
+                if (tries == ATTEMPTS_BEFORE || attempt.plan.isUndo() || e.phase() == Phase.AUTHENTICATE) {
+                    return new Tested(new Baseline(node, List.of()), List.of(), Optional.of(Clean.line(e.why(), 300)));
+                }
+                Thread.sleep(PAUSE.toMillis());
+            }
+        }
     }
 
     private static Peers peers(RootSession session) throws NodeException {
-        Reading<Membership> read = Membership.PROBE.read(
-                session.read(Membership.PROBE.commands().distinct().toList()));
-        return switch (read) {
+        return switch (Peers.membership(session)) {
             case Reading.Known<Membership>(var membership) -> Peers.of(membership);
             case Reading.Unknown<Membership>(var why) -> throw new NodeException(Phase.PROBE, "%s", why);
         };
     }
 
-    private Tested baseline(Target node, RootSession session, Peers peers, TargetPlan plan, MemberResults recent)
+    private static Tested baseline(HealthTester tester, Peers peers, Attempt attempt)
             throws NodeException, InterruptedException {
-        List<HealthItem> items = new ArrayList<>(HealthItem.all(
-                node.name(), peers, run(session, "discover"), plan.verifiedOn().size() == 1));
-        if (PasswordLogins.areTested(plan)) {
-            items.addAll(PasswordLogins.items(node.name(), run(session, "discover_passwords")));
-        }
-        if (plan.isUndo()) {
-            // An undo may restore a configuration that denies root's login from the node's own address.
-            items.remove(HealthItem.loginToItself(peers));
-            // The same applies to a network that the undone run has admitted.
-            items.removeIf(item -> item.call().getFirst().equals(HealthItem.THROUGH_NETWORK));
-        }
+        List<HealthItem> items = tester.discover(peers, attempt.plan);
         List<Failure> failures = new ArrayList<>();
         // A recent success only adds an item to those that must work afterward. A failure is never reused.
-        List<HealthItem> pending =
-                items.stream().filter(item -> !recent.covers(item)).toList();
-        for (int attempt = 1; !pending.isEmpty(); attempt++) {
+        List<HealthItem> pending = items.stream()
+                .filter(item -> !attempt.memberResults.covers(item))
+                .toList();
+        for (int tries = 1; !pending.isEmpty(); tries++) {
             List<HealthItem> again = new ArrayList<>();
-            for (Failure failure : test(node, session, pending)) {
-                if (failure.isTransient() && attempt < ATTEMPTS_BEFORE && !plan.isUndo()) {
+            for (Failure failure : tester.test(pending)) {
+                if (failure.isTransient() && tries < ATTEMPTS_BEFORE && !attempt.plan.isUndo()) {
                     again.add(failure.item());
                 } else {
                     failures.add(failure);
@@ -221,7 +189,7 @@ public final class NodeHealth {
             }
         }
         failures.forEach(failure -> items.remove(failure.item()));
-        return new Tested(new Baseline(node, items), failures);
+        return new Tested(new Baseline(tester.node(), items), failures, Optional.empty());
     }
 
     /** Tests again what worked before, over the logins that were made after the change. */
@@ -262,14 +230,15 @@ public final class NodeHealth {
      */
     List<Failure> settled(Baseline before, TargetPlan plan, RootSession session, long until)
             throws NodeException, InterruptedException {
+        HealthTester tester = new HealthTester(sessions, before.node(), session);
         long settled = System.nanoTime() + SETTLE.toNanos();
-        List<Failure> failures = unexpected(test(before.node(), session, before.working()), plan);
+        List<Failure> failures = unexpected(tester.test(before.working()), plan);
         while (!failures.isEmpty()
                 && System.nanoTime() - until < 0
                 && failures.stream().allMatch(failure -> mayRecover(failure, settled))) {
             Thread.sleep(PAUSE.toMillis());
             List<HealthItem> again = failures.stream().map(Failure::item).toList();
-            failures = unexpected(test(before.node(), session, again), plan);
+            failures = unexpected(tester.test(again), plan);
         }
         return failures;
     }
@@ -288,89 +257,7 @@ public final class NodeHealth {
     }
 
     private static boolean mayRecover(Failure failure, long settled) {
-        return failure.timedOut()
-                || Logins.isUnreachable(failure.why())
-                || (!DENIED.matcher(failure.why()).find() && System.nanoTime() - settled < 0);
-    }
-
-    private List<Failure> test(Target node, RootSession session, List<HealthItem> items) throws NodeException {
-        List<Failure> failures = new ArrayList<>();
-        List<HealthItem> onNode = new ArrayList<>();
-        for (HealthItem item : items) {
-            if (item.call().getFirst().equals(HealthItem.FROM_CONTROLLER)) {
-                fromController(node, item).ifPresent(failures::add);
-            } else {
-                onNode.add(item);
-            }
-        }
-        if (!onNode.isEmpty()) {
-            failures.addAll(failures(onNode, run(session, script(onNode))));
-        }
-        return failures;
-    }
-
-    private static String script(List<HealthItem> items) {
-        StringBuilder first = new StringBuilder();
-        StringBuilder withTicket = new StringBuilder();
-        for (int i = 0; i < items.size(); i++) {
-            List<String> call = items.get(i).call();
-            (call.getFirst().equals("test_proxy") ? withTicket : first)
-                    .append(call.stream().map(Shell::quote).collect(Collectors.joining(" ", "start " + i + " ", "\n")));
-        }
-        return "begin\n" + first + (withTicket.isEmpty() ? "" : "make_ticket\n" + withTicket) + "finish";
-    }
-
-    private static String run(RootSession session, String calls) throws NodeException {
-        RootSession.ScriptResult result = session.query(FUNCTIONS + calls, LIMIT, NodeScript.OUTPUT_LIMIT);
-        if (!result.ok()) {
-            throw new NodeException(
-                    Phase.PROBE,
-                    "the health check did not run: %s",
-                    Clean.line(result.output().strip(), 200));
-        }
-        return result.output();
-    }
-
-    /** The items that did not report success. One without a result counts as timed out. */
-    public static List<Failure> failures(List<HealthItem> items, String output) {
-        List<Failure> failures = new ArrayList<>();
-        for (int i = 0; i < items.size(); i++) {
-            String[] result = (NodeScript.value(output, "result " + i).orElse("124") + " ").split(" ", 2);
-            String why = Clean.line(result[1].strip(), 300);
-            if (result[0].matches("124|137")) {
-                failures.add(new Failure(items.get(i), true, "timed out"));
-            } else if (!result[0].equals("0")) {
-                failures.add(new Failure(
-                        items.get(i),
-                        TIMEOUT.matcher(why).find(),
-                        why.isEmpty() ? "exit status " + Clean.line(result[0], 5) : why));
-            }
-        }
-        return failures;
-    }
-
-    /** A key exchange without a login. Where ports are translated on the route to the node, its other ports are not tried. */
-    private Optional<Failure> fromController(Target node, HealthItem item) {
-        Optional<HostKeyScanner> scanner = sessions.connector().scanner();
-        try {
-            if (scanner.isEmpty()
-                    || !item.call()
-                            .get(1)
-                            .equals(Integer.toString(scanner.get()
-                                    .endpoint(node, OptionalInt.empty())
-                                    .port()))) {
-                return Optional.of(
-                        new Failure(item, false, "this machine does not connect to the node's ports directly"));
-            }
-            scanner.get()
-                    .scanKeys(
-                            node.onPort(Integer.parseInt(item.call().get(2))),
-                            OptionalInt.empty(),
-                            List.of(HostKey.TYPES.getFirst()),
-                            phase -> {});
-            return Optional.empty();
-        } catch (NodeException e) {
-            return Optional.of(new Failure(item, false, Clean.line(e.why(), 300)));
-        }
+        boolean isSettling = System.nanoTime() - settled < 0;
+        return failure.timedOut() || Logins.isUnreachable(failure.why()) || (isSettling && !failure.isDenied());
     }
 }

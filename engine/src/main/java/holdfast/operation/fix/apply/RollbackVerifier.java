@@ -7,6 +7,7 @@ import holdfast.operation.fix.login.LoginRound;
 import holdfast.operation.fix.login.Logins;
 import holdfast.operation.fix.node.ApiState;
 import holdfast.operation.fix.node.HealthItem;
+import holdfast.operation.fix.node.HealthTester;
 import holdfast.operation.fix.node.NodeScript;
 import holdfast.operation.fix.plan.Outcome;
 import holdfast.remote.node.NodeException;
@@ -138,7 +139,7 @@ final class RollbackVerifier {
             List<HealthItem> items = before.working().stream()
                     .filter(item -> item.needs(service))
                     .toList();
-            for (NodeHealth.Failure failure :
+            for (HealthTester.Failure failure :
                     health.settled(new NodeHealth.Baseline(before.node(), items), attempt.plan, working, deadline())) {
                 lose(failure.item().what() + " no longer works", service);
             }

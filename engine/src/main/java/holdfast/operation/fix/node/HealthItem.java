@@ -7,6 +7,7 @@ import holdfast.remote.remedy.Service;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -17,41 +18,62 @@ import java.util.stream.Stream;
  * One function of a node that a change must not break.
  *
  * @param what the function, as a noun phrase
- * @param call the function of {@code health.sh} that tests it, and its arguments
+ * @param arguments those of the method's shell function
  */
-public record HealthItem(String what, List<String> call) {
+public record HealthItem(String what, Method method, List<String> arguments) {
 
-    /** Not a function of {@code health.sh}: the controller connects to this SSH port itself. */
-    public static final String FROM_CONTROLLER = "controller";
+    /** How an item is tested. */
+    public enum Method {
+        QUORUM,
+        WRITABLE,
+        CEPH,
+        NAT,
+        GUEST,
+        PASSWORD,
+        TCP,
+        PROXY,
+        /** Root's login to a member. */
+        SSH,
+        /** The arguments are the name and the address of each of the two members. */
+        SSH_BOTH_DIRECTIONS,
+        /** Root's login to a member through a migration network. */
+        NETWORK,
+        /** The controller connects to an SSH port itself. The arguments are the port of its session, and the port to test. */
+        FROM_CONTROLLER;
 
-    public static final String THROUGH_NETWORK = "test_network";
+        /** Returns the shell function that runs the test on the node. */
+        public String function() {
+            return "test_" + name().toLowerCase(Locale.ROOT);
+        }
+    }
 
     private static final int MAX_CONNECTIONS = 8;
     private static final int MAX_GUESTS = 3;
     private static final Pattern SOCKET = Pattern.compile("\\[?(?:::ffff:)?([^\\]%]+)]?(?:%[^:]+)?:(\\d{1,5})");
 
     public HealthItem {
-        call = List.copyOf(call);
+        arguments = List.copyOf(arguments);
     }
 
     /** Whether it tests a client of this service. */
     public boolean needs(Service service) {
-        return switch (call.getFirst()) {
-            case "test_ssh", "test_ssh_both_directions", THROUGH_NETWORK, FROM_CONTROLLER -> service == Service.SSHD;
-            case "test_proxy" -> service == Service.PVEPROXY;
+        return switch (method) {
+            case SSH, SSH_BOTH_DIRECTIONS, NETWORK, FROM_CONTROLLER -> service == Service.SSHD;
+            case PROXY -> service == Service.PVEPROXY;
             default -> false;
         };
     }
 
     /** Returns the two members of a test of the logins in both directions, which is the same on either of them. */
     public Optional<Set<String>> memberPair() {
-        return call.getFirst().equals("test_ssh_both_directions")
-                ? Optional.of(Set.of(call.get(1) + " " + call.get(2), call.get(3) + " " + call.get(4)))
+        return method == Method.SSH_BOTH_DIRECTIONS
+                ? Optional.of(
+                        Set.of(String.join(" ", arguments.subList(0, 2)), String.join(" ", arguments.subList(2, 4))))
                 : Optional.empty();
     }
 
-    private static HealthItem of(String what, String... call) {
-        return new HealthItem(what, List.of(call));
+    private static HealthItem of(String what, Method method, String... arguments) {
+        return new HealthItem(what, method, List.of(arguments));
     }
 
     /**
@@ -68,9 +90,9 @@ public record HealthItem(String what, List<String> call) {
                 .distinct()
                 .limit(2)
                 .forEach(network -> items.addAll(throughNetwork(network.text(), peers)));
-        items.add(of("writing to /etc/pve on " + node, "test_writable"));
+        items.add(of("writing to /etc/pve on " + node, Method.WRITABLE));
         if (lines(discovered, "ceph").findAny().isPresent()) {
-            items.add(of("a new Ceph connection from " + node, "test_ceph"));
+            items.add(of("a new Ceph connection from " + node, Method.CEPH));
         }
         items.addAll(connections(node, peers, discovered));
         String sessionPort = NodeScript.value(discovered, "came-in-by").orElse("");
@@ -80,41 +102,41 @@ public record HealthItem(String what, List<String> call) {
                 .filter(socket -> !socket.isLoopback() && !socket.port().equals(sessionPort))
                 .map(socket -> of(
                         "a connection from this machine to SSH port %s of %s".formatted(socket.port(), node),
-                        FROM_CONTROLLER,
+                        Method.FROM_CONTROLLER,
                         sessionPort,
                         socket.port()))
                 .distinct()
                 .limit(MAX_CONNECTIONS)
                 .forEach(items::add);
         if (lines(discovered, "nat").findAny().isPresent()) {
-            items.add(of("NAT for guests on " + node, "test_nat"));
+            items.add(of("NAT for guests on " + node, Method.NAT));
         }
         lines(discovered, "guest")
                 .filter(words -> words.size() == 1 && words.get(0).matches("veth\\d{1,9}i\\d{1,3}"))
                 .limit(MAX_GUESTS)
                 .forEach(words -> items.add(of(
                         "the outbound connection of the guest at %s on %s".formatted(words.get(0), node),
-                        "test_guest",
+                        Method.GUEST,
                         words.get(0))));
         return items;
     }
 
     private static void cluster(List<HealthItem> items, Peers peers, String own, boolean bothDirections) {
         String self = peers.name();
-        items.add(of("quorum on " + self, "test_quorum"));
+        items.add(of("quorum on " + self, Method.QUORUM));
         for (Peers.Peer peer : peers.others()) {
             items.add(
                     bothDirections
                             ? of(
                                     "root login between %s and %s".formatted(self, peer.name()),
-                                    "test_ssh_both_directions",
+                                    Method.SSH_BOTH_DIRECTIONS,
                                     peer.name(),
                                     peer.address(),
                                     self,
                                     own)
                             : of(
                                     "root login from %s to %s".formatted(self, peer.name()),
-                                    "test_ssh",
+                                    Method.SSH,
                                     peer.name(),
                                     peer.address()));
         }
@@ -138,13 +160,13 @@ public record HealthItem(String what, List<String> call) {
         return List.of(
                 of(
                         "root login from %s through %s".formatted(peers.name(), network),
-                        THROUGH_NETWORK,
+                        Method.NETWORK,
                         network,
                         next.name(),
                         next.address()),
                 of(
                         "root login to %s through %s".formatted(peers.name(), network),
-                        THROUGH_NETWORK,
+                        Method.NETWORK,
                         network,
                         next.name(),
                         next.address(),
@@ -156,7 +178,7 @@ public record HealthItem(String what, List<String> call) {
     public static HealthItem loginToItself(Peers peers) {
         return of(
                 "root login from %s to itself".formatted(peers.name()),
-                "test_ssh",
+                Method.SSH,
                 peers.name(),
                 peers.address().orElse(""));
     }
@@ -164,7 +186,7 @@ public record HealthItem(String what, List<String> call) {
     private static HealthItem proxy(String from, String address, String to) {
         return of(
                 "API proxying from %s to %s".formatted(from, to),
-                "test_proxy",
+                Method.PROXY,
                 from,
                 (address.contains(":") ? "[" + address + "]" : address) + ":8006",
                 to);
@@ -207,7 +229,7 @@ public record HealthItem(String what, List<String> call) {
         return of(
                 "a connection from %s to %s on %s (%s, port %s)"
                         .formatted(from.name(), service, node, socket.address(), socket.port()),
-                "test_tcp",
+                Method.TCP,
                 from.name(),
                 from.address(),
                 socket.address(),

@@ -48,12 +48,13 @@ public final class PasswordLogins {
                         item("login", "password authentication for the console on " + node),
                         item("sudo", "sudo with a password on " + node),
                         item("api", "the API login in the realm pam on " + node))
-                .filter(item ->
-                        discovered.lines().anyMatch(("@password " + item.call().getLast())::equals))
+                .filter(item -> discovered
+                        .lines()
+                        .anyMatch(("@password " + item.arguments().getFirst())::equals))
                 .toList();
     }
 
     private static HealthItem item(String service, String what) {
-        return new HealthItem(what, List.of("test_password", service));
+        return new HealthItem(what, HealthItem.Method.PASSWORD, List.of(service));
     }
 }

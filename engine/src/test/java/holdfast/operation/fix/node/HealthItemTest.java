@@ -2,7 +2,6 @@ package holdfast.operation.fix.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.operation.fix.apply.NodeHealth;
 import holdfast.operation.fix.plan.Peers;
 import holdfast.testkit.Transcripts;
 import java.util.List;
@@ -18,7 +17,7 @@ final class HealthItemTest {
 
     private static List<String> calls(Peers peers, String discovered) {
         return HealthItem.all("pve1", peers, discovered, false).stream()
-                .map(item -> String.join(" ", item.call()))
+                .map(item -> (function(item) + " " + String.join(" ", item.arguments())).strip())
                 .toList();
     }
 
@@ -97,10 +96,16 @@ final class HealthItemTest {
     void missingResultCountsAsTimeout() {
         List<HealthItem> items = HealthItem.all("pve1", PEERS, "", false).subList(0, 4);
 
-        assertThat(NodeHealth.failures(items, "@result 0 0 \n@result 1 124 \n@result 2 255 Permission denied\n"))
+        assertThat(HealthTester.failures(items, "@result 0 0 \n@result 1 124 \n@result 2 255 Permission denied\n"))
                 .containsExactly(
-                        new NodeHealth.Failure(items.get(1), true, "timed out"),
-                        new NodeHealth.Failure(items.get(2), false, "Permission denied"),
-                        new NodeHealth.Failure(items.get(3), true, "timed out"));
+                        new HealthTester.Failure(items.get(1), true, "timed out"),
+                        new HealthTester.Failure(items.get(2), false, "Permission denied"),
+                        new HealthTester.Failure(items.get(3), true, "timed out"));
+    }
+
+    private static String function(HealthItem item) {
+        return item.method() == HealthItem.Method.FROM_CONTROLLER
+                ? "controller"
+                : item.method().function();
     }
 }

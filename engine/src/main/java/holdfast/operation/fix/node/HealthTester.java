@@ -1,0 +1,159 @@
+package holdfast.operation.fix.node;
+
+import holdfast.base.text.Clean;
+import holdfast.base.text.Shell;
+import holdfast.model.netfilter.Nat;
+import holdfast.model.proxmox.MemberLogins;
+import holdfast.model.proxmox.PmxcfsMount;
+import holdfast.operation.fix.plan.Peers;
+import holdfast.operation.fix.plan.TargetPlan;
+import holdfast.remote.node.HostKey;
+import holdfast.remote.node.HostKeyScanner;
+import holdfast.remote.node.NodeException;
+import holdfast.remote.node.Phase;
+import holdfast.remote.node.Target;
+import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.probe.SourceReader;
+import holdfast.remote.session.RootSession;
+import holdfast.remote.session.Sessions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.regex.Pattern;
+
+/** Finds the {@link HealthItem}s of one node, and tests them once. */
+public record HealthTester(Sessions sessions, Target node, RootSession session) {
+
+    private static final String FUNCTIONS = "peer_ssh_text=%s\ndatacenter_text=%s\n%s%s%s"
+            .formatted(
+                    Shell.quote(MemberLogins.NETWORK_SSH),
+                    Shell.quote(SourceReader.code(SourceReader.DATACENTER)),
+                    MemberLogins.NETWORK_SSH,
+                    PasswordLogins.FUNCTIONS,
+                    PmxcfsMount.FUNCTIONS + Nat.FUNCTIONS + ScriptFile.beside(HealthTester.class, "health.sh"));
+
+    private static final Duration LIMIT = Duration.ofSeconds(50);
+
+    private static final Pattern TIMEOUT = Pattern.compile("(?i)timed out|timeout");
+
+    /** An sshd does this for a moment because of MaxStartups, or always because of hosts.deny or pam_access. */
+    private static final Pattern DROPPED =
+            Pattern.compile("(?i)kex_exchange_identification|connection (closed|reset) by");
+
+    /** Never retried: sshd and fail2ban count failed logins. */
+    private static final Pattern DENIED = Pattern.compile("(?i)permission denied|host key");
+
+    /** An item that does not work. */
+    public record Failure(HealthItem item, boolean timedOut, String why) {
+        public boolean isTransient() {
+            return timedOut || DROPPED.matcher(why).find();
+        }
+
+        public boolean isDenied() {
+            return DENIED.matcher(why).find();
+        }
+    }
+
+    /** Returns the items that the plan could break on this node. */
+    public List<HealthItem> discover(Peers peers, TargetPlan plan) throws NodeException {
+        boolean isOnlyNode = plan.verifiedOn().size() == 1;
+        List<HealthItem> items = new ArrayList<>(HealthItem.all(node.name(), peers, run("discover"), isOnlyNode));
+        if (PasswordLogins.areTested(plan)) {
+            items.addAll(PasswordLogins.items(node.name(), run("discover_passwords")));
+        }
+        if (plan.isUndo()) {
+            // An undo may restore a configuration that denies root's login from the node's own address.
+            items.remove(HealthItem.loginToItself(peers));
+            // The same applies to a network that the undone run has admitted.
+            items.removeIf(item -> item.method() == HealthItem.Method.NETWORK);
+        }
+        return items;
+    }
+
+    /** Returns the items that do not work. */
+    public List<Failure> test(List<HealthItem> items) throws NodeException {
+        List<Failure> failures = new ArrayList<>();
+        List<HealthItem> onNode = new ArrayList<>();
+        for (HealthItem item : items) {
+            if (item.method() == HealthItem.Method.FROM_CONTROLLER) {
+                fromController(item).ifPresent(failures::add);
+            } else {
+                onNode.add(item);
+            }
+        }
+        if (!onNode.isEmpty()) {
+            failures.addAll(failures(onNode, run(script(onNode))));
+        }
+        return failures;
+    }
+
+    /** All tests run at the same time. Those of the API start last, because they wait for a ticket. */
+    private static String script(List<HealthItem> items) {
+        StringBuilder first = new StringBuilder();
+        StringBuilder withTicket = new StringBuilder();
+        for (int i = 0; i < items.size(); i++) {
+            HealthItem item = items.get(i);
+            StringBuilder part = item.method() == HealthItem.Method.PROXY ? withTicket : first;
+            part.append("start %d %s".formatted(i, Shell.quote(item.method().function())));
+            item.arguments().forEach(argument -> part.append(' ').append(Shell.quote(argument)));
+            part.append('\n');
+        }
+        return "begin\n" + first + (withTicket.isEmpty() ? "" : "make_ticket\n" + withTicket) + "finish";
+    }
+
+    private String run(String calls) throws NodeException {
+        RootSession.ScriptResult result = session.query(FUNCTIONS + calls, LIMIT, NodeScript.OUTPUT_LIMIT);
+        if (!result.ok()) {
+            throw new NodeException(
+                    Phase.PROBE,
+                    "the health check did not run: %s",
+                    Clean.line(result.output().strip(), 200));
+        }
+        return result.output();
+    }
+
+    /** The items that did not report success. One without a result counts as timed out. */
+    static List<Failure> failures(List<HealthItem> items, String output) {
+        List<Failure> failures = new ArrayList<>();
+        for (int i = 0; i < items.size(); i++) {
+            String[] result = (NodeScript.value(output, "result " + i).orElse("124") + " ").split(" ", 2);
+            String why = Clean.line(result[1].strip(), 300);
+            if (result[0].matches("124|137")) {
+                failures.add(new Failure(items.get(i), true, "timed out"));
+            } else if (!result[0].equals("0")) {
+                failures.add(new Failure(
+                        items.get(i),
+                        TIMEOUT.matcher(why).find(),
+                        why.isEmpty() ? "exit status " + Clean.line(result[0], 5) : why));
+            }
+        }
+        return failures;
+    }
+
+    /** A key exchange without a login. Where ports are translated on the route to the node, its other ports are not tried. */
+    private Optional<Failure> fromController(HealthItem item) {
+        String sessionPort = item.arguments().getFirst();
+        int testedPort = Integer.parseInt(item.arguments().getLast());
+        Optional<HostKeyScanner> scanner = sessions.connector().scanner();
+        try {
+            boolean isDirect = scanner.isPresent()
+                    && sessionPort.equals(Integer.toString(
+                            scanner.get().endpoint(node, OptionalInt.empty()).port()));
+            if (!isDirect) {
+                return Optional.of(
+                        new Failure(item, false, "this machine does not connect to the node's ports directly"));
+            }
+            scanner.get()
+                    .scanKeys(
+                            node.onPort(testedPort),
+                            OptionalInt.empty(),
+                            List.of(HostKey.TYPES.getFirst()),
+                            phase -> {});
+            return Optional.empty();
+        } catch (NodeException e) {
+            return Optional.of(new Failure(item, false, Clean.line(e.why(), 300)));
+        }
+    }
+}
