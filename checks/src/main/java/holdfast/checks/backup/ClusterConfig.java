@@ -163,10 +163,11 @@ public final class ClusterConfig implements Check.WithFiles<ClusterConfig.Facts>
         Duration age = Duration.between(last.made(), facts.now());
         String where = Clean.line(last.to(), 200);
         List<Verdict> faults = new ArrayList<>();
-        if (!last.damage().isEmpty()) {
+        if (last.damage().isPresent()) {
+            ConfigBackups.Damage damage = last.damage().get();
             faults.add(failed(
-                    FaultId.of("backup-lost", last.to(), last.damageKind()),
-                    "%s/%s %s".formatted(where, Clean.line(last.file(), 200), last.damage()),
+                    FaultId.of("backup-lost", last.to(), damage.key()),
+                    "%s/%s %s".formatted(where, Clean.line(last.file(), 200), damage.description()),
                     "none",
                     facts,
                     policy));
@@ -204,7 +205,7 @@ public final class ClusterConfig implements Check.WithFiles<ClusterConfig.Facts>
                     facts,
                     policy));
         }
-        if (last.isUnreachable()) {
+        if (last.state() == ConfigBackups.FileState.UNREACHABLE) {
             faults.add(unknown("the backup storage %s did not respond", where));
         }
         Optional<String> other = policyMismatch(last, policy);

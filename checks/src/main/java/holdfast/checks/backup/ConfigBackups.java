@@ -1,9 +1,11 @@
 package holdfast.checks.backup;
 
 import holdfast.remote.probe.ExpectedLines;
+import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.RowFormat;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import java.time.Duration;
@@ -39,9 +41,9 @@ record ConfigBackups(
      *
      * @param to the destination directory
      * @param file its file name there
-     * @param damage what is wrong with the file; empty if it is intact or on another machine, which a scan does not query
-     * @param damageKind {@code away}, {@code gone} or {@code size}; meaningful only if {@code damage} is not empty
-     * @param isUnreachable whether its storage did not respond
+     * @param state what the node found at that place
+     * @param size its original size in bytes
+     * @param sizeNow its present size, if the state is {@link FileState#RESIZED}
      * @param keep the number of backups that are retained
      * @param recipients the keys that decrypt it; empty if it is not encrypted
      */
@@ -49,24 +51,72 @@ record ConfigBackups(
             Instant made,
             String to,
             String file,
-            String damage,
-            String damageKind,
-            boolean isUnreachable,
+            FileState state,
+            String size,
+            String sizeNow,
             String keep,
             Set<String> recipients) {
         ConfigBackup {
             recipients = Set.copyOf(recipients);
         }
+
+        /** Returns what is wrong with the file; empty if nothing is known to be. */
+        Optional<Damage> damage() {
+            return switch (state) {
+                case NOT_MOUNTED -> Optional.of(new Damage("away", "is missing: the storage is not mounted"));
+                case DELETED -> Optional.of(new Damage("gone", "no longer exists"));
+                case RESIZED ->
+                    Optional.of(new Damage("size", "has %s bytes instead of the original %s".formatted(sizeNow, size)));
+                case INTACT, REMOTE, UNREACHABLE -> Optional.empty();
+            };
+        }
     }
+
+    /** What a scan finds at the place of a backup. */
+    enum FileState {
+        INTACT,
+        /** It is on another machine, which a scan does not query. */
+        REMOTE,
+        /** Its storage did not respond. */
+        UNREACHABLE,
+        /** Its directory is missing too. */
+        NOT_MOUNTED,
+        DELETED,
+        RESIZED
+    }
+
+    /**
+     * What is wrong with a backup's file.
+     *
+     * @param key identifies the fault in fingerprints and waivers, so it never changes
+     */
+    record Damage(String key, String description) {}
 
     /**
      * A backup job that holdfast did not set up.
      *
      * @param file the cron file or unit that defines it
      * @param program the backup program
-     * @param excludesEtcPve whether it definitely excludes {@code /etc/pve}
      */
-    record Job(String file, String program, boolean excludesEtcPve) {}
+    record Job(String file, String program, EtcPve etcPve) {
+        boolean excludesEtcPve() {
+            return etcPve == EtcPve.WITHOUT;
+        }
+    }
+
+    /** Whether a job's backups have {@code /etc/pve}. */
+    enum EtcPve {
+        /** The job certainly omits it. */
+        WITHOUT,
+        /** The job may copy it, which cannot be verified. */
+        PERHAPS
+    }
+
+    /** One line of the record that the backup script writes. */
+    private record Property(String name, @FieldSyntax(".*") String value) {}
+
+    private static final RowFormat<Job> JOB = RowFormat.tabs(Job.class);
+    private static final RowFormat<Property> PROPERTY = RowFormat.words(Property.class);
 
     private static final Probe<ConfigBackups> COMMAND = Probe.any(
             "backup.copies",
@@ -78,34 +128,23 @@ record ConfigBackups(
                             "the state of the configuration backups could not be read: %s", output.errorMessage()));
 
     static final Probe<ConfigBackups> PROBE = ExpectedLines.of(
-            COMMAND,
+            ExpectedLines.of(
+                    COMMAND, "backup.copies", Map.of("last", "(?:made|to|file|size|keep) .+|recipients(?: .*)?")),
             "backup.copies",
-            Map.of(
-                    "last",
-                    "(?:made|to|file|size|keep) .+|recipients(?: .*)?",
-                    "others",
-                    ".+\t.+\t(?:without|perhaps)"));
-
-    private static final String NO_RESPONSE = "silent";
+            "others",
+            JOB);
 
     ConfigBackups {
         others = List.copyOf(others);
     }
 
     private static Reading<ConfigBackups> of(Sections sections) {
-        Optional<Sections.Section> file = sections.section("file");
-        String last = text(sections, "last");
         return Reading.known(new ConfigBackups(
-                last.isBlank()
-                        ? Optional.empty()
-                        : Optional.of(copy(
-                                last,
-                                file.map(there -> there.ok() ? there.text().strip() : NO_RESPONSE)
-                                        .orElse(""))),
+                text(sections, "last").isBlank() ? Optional.empty() : Optional.of(lastBackup(sections)),
                 text(sections, "trouble").strip(),
                 text(sections, "timer").strip().equals("on"),
                 !text(sections, "untested").strip().equals("no"),
-                text(sections, "others").lines().map(ConfigBackups::job).toList(),
+                JOB.recognized(text(sections, "others")),
                 ExposedBackups.of(sections)));
     }
 
@@ -115,37 +154,42 @@ record ConfigBackups(
                 .text();
     }
 
-    /**
-     * Parses the record of the last backup.
-     *
-     * @param found the current size of the file; or {@code gone}, {@code away} if its directory is missing too, or
-     *     {@code silent}; empty if it is on another machine
-     */
-    private static ConfigBackup copy(String text, String found) {
+    private static ConfigBackup lastBackup(Sections sections) {
         Map<String, String> values = new HashMap<>();
-        text.lines().map(line -> (line + " ").split(" ", 2)).forEach(pair -> values.put(pair[0], pair[1].strip()));
+        PROPERTY.recognized(text(sections, "last"))
+                .forEach(line -> values.put(line.name(), line.value().strip()));
         String size = value(values, "size");
         String to = value(values, "to");
-        if (to.startsWith("/") && found.isEmpty()) {
+        Optional<Sections.Section> file = sections.section("file");
+        FileState state = file.map(found -> stateOf(found, size)).orElse(FileState.REMOTE);
+        if (to.startsWith("/") && state == FileState.REMOTE) {
             throw new IllegalArgumentException("the node did not report whether %s exists".formatted(to));
         }
         return new ConfigBackup(
                 Instant.parse(value(values, "made")),
                 to,
                 value(values, "file"),
-                found.isEmpty() || found.equals(size) || found.equals(NO_RESPONSE)
-                        ? ""
-                        : found.equals("away")
-                                ? "is missing: the storage is not mounted"
-                                : found.equals("gone")
-                                        ? "no longer exists"
-                                        : "has %s bytes instead of the original %s".formatted(found, size),
-                found.matches("away|gone") ? found : "size",
-                found.equals(NO_RESPONSE),
+                state,
+                size,
+                file.map(found -> found.text().strip()).orElse(""),
                 value(values, "keep"),
                 Stream.of(value(values, "recipients").split(" "))
                         .filter(recipient -> !recipient.isEmpty())
                         .collect(Collectors.toSet()));
+    }
+
+    /** The section has the file's present size, or a word that says why it has none. */
+    private static FileState stateOf(Sections.Section file, String originalSize) {
+        if (!file.ok()) {
+            return FileState.UNREACHABLE;
+        }
+        String found = file.text().strip();
+        return switch (found) {
+            case "" -> FileState.REMOTE;
+            case "away" -> FileState.NOT_MOUNTED;
+            case "gone" -> FileState.DELETED;
+            default -> found.equals(originalSize) ? FileState.INTACT : FileState.RESIZED;
+        };
     }
 
     private static String value(Map<String, String> values, String name) {
@@ -154,10 +198,5 @@ record ConfigBackups(
             throw new IllegalArgumentException("the record of the last backup is missing the field " + name);
         }
         return value;
-    }
-
-    private static Job job(String line) {
-        String[] field = line.split("\t", -1);
-        return new Job(field[0], field[1], field[2].equals("without"));
     }
 }

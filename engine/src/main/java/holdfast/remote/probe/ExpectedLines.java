@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -22,7 +23,7 @@ public final class ExpectedLines {
      * @param lines matches each expected line, without its leading and trailing whitespace
      */
     public static <T> Probe<T> of(Probe<T> probe, String name, String lines) {
-        Pattern expected = Pattern.compile(lines);
+        Predicate<String> expected = matching(lines);
         return with(probe, name, output -> unexpected(name, output.stdout(), expected));
     }
 
@@ -32,8 +33,18 @@ public final class ExpectedLines {
      * @param lines by the name of the section
      */
     public static <T> Probe<T> of(Probe<T> probe, String name, Map<String, String> lines) {
-        Map<String, Pattern> expected = new TreeMap<>();
-        lines.forEach((section, regex) -> expected.put(section, Pattern.compile(regex)));
+        Map<String, Predicate<String>> expected = new TreeMap<>();
+        lines.forEach((section, regex) -> expected.put(section, matching(regex)));
+        return inSections(probe, name, expected);
+    }
+
+    /** For one section of an output, whose lines must have this format. */
+    public static <T> Probe<T> of(Probe<T> probe, String name, String section, RowFormat<?> format) {
+        return inSections(
+                probe, name, Map.of(section, line -> format.parse(line).isPresent()));
+    }
+
+    private static <T> Probe<T> inSections(Probe<T> probe, String name, Map<String, Predicate<String>> expected) {
         return with(probe, name, output -> {
             Sections sections = Sections.parse(output.stdout());
             return expected.entrySet().stream()
@@ -46,20 +57,22 @@ public final class ExpectedLines {
         });
     }
 
-    private static Stream<String> unexpected(String where, String text, Pattern expected) {
+    private static Stream<String> unexpected(String where, String text, Predicate<String> expected) {
         return text.lines()
-                .map(String::strip)
-                .filter(line -> !line.isEmpty() && !isExpected(line, expected))
-                .map(line -> where + ": " + line);
+                .filter(line -> !line.isBlank() && !expected.test(line))
+                .map(line -> where + ": " + line.strip());
     }
 
     /** A line that overflows the matcher's stack must not hide a failure that the parser found. */
-    private static boolean isExpected(String line, Pattern expected) {
-        try {
-            return expected.matcher(line).matches();
-        } catch (StackOverflowError e) {
-            return false;
-        }
+    private static Predicate<String> matching(String regex) {
+        Pattern expected = Pattern.compile(regex);
+        return line -> {
+            try {
+                return expected.matcher(line.strip()).matches();
+            } catch (StackOverflowError e) {
+                return false;
+            }
+        };
     }
 
     private static <T> Probe<T> with(Probe<T> probe, String name, Function<Output, Stream<String>> unexpected) {

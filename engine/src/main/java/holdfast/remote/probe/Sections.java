@@ -1,5 +1,6 @@
 package holdfast.remote.probe;
 
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -173,6 +174,25 @@ public record Sections(Map<String, Section> all) {
             return Reading.known(Optional.empty());
         }
         return text(name).map(text -> Optional.of(text));
+    }
+
+    /**
+     * Returns the record of each line of a section.
+     *
+     * @throws IllegalArgumentException if the section is missing, or a line does not have the format
+     */
+    public <T extends Record> List<T> rows(String name, RowFormat<T> format) {
+        Section section = section(name)
+                .orElseThrow(() -> new IllegalArgumentException("the section %s is missing".formatted(name)));
+        List<T> rows = new ArrayList<>();
+        for (String line : section.text().lines().toList()) {
+            if (!line.isEmpty()) {
+                rows.add(format.parse(line)
+                        .orElseThrow(() ->
+                                new IllegalArgumentException("the section %s has an invalid line".formatted(name))));
+            }
+        }
+        return rows;
     }
 
     /** Returns the tab-separated fields of each line. Throws if a line does not have this syntax. */

@@ -1,0 +1,69 @@
+package holdfast.remote.probe;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class RowFormatTest {
+
+    private enum State {
+        ACTIVE,
+        NOT_FOUND
+    }
+
+    private record Unit(
+            @FieldSyntax("[a-z]+") String name,
+            State state,
+            boolean isEnabled,
+            Optional<Integer> pid,
+            List<Long> ports) {}
+
+    private record Named(int number, String rest) {}
+
+    private static final RowFormat<Unit> UNIT = RowFormat.tabs(Unit.class);
+
+    @Test
+    void fieldsAreBoundInTheirOrder() {
+        assertThat(UNIT.parse("ssh\tactive\tyes\t12\t22 2222"))
+                .contains(new Unit("ssh", State.ACTIVE, /* isEnabled= */ true, Optional.of(12), List.of(22L, 2222L)));
+    }
+
+    @Test
+    void lastFieldsMayBeMissingIfTheyCanBeEmpty() {
+        assertThat(UNIT.parse("ssh\tnot-found\t0"))
+                .contains(new Unit("ssh", State.NOT_FOUND, /* isEnabled= */ false, Optional.empty(), List.of()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "ssh\tactive",
+                "SSH\tactive\t1",
+                "ssh\tlater\t1",
+                "ssh\tactive\t2",
+                "ssh\tactive\t1\t99999999999",
+                "ssh\tactive\t1\t\t22 x",
+                "ssh\tactive\t1\t\t\textra"
+            })
+    void otherLinesAreNotRecognized(String line) {
+        assertThat(UNIT.parse(line)).isEmpty();
+    }
+
+    @Test
+    void lastWordTakesTheRestOfTheLine() {
+        assertThat(RowFormat.words(Named.class).recognized("1 a b\nx y\n")).containsExactly(new Named(1, "a b"));
+    }
+
+    @Test
+    void sectionWithAnUnrecognizedLineIsAnError() {
+        Sections sections = Sections.parse("#: units\nssh\tactive\t1\nzzqx\n#= 0\n");
+
+        assertThatThrownBy(() -> sections.rows("units", UNIT)).hasMessageContaining("units has an invalid line");
+    }
+}
