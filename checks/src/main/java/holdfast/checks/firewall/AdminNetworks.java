@@ -227,7 +227,7 @@ public final class AdminNetworks implements Check.OfNode<AdminNetworks.Facts> {
                             .flatMap(socket ->
                                     filter.callers(socket, opening.source().isIpv6()).stream())
                             .noneMatch(callers -> AddressSet.of(opening.source())
-                                    .minus(callers.in())
+                                    .minus(callers.allowed())
                                     .isEmpty());
         }
 
@@ -249,7 +249,7 @@ public final class AdminNetworks implements Check.OfNode<AdminNetworks.Facts> {
                     .filter(socket -> socket.transport() == Transport.TCP && ports.contains(socket.port()))
                     .flatMap(socket -> filter.callers(socket, network.isIpv6()).stream())
                     .reduce(Reachability::or)
-                    .map(callers -> AddressSet.of(network).minus(callers.in()))
+                    .map(callers -> AddressSet.of(network).minus(callers.allowed()))
                     .orElse(AddressSet.none(network.isIpv6()));
         }
     }

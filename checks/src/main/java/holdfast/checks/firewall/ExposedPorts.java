@@ -170,8 +170,8 @@ final class ExposedPorts {
         AddressSet unchosen = AddressSet.of(ipv6, neighbors).minus(intended).minus(AddressSet.of(ipv6, management));
         AddressSet trusted = intended.or(AddressSet.of(ipv6, neighbors));
         for (Reachability access : accessByPort.values()) {
-            admitted.add(access.in());
-            internalDns |= !access.in().and(intended).minus(named).isEmpty();
+            admitted.add(access.allowed());
+            internalDns |= !access.allowed().and(intended).minus(named).isEmpty();
         }
         Optional<Reachability> direct =
                 Optional.ofNullable(accessByPort.get(service.port())).filter(access -> service.direct());
@@ -179,9 +179,9 @@ final class ExposedPorts {
             Optional<Integer> through = Optional.of(port).filter(other -> other != service.port() || !service.direct());
             AddressSet covered = through.isEmpty()
                     ? trusted
-                    : direct.map(Reachability::in).map(trusted::or).orElse(trusted);
+                    : direct.map(Reachability::allowed).map(trusted::or).orElse(trusted);
             Function<Reachability, OpenPort> certain = known -> {
-                AddressSet sources = known.in().minus(covered);
+                AddressSet sources = known.allowed().minus(covered);
                 return found(
                         service,
                         through,
@@ -191,17 +191,17 @@ final class ExposedPorts {
                                 : sources.first().flatMap(known::translation));
             };
             OpenPort sure = certain.apply(access);
-            if ((through.isEmpty() && !service.loopback()) || !access.in().isEmpty()) {
+            if ((through.isEmpty() && !service.loopback()) || !access.allowed().isEmpty()) {
                 evidence.add("%s %d%s over %s: %s"
                         .formatted(
                                 service.transport().word(),
                                 service.port(),
                                 through.map(other -> " through port " + other).orElse(""),
                                 ipv6 ? "IPv6" : "IPv4",
-                                describe(access.in())));
+                                describe(access.allowed())));
             }
             AddressSet possible = access.possible().minus(covered);
-            AddressSet fromNeighbors = withoutOwn(access.in().and(unchosen), filter);
+            AddressSet fromNeighbors = withoutOwn(access.allowed().and(unchosen), filter);
             if (counts(sure.untrusted(), 0, isStrict)) {
                 open.add(sure);
             } else if (through.isEmpty() && isMostOfASubnet(fromNeighbors) && !counts(possible, 0, isStrict)) {
@@ -211,7 +211,7 @@ final class ExposedPorts {
                 double listed = filter.largeSetShare(ipv6) * (ipv6 ? 8 : 1);
                 Reachability unlisted =
                         listed == 0 ? access : query.apply(outsideLargeSets).getOrDefault(port, access);
-                if (share(unlisted.in().minus(covered)) - listed > largeShare(ipv6)) {
+                if (share(unlisted.allowed().minus(covered)) - listed > largeShare(ipv6)) {
                     open.add(certain.apply(unlisted));
                 } else if (isStrict || counts(unlisted.possible().minus(covered), listed, false)) {
                     uncertain.add(found(

@@ -114,7 +114,7 @@ record NodeTraffic(
                         .map(link -> paths.compare(
                                 PacketKind.LISTENER_QUERY,
                                 new ConnectionAttempt(Cidr.address("ff02::1").orElseThrow(), 0, link),
-                                filter.behind(link, true)))
+                                filter.routedThrough(link, true)))
                         .toList());
         text.lines(access.node())
                 .forEach(line -> findings.ends(

@@ -99,7 +99,7 @@ final class OpenRules {
         AddressSet named = before.sources(rule, ipv6)
                 .orElse(before.origin(port).equals(Optional.of(rule)) ? port.untrusted() : AddressSet.none(ipv6));
         return rule.parameter("iface")
-                .map(link -> named.and(filter.behind(link, ipv6)))
+                .map(link -> named.and(filter.routedThrough(link, ipv6)))
                 .orElse(named);
     }
 

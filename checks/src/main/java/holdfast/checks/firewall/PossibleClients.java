@@ -64,7 +64,7 @@ record PossibleClients(List<KnownClient> known, PacketFilter filter, List<Cidr> 
         }
         AddressSet unrouted = SHARED.minus(AddressSet.of(false, administrators));
         for (String link : filter.links()) {
-            AddressSet behind = filter.behind(link, false);
+            AddressSet behind = filter.routedThrough(link, false);
             boolean hasDefaultRoute = behind.isMajority();
             unrouted = unrouted.minus(hasDefaultRoute ? AddressSet.of(false, filter.networks(link)) : behind);
         }

@@ -40,17 +40,19 @@ record Tunnels(RequiredAccess access, ReachModel after, Routes routes, FirewallO
         static Routes of(PacketFilter filter) {
             return new Routes(filter.links().stream()
                     .collect(Collectors.toMap(
-                            link -> link, link -> List.of(filter.behind(link, false), filter.behind(link, true)))));
+                            link -> link,
+                            link -> List.of(filter.routedThrough(link, false), filter.routedThrough(link, true)))));
         }
 
-        AddressSet behind(String link, boolean ipv6) {
+        AddressSet routedThrough(String link, boolean ipv6) {
             return Optional.ofNullable(links.get(link))
                     .map(both -> both.get(ipv6 ? 1 : 0))
                     .orElse(AddressSet.none(ipv6));
         }
 
         boolean isUplink(String link) {
-            return behind(link, false).isMajority() || behind(link, true).isMajority();
+            return routedThrough(link, false).isMajority()
+                    || routedThrough(link, true).isMajority();
         }
     }
 
@@ -118,7 +120,7 @@ record Tunnels(RequiredAccess access, ReachModel after, Routes routes, FirewallO
     }
 
     private AddressSet inside(String tunnel, boolean ipv6) {
-        return routes.behind(tunnel, ipv6)
+        return routes.routedThrough(tunnel, ipv6)
                 .or(AddressSet.of(ipv6, Cidr.enclosing(tunnel).stream().toList()));
     }
 

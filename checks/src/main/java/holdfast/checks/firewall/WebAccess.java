@@ -106,7 +106,7 @@ record WebAccess(RequiredAccess access, PacketFilter filter, TrafficFindings fin
                         .map(filter.addresses(link, ipv6)::contains)
                         .orElse(true))
                 .flatMap(link -> filter.callers(socket, ipv6, link).stream()
-                        .map(callers -> callers.in().and(filter.behind(link, ipv6))))
+                        .map(callers -> callers.allowed().and(filter.routedThrough(link, ipv6))))
                 .reduce(AddressSet.none(ipv6), AddressSet::or);
     }
 

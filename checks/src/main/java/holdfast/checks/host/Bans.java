@@ -86,8 +86,8 @@ record Bans(List<BanAction> running, List<BanAction> planned, Map<String, List<C
         boolean needsRules = kinds.contains(BanAction.Kind.FILTER) && !kinds.contains(BanAction.Kind.OTHER);
         if (faults.isEmpty() && needsRules) {
             bannedBy(jail).stream()
-                    .filter(address ->
-                            access(filter, ports, address).stream().anyMatch(access -> includes(access.in(), address)))
+                    .filter(address -> access(filter, ports, address).stream()
+                            .anyMatch(access -> includes(access.allowed(), address)))
                     .findFirst()
                     .ifPresent(address -> faults.add(new FaultMessage(
                             FaultId.of("ban-without-rule", jail),

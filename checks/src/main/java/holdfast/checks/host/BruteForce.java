@@ -431,7 +431,7 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts>, C
                 .toList();
         return !accessBySocket.isEmpty()
                 && accessBySocket.stream()
-                        .noneMatch(access -> access.in().contains(address)
+                        .noneMatch(access -> access.allowed().contains(address)
                                 || access.uncertain().contains(address));
     }
 }

@@ -110,39 +110,44 @@ final class GuestAccess {
                 .toList();
         for (ListeningSocket socket : sockets) {
             for (boolean ipv6 : List.of(false, true)) {
-                filter.callers(socket, ipv6, link).ifPresent(access -> examine(link, socket, access));
+                filter.callers(socket, ipv6, link).ifPresent(sources -> examineOwnService(link, socket, sources));
             }
         }
         for (Endpoint member : members.services()) {
             if (!publicPorts.contains(member.port())) {
-                Reachability access = members.routed(member, link);
-                Service service = new Service(member.host(), member.port(), "");
-                access.in()
-                        .first()
-                        .ifPresent(guest -> openings.add(new Opening(
-                                Path.NAT,
-                                link,
-                                service,
-                                access.translation(guest).orElse(""))));
-                addUncertainty(link, service, access, !access.uncertain().isEmpty());
+                examineMembersService(link, member);
             }
         }
     }
 
-    private void examine(String link, ListeningSocket socket, Reachability access) {
+    /** Guests can reach another member's service if this node forwards their packets with its own address. */
+    private void examineMembersService(String link, Endpoint member) {
+        Reachability sources = members.routed(member, link);
+        Service service = new Service(member.host(), member.port(), "");
+        Optional<String> natRule = sources.allowed()
+                .first()
+                .map(guest -> sources.translation(guest).orElse(""));
+        natRule.ifPresent(rule -> openings.add(new Opening(Path.NAT, link, service, rule)));
+        if (!sources.uncertain().isEmpty()) {
+            addUncertainty(link, service, sources);
+        }
+    }
+
+    /** Compares the source addresses that the rules allow on this interface with those that the policy approves. */
+    private void examineOwnService(String link, ListeningSocket socket, Reachability sources) {
         Service service = service(socket);
-        AddressSet approved = AddressSet.of(access.in().isIpv6(), approvedSources(socket));
-        Optional<Opening> opening = opening(link, service, access.in().minus(approved));
-        opening.ifPresent(openings::add);
-        addUncertainty(
-                link,
-                service,
-                access,
-                opening(link, service, access.possible().minus(approved)).isPresent());
-        access.possible()
-                .and(filter.behind(link, access.in().isIpv6()))
-                .networks(GuestSeparation.MAX_LISTED)
-                .forEach(network -> exceptions.add(network.shortest()));
+        boolean ipv6 = sources.allowed().isIpv6();
+        AddressSet approved = AddressSet.of(ipv6, approvedSources(socket));
+        opening(link, service, sources.allowed().minus(approved)).ifPresent(openings::add);
+
+        AddressSet allowedOrUncertain = sources.possible();
+        boolean mayBeOpen =
+                opening(link, service, allowedOrUncertain.minus(approved)).isPresent();
+        if (mayBeOpen) {
+            addUncertainty(link, service, sources);
+        }
+        AddressSet usableByGuests = allowedOrUncertain.and(filter.routedThrough(link, ipv6));
+        usableByGuests.networks(GuestSeparation.MAX_LISTED).forEach(network -> exceptions.add(network.shortest()));
     }
 
     private List<Cidr> approvedSources(ListeningSocket socket) {
@@ -160,17 +165,22 @@ final class GuestAccess {
     /** A guest can assume any address that the node routes to this interface. */
     private Optional<Opening> opening(String link, Service service, AddressSet allowed) {
         boolean ipv6 = allowed.isIpv6();
-        AddressSet usable = allowed.and(filter.behind(link, ipv6));
-        boolean routable = !(ipv6 ? usable.minus(AddressSet.LINK_LOCAL) : usable).isEmpty();
-        if (routable && allowed.share(ipv6 ? INTERNET_IPV6 : INTERNET) > LARGE_SHARE) {
+        AddressSet usable = allowed.and(filter.routedThrough(link, ipv6));
+        boolean isOnlyLinkLocal = (ipv6 ? usable.minus(AddressSet.LINK_LOCAL) : usable).isEmpty();
+        boolean allowsAnyAddress = allowed.share(ipv6 ? INTERNET_IPV6 : INTERNET) > LARGE_SHARE;
+        if (allowsAnyAddress && !isOnlyLinkLocal) {
             return Optional.of(new Opening(Path.UNFILTERED, link, service, ""));
         }
-        return filter.networks(link).stream()
-                .filter(network -> network.isIpv6() == ipv6 && usable.share(network) >= 0.5)
-                .map(network -> ipv6 && AddressSet.LINK_LOCAL.contains(network.address())
-                        ? new Opening(Path.LINK_LOCAL, link, service, "")
-                        : new Opening(Path.SHARED_NETWORK, link, service, network.shortest()))
-                .min(Comparator.comparing(Opening::path));
+        Optional<Opening> linkLocal = Optional.empty();
+        for (Cidr network : filter.networks(link)) {
+            boolean allowsMostOfIt = network.isIpv6() == ipv6 && usable.share(network) >= 0.5;
+            if (allowsMostOfIt && ipv6 && AddressSet.LINK_LOCAL.contains(network.address())) {
+                linkLocal = Optional.of(new Opening(Path.LINK_LOCAL, link, service, ""));
+            } else if (allowsMostOfIt) {
+                return Optional.of(new Opening(Path.SHARED_NETWORK, link, service, network.shortest()));
+            }
+        }
+        return linkLocal;
     }
 
     /** Returns what the first uncertainty advises to load. */
@@ -178,19 +188,13 @@ final class GuestAccess {
         return advised;
     }
 
-    private void addUncertainty(String link, Service service, Reachability access, boolean possible) {
-        if (possible) {
-            if (uncertainties.isEmpty()) {
-                advised = ProxyAccess.advisedBy(access.cause(access.uncertain()));
-            }
-            uncertainties.add("%s on %s depends on %s"
-                    .formatted(
-                            service.label(),
-                            Clean.line(link, 20),
-                            access.cause(access.uncertain())
-                                    .map(rule -> Clean.line(rule, 200))
-                                    .orElse("more rules than can be evaluated")));
+    private void addUncertainty(String link, Service service, Reachability sources) {
+        Optional<String> rule = sources.cause(sources.uncertain());
+        if (uncertainties.isEmpty()) {
+            advised = ProxyAccess.advisedBy(rule);
         }
+        String cause = rule.map(text -> Clean.line(text, 200)).orElse("more rules than can be evaluated");
+        uncertainties.add("%s on %s depends on %s".formatted(service.label(), Clean.line(link, 20), cause));
     }
 
     private static boolean isSensitive(ListeningSocket socket) {

@@ -134,7 +134,7 @@ public final class FirewallPoll {
                     node,
                     Decision.CANNOT_TELL,
                     "%s %s forwarded to another host, which was not examined"
-                            .formatted(port, forwarded.in().contains(caller) ? "is" : "may be"),
+                            .formatted(port, forwarded.allowed().contains(caller) ? "is" : "may be"),
                     forwarded.translation(caller)));
         }
         filter.unrecognized().stream()
@@ -164,7 +164,7 @@ public final class FirewallPoll {
         String service = socket.transport().word() + " " + socket.port()
                 + (socket.program().isEmpty() ? "" : " (" + socket.program() + ")")
                 + (direct ? "" : " through port " + query.port());
-        if (result.in().contains(caller)) {
+        if (result.allowed().contains(caller)) {
             Optional<String> rule = direct ? result.rule(caller) : result.translation(caller);
             return Optional.of(new FirewallResult(
                     node,

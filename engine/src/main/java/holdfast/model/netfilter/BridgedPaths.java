@@ -181,7 +181,7 @@ public final class BridgedPaths {
                         new ConnectionAttempt(to.address(), to.port(), bridge.name()),
                         new Goal(to, packet -> true),
                         to.port())
-                .in()
+                .allowed()
                 .isMajority();
     }
 
@@ -204,7 +204,7 @@ public final class BridgedPaths {
         AddressSet attached = attached(bridge.parent());
         boolean gateway = !attached.isEmpty() && !preview.filter().isUplink(bridge.parent());
         // The networks of the node's other interfaces are routed. Their traffic crosses only firewall bridges.
-        AddressSet elsewhere = interfaces.behind(ipv6).entrySet().stream()
+        AddressSet elsewhere = interfaces.routedThrough(ipv6).entrySet().stream()
                 .filter(link -> !preview.filter().isUplink(link.getKey())
                         && !(link.getKey() + ".").startsWith(bridge.parent() + "."))
                 .map(Map.Entry::getValue)
@@ -265,7 +265,7 @@ public final class BridgedPaths {
             for (BaseChain base : netfilter.baseChains()) {
                 chains.add(base);
                 Reachability result = new RuleTraversal(netfilter.only(chains), connection, goal, matching).evaluate();
-                AddressSet lost = sources.minus(result.in());
+                AddressSet lost = sources.minus(result.allowed());
                 if (!lost.isEmpty()) {
                     chains.removeLast();
                     report(bridge, base, result.of(lost), needed, new RuleCondition.Ports(port, matching.lastPort()));
@@ -339,7 +339,9 @@ public final class BridgedPaths {
                     .forEach(link -> routed(
                             bridge,
                             link,
-                            preview.filter().behind(link, ipv6).minus(AddressSet.of(ipv6, interfaces.networks(link))),
+                            preview.filter()
+                                    .routedThrough(link, ipv6)
+                                    .minus(AddressSet.of(ipv6, interfaces.networks(link))),
                             AddressSet.all(ipv6).minus(own()).minus(AddressSet.privateNetworks(ipv6))));
         }
     }

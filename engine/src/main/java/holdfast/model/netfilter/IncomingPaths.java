@@ -86,7 +86,7 @@ public final class IncomingPaths {
                         .orElse(1);
                 AddressSet named = rule.sources().stream().reduce(AddressSet.all(ipv6), AddressSet::and);
                 interfaces
-                        .behind(ipv6)
+                        .routedThrough(ipv6)
                         .forEach((link, behind) -> interfaces.own(link, ipv6).stream()
                                 .limit(1)
                                 .forEach(own -> {
@@ -98,10 +98,10 @@ public final class IncomingPaths {
                                                     && packet.tracking() == Packet.Tracking.UNTRACKED);
                                     AddressSet hosts = rules.before()
                                             .evaluate(reply, goal, server)
-                                            .in()
+                                            .allowed()
                                             .minus(rules.after()
                                                     .evaluate(reply, goal, server)
-                                                    .in())
+                                                    .allowed())
                                             .and(behind)
                                             .and(named);
                                     if (!hosts.isEmpty()) {
@@ -121,9 +121,10 @@ public final class IncomingPaths {
     private List<Loss> compareAll(PacketKind packets, boolean ipv6, int port, Optional<ListeningSocket> socket) {
         Rules rules = rules(ipv6, packets);
         // A device without routes of its own is a VRF, and its member interfaces are not known.
-        Optional<String> bound = socket.flatMap(ListeningSocket::link).filter(interfaces.behind(ipv6)::containsKey);
+        Optional<String> bound =
+                socket.flatMap(ListeningSocket::link).filter(interfaces.routedThrough(ipv6)::containsKey);
         Map<String, AddressSet> sources = new TreeMap<>();
-        interfaces.behind(ipv6).forEach((link, behind) -> {
+        interfaces.routedThrough(ipv6).forEach((link, behind) -> {
             if (bound.orElse(link).equals(link)) {
                 sources.merge(
                         rules.links().getOrDefault(link, link),
@@ -152,7 +153,8 @@ public final class IncomingPaths {
 
     /** The routable addresses, those that NAT rules name, and one link-local address. */
     private List<InetAddress> destinations(boolean ipv6, Rules rules) {
-        Stream<InetAddress> linkLocal = new TreeSet<>(interfaces.behind(ipv6).keySet())
+        Stream<InetAddress> linkLocal = new TreeSet<>(
+                        interfaces.routedThrough(ipv6).keySet())
                 .stream()
                         .flatMap(link -> interfaces.addresses(link, ipv6).stream())
                         .filter(InetAddress::isLinkLocalAddress)
@@ -202,7 +204,7 @@ public final class IncomingPaths {
                                     connection.to(), goal.endpoint().port(), connection.arrival()),
                             new Goal(goal.endpoint(), packet -> true),
                             sourcePort)
-                    .in());
+                    .allowed());
         }
         AddressSet mayEnd = doubtful.or(ordinary.possible().minus(after.possible()))
                 .or(peersBefore.minus(peersAfter))
@@ -222,7 +224,7 @@ public final class IncomingPaths {
                     .toList();
             Map<List<Object>, String> first = new HashMap<>();
             Map<String, String> links = new HashMap<>();
-            for (String link : new TreeSet<>(interfaces.behind(ipv6).keySet())) {
+            for (String link : new TreeSet<>(interfaces.routedThrough(ipv6).keySet())) {
                 List<Object> treatment = List.of(
                         tested.stream()
                                 .filter(condition -> condition.matches(link))

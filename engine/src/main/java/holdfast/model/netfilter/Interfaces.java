@@ -66,8 +66,8 @@ record Interfaces(
                             () -> unrecognized.add("ip addr: " + text));
         }
         List<Route> attached = new ArrayList<>();
-        Map<String, AddressSet> ipv4 = behind(false, routes, attached, unrecognized);
-        Map<String, AddressSet> ipv6 = behind(true, routes6, attached, unrecognized);
+        Map<String, AddressSet> ipv4 = routedThrough(false, routes, attached, unrecognized);
+        Map<String, AddressSet> ipv6 = routedThrough(true, routes6, attached, unrecognized);
         if (addresses.values().stream().flatMap(List::stream).allMatch(InetAddress::isLoopbackAddress)) {
             unrecognized.add("ip addr lists no network address");
         }
@@ -84,7 +84,7 @@ record Interfaces(
     }
 
     /** Policy routing is not evaluated: an address may come in by any interface that one of the tables routes it to. */
-    private static Map<String, AddressSet> behind(
+    private static Map<String, AddressSet> routedThrough(
             boolean ipv6, String text, List<Route> attached, List<String> unrecognized) {
         Map<String, List<Route>> tables = new HashMap<>();
         for (String line : text.lines().toList()) {
@@ -136,7 +136,7 @@ record Interfaces(
         return behind;
     }
 
-    Map<String, AddressSet> behind(boolean wantsIpv6) {
+    Map<String, AddressSet> routedThrough(boolean wantsIpv6) {
         return wantsIpv6 ? ipv6 : ipv4;
     }
 
@@ -174,7 +174,7 @@ record Interfaces(
 
     /** The interfaces by which a packet for this address may leave. */
     List<String> exits(InetAddress to) {
-        return behind(isIpv6(to)).entrySet().stream()
+        return routedThrough(isIpv6(to)).entrySet().stream()
                 .filter(link -> link.getValue().contains(to))
                 .map(Map.Entry::getKey)
                 .sorted()

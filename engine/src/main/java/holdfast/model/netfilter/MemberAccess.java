@@ -48,7 +48,8 @@ public record MemberAccess(PacketFilter filter, List<InetAddress> members) {
     public Reachability routed(Endpoint service, String link) {
         return netfilter(service)
                 .evaluate(new ConnectionAttempt(service.address(), service.port(), link), goal(service))
-                .of(filter.behind(link, service.isIpv6()).minus(AddressSet.LINK_LOCAL.inFamily(service.isIpv6())));
+                .of(filter.routedThrough(link, service.isIpv6())
+                        .minus(AddressSet.LINK_LOCAL.inFamily(service.isIpv6())));
     }
 
     /** Returns the addresses that reach the service through a forwarded port of this node, by port. */

@@ -114,19 +114,20 @@ public final class PacketFilter {
 
     /** The interfaces that have routes. */
     public Set<String> links() {
-        Set<String> links = new TreeSet<>(interfaces.behind(false).keySet());
-        links.addAll(interfaces.behind(true).keySet());
+        Set<String> links = new TreeSet<>(interfaces.routedThrough(false).keySet());
+        links.addAll(interfaces.routedThrough(true).keySet());
         return links;
     }
 
     /** The addresses that are routed through an interface. */
-    public AddressSet behind(String link, boolean ipv6) {
-        return interfaces.behind(ipv6).getOrDefault(link, AddressSet.none(ipv6));
+    public AddressSet routedThrough(String link, boolean ipv6) {
+        return interfaces.routedThrough(ipv6).getOrDefault(link, AddressSet.none(ipv6));
     }
 
     /** Whether a default route leads through an interface. */
     public boolean isUplink(String link) {
-        return behind(link, false).isMajority() || behind(link, true).isMajority();
+        return routedThrough(link, false).isMajority()
+                || routedThrough(link, true).isMajority();
     }
 
     /** Whether the node has an address in an internal network on this interface. */
@@ -190,7 +191,7 @@ public final class PacketFilter {
 
     /** An address that is not the node's, for a translation with an unknown target. */
     private Optional<InetAddress> elsewhere(String link, boolean ipv6) {
-        return behind(link, ipv6).first().filter(address -> !interfaces.isOwn(address));
+        return routedThrough(link, ipv6).first().filter(address -> !interfaces.isOwn(address));
     }
 
     private SortedMap<Integer, Reachability> fromLink(
@@ -282,7 +283,7 @@ public final class PacketFilter {
     SortedMap<Integer, Reachability> fromAllLinks(
             boolean ipv6, Function<String, SortedMap<Integer, Reachability>> query) {
         SortedMap<Integer, Reachability> all = new TreeMap<>();
-        for (Map.Entry<String, AddressSet> link : new TreeMap<>(interfaces.behind(ipv6)).entrySet()) {
+        for (Map.Entry<String, AddressSet> link : new TreeMap<>(interfaces.routedThrough(ipv6)).entrySet()) {
             query.apply(link.getKey())
                     .forEach((port, reachability) ->
                             all.merge(port, reachability.of(link.getValue()), Reachability::or));

@@ -108,7 +108,7 @@ public record ProxyAccess(Networks allowed, Networks denied, String policy, bool
     }
 
     Reachability restrict(ListeningSocket socket, Reachability reachability) {
-        boolean ipv6 = reachability.in().isIpv6();
+        boolean ipv6 = reachability.allowed().isIpv6();
         String program = socket.program().replaceFirst(" .*", "");
         if (!program.matches("pveproxy|spiceproxy") || states.contains("unreadable " + program)) {
             return reachability;

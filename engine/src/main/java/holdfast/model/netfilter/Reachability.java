@@ -8,12 +8,12 @@ import java.util.Optional;
 /**
  * The source addresses that can open a connection.
  *
- * @param in the addresses that are certainly allowed
+ * @param allowed the addresses that are certainly allowed
  * @param uncertain the addresses with an unknown result, which depends on an unrecognized rule or on more than the source
  *     and destination
  * @param decisions the deciding rules in order; truncated if there are very many
  */
-public record Reachability(AddressSet in, AddressSet uncertain, List<Decision> decisions) {
+public record Reachability(AddressSet allowed, AddressSet uncertain, List<Decision> decisions) {
 
     private static final int MAX_DECISIONS = 10_000;
 
@@ -60,16 +60,17 @@ public record Reachability(AddressSet in, AddressSet uncertain, List<Decision> d
 
     /** Returns the addresses that are or may be allowed. */
     public AddressSet possible() {
-        return in.or(uncertain);
+        return allowed.or(uncertain);
     }
 
     /** Returns the addresses that are allowed by either result. */
     public Reachability or(Reachability other) {
-        AddressSet sure = in.or(other.in);
+        AddressSet sure = allowed.or(other.allowed);
         // An address that is allowed on one route is not explained by the rules of another.
-        List<Decision> both = new ArrayList<>(without(other.in.minus(in).or(other.uncertain.minus(possible()))));
+        List<Decision> both =
+                new ArrayList<>(without(other.allowed.minus(allowed).or(other.uncertain.minus(possible()))));
         if (both.size() < MAX_DECISIONS) {
-            both.addAll(other.without(in.or(uncertain.minus(other.in))));
+            both.addAll(other.without(allowed.or(uncertain.minus(other.allowed))));
         }
         return new Reachability(sure, uncertain.or(other.uncertain).minus(sure), both);
     }
@@ -91,14 +92,14 @@ public record Reachability(AddressSet in, AddressSet uncertain, List<Decision> d
         List<Decision> all = new ArrayList<>(decisions);
         all.add(new Decision(text, perhaps.minus(served), Effect.PERHAPS));
         all.add(new Decision(text, perhaps.complement(true), Effect.DROPPED));
-        AddressSet sure = in.and(served);
+        AddressSet sure = allowed.and(served);
         return new Reachability(sure, possible().and(perhaps).minus(sure), all);
     }
 
     /** Restricts the result to these source addresses. */
     public Reachability of(AddressSet callers) {
         return new Reachability(
-                in.and(callers),
+                allowed.and(callers),
                 uncertain.and(callers),
                 decisions.stream()
                         .map(decision -> new Decision(

@@ -8,10 +8,13 @@ import java.util.Set;
 /**
  * What the kernel does with a packet apart from its rules.
  *
- * @param switches the enabled kernel settings, such as {@code forwarding vmbr1}; empty if they were not read
- * @param transparent the sockets that TPROXY can use; empty if they were not read
+ * @param kernelSettings the enabled kernel settings, such as {@code forwarding vmbr1}; empty if they were not read
+ * @param transparentSockets the sockets that TPROXY can use; empty if they were not read
  */
-record Routing(Interfaces interfaces, Optional<Set<String>> switches, Optional<List<ListeningSocket>> transparent) {
+record Routing(
+        Interfaces interfaces,
+        Optional<Set<String>> kernelSettings,
+        Optional<List<ListeningSocket>> transparentSockets) {
 
     Fit forwards(String link, boolean ipv6) {
         return enabled(ipv6 ? "forwarding6 all" : "forwarding " + link);
@@ -25,7 +28,7 @@ record Routing(Interfaces interfaces, Optional<Set<String>> switches, Optional<L
     }
 
     Fit isTransparent(PacketKind packets, Endpoint endpoint) {
-        return transparent
+        return transparentSockets
                 .map(sockets -> Fit.of(sockets.stream()
                         .anyMatch(socket -> socket.transport().kind().protocol() == packets.protocol()
                                 && socket.listensOn(endpoint))))
@@ -33,6 +36,6 @@ record Routing(Interfaces interfaces, Optional<Set<String>> switches, Optional<L
     }
 
     private Fit enabled(String setting) {
-        return switches.map(all -> Fit.of(all.contains(setting))).orElse(Fit.PERHAPS);
+        return kernelSettings.map(all -> Fit.of(all.contains(setting))).orElse(Fit.PERHAPS);
     }
 }

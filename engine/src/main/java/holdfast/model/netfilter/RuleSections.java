@@ -14,18 +14,27 @@ import tools.jackson.core.JacksonException;
 /** Builds a {@link PacketFilter} from the output of {@code rules.pl}. */
 record RuleSections(Sections sections) {
 
-    private static final List<String> REQUIRED = List.of("addresses", "ways", "ways6", "sockets");
+    // The names of the sections are part of the probe's output, which recordings store.
+    private static final String ADDRESSES = "addresses";
+    private static final String IPV4_ROUTES = "ways";
+    private static final String IPV6_ROUTES = "ways6";
+    private static final String SOCKETS = "sockets";
+    private static final String KERNEL_SETTINGS = "switches";
+    private static final String TRANSPARENT_SOCKETS = "transparent";
 
-    /** These are printed only for the back ends that are in use. */
-    private static final List<String> RULES = List.of("iptables", "iptables-nft", "ip6tables", "ip6tables-nft", "nft");
+    /** The script prints these only for the back ends that are in use. */
+    private static final List<String> RULESETS =
+            List.of("iptables", "iptables-nft", "ip6tables", "ip6tables-nft", "nft");
 
+    private static final String KERNEL_SETTING = "(forwarding6?|route_localnet) \\S+";
+
+    /** Returns unknown if the interfaces, the sockets or any back end's rules could not be read. */
     Reading<PacketFilter> filter() {
-        for (List<String> names : List.of(REQUIRED, RULES)) {
-            for (String name : names) {
-                if ((REQUIRED.contains(name) || sections.section(name).isPresent())
-                        && sections.text(name) instanceof Reading.Unknown<String>(var why)) {
-                    return new Reading.Unknown<>(why);
-                }
+        List<String> required = new ArrayList<>(List.of(ADDRESSES, IPV4_ROUTES, IPV6_ROUTES, SOCKETS));
+        RULESETS.stream().filter(name -> sections.section(name).isPresent()).forEach(required::add);
+        for (String name : required) {
+            if (sections.text(name) instanceof Reading.Unknown<String>(var why)) {
+                return new Reading.Unknown<>(why);
             }
         }
         try {
@@ -36,19 +45,10 @@ record RuleSections(Sections sections) {
     }
 
     private PacketFilter parse() {
-        Interfaces interfaces = Interfaces.parse(text("addresses"), text("ways"), text("ways6"));
-        Routing routing = new Routing(
-                interfaces,
-                optional("switches")
-                        .filter(text ->
-                                text.lines().allMatch(line -> line.matches("(forwarding6?|route_localnet) \\S+")))
-                        .map(text -> text.lines().collect(Collectors.toSet())),
-                optional("transparent")
-                        .filter(text -> text.isEmpty()
-                                || ListeningSocket.unrecognized(text).isEmpty())
-                        .map(ListeningSocket::parse));
+        Interfaces interfaces = Interfaces.parse(text(ADDRESSES), text(IPV4_ROUTES), text(IPV6_ROUTES));
+        Routing routing = new Routing(interfaces, kernelSettings(), transparentSockets());
         List<String> unrecognized = new ArrayList<>(interfaces.unrecognized());
-        unrecognized.addAll(ListeningSocket.unrecognized(text("sockets")));
+        unrecognized.addAll(ListeningSocket.unrecognized(text(SOCKETS)));
         IpSets sets = sets();
         List<Netfilter> netfilters = new ArrayList<>();
         for (boolean ipv6 : List.of(false, true)) {
@@ -61,11 +61,26 @@ record RuleSections(Sections sections) {
         }
         return new PacketFilter(
                 netfilters,
-                ListeningSocket.parse(text("sockets")),
+                ListeningSocket.parse(text(SOCKETS)),
                 ProxyAccess.parse(text("proxies"), text("proxy-states")),
                 LoginAccess.parse(text("logins")),
                 unrecognized.stream().distinct().toList(),
                 false);
+    }
+
+    /** Returns the enabled settings, such as {@code forwarding vmbr1}; empty if they were not read or not recognized. */
+    private Optional<Set<String>> kernelSettings() {
+        return optional(KERNEL_SETTINGS)
+                .map(text -> Set.copyOf(text.lines().toList()))
+                .filter(settings -> settings.stream().allMatch(setting -> setting.matches(KERNEL_SETTING)));
+    }
+
+    /** Returns the sockets that TPROXY can use; empty if they were not read or not recognized. */
+    private Optional<List<ListeningSocket>> transparentSockets() {
+        return optional(TRANSPARENT_SOCKETS)
+                .filter(text ->
+                        text.isEmpty() || ListeningSocket.unrecognized(text).isEmpty())
+                .map(ListeningSocket::parse);
     }
 
     IpSets sets() {
@@ -79,12 +94,13 @@ record RuleSections(Sections sections) {
         for (String name : List.of(tool, tool + "-nft")) {
             optional(name).ifPresent(save -> rulesets.put(name, IptablesSave.parse(save, ipv6, packets, sets)));
         }
-        Set<String> listed = text(tool + "-nft")
+        // nft also lists the tables of iptables-nft, which must not be evaluated twice.
+        Set<String> iptablesTables = text(tool + "-nft")
                 .lines()
                 .filter(line -> line.startsWith("*"))
                 .map(line -> line.substring(1).strip())
                 .collect(Collectors.toSet());
-        optional("nft").ifPresent(json -> rulesets.put("nft", NftRuleset.parse(json, ipv6, packets, listed)));
+        optional("nft").ifPresent(json -> rulesets.put("nft", NftRuleset.parse(json, ipv6, packets, iptablesTables)));
         return rulesets;
     }
 

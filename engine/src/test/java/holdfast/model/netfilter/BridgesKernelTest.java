@@ -44,9 +44,10 @@ final class BridgesKernelTest {
                 PacketFilter filter = (PacketFilter) known.value();
                 assertThat(List.of(reached.split(" ")))
                         .as("addresses that the node responds to")
-                        .anyMatch(
-                                link -> !through || !filter.behind(link, false).isEmpty())
-                        .allMatch(link -> through || filter.behind(link, false).isEmpty());
+                        .anyMatch(link ->
+                                !through || !filter.routedThrough(link, false).isEmpty())
+                        .allMatch(link ->
+                                through || filter.routedThrough(link, false).isEmpty());
             });
             boolean got = false;
             for (int look = 0; look < (through ? 20 : 3) && !got; look++) {

@@ -29,6 +29,6 @@ public final class IptablesSaveFuzz {
         // Chain loops are slow, so limit the steps.
         Reachability result = Rulesets.evaluate(
                 rules, new ConnectionAttempt(Cidr.address(node).orElseThrow(), 8006, "vmbr0"), 10_000);
-        require(result.in().and(result.uncertain()).isEmpty(), "no address is both allowed and unknown");
+        require(result.allowed().and(result.uncertain()).isEmpty(), "no address is both allowed and unknown");
     }
 }

@@ -47,7 +47,7 @@ final class IptablesSaveTest {
     @Test
     void duplicateTcpFlagCountsOnce() {
         assertThat(evaluate("-A INPUT -p tcp --tcp-flags SYN,SYN,ACK SYN,SYN -j ACCEPT\n")
-                        .in())
+                        .allowed())
                 .isEqualTo(AddressSet.all(false));
     }
 
@@ -61,6 +61,6 @@ final class IptablesSaveTest {
     void longCommentIsParsed() {
         String comment =
                 "-A INPUT -m comment --comment \"" + "it is \\\" ".repeat(100) + "x".repeat(500_000) + "\" -j ACCEPT\n";
-        assertThat(evaluate(comment).in()).isEqualTo(AddressSet.all(false));
+        assertThat(evaluate(comment).allowed()).isEqualTo(AddressSet.all(false));
     }
 }

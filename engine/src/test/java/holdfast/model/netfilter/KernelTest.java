@@ -74,7 +74,7 @@ final class KernelTest {
             assertThat(result.uncertain().contains(source))
                     .as("all rules are recognized: %s", text)
                     .isFalse();
-            assertThat(result.in().contains(source))
+            assertThat(result.allowed().contains(source))
                     .as("%s to port %d, by%n%s", source, ports.get(i), text)
                     .isEqualTo(got.get(i));
         }

@@ -92,7 +92,7 @@ record Scenario(String name, String script, List<Query> queries) {
                         .anyMatch(socket ->
                                 filter.callersByPort(socket, query.client().contains(":")).entrySet().stream()
                                         .anyMatch(port -> port.getKey() <= query.port()
-                                                && port.getValue().in().contains(query.address())));
+                                                && port.getValue().allowed().contains(query.address())));
             }
         }
     }
