@@ -194,6 +194,20 @@ final class ArchitectureTest {
         assertThat(files).allSatisfy((name, count) -> assertThat(count).as(name).isLessThanOrEqualTo(60));
     }
 
+    /** The classes through which stored data enters the program. */
+    private static final String READERS = "LineCodec|LockProgress|Undoer|PlanJson|Policies|PolicyLayer";
+
+    @ArchTest
+    static final ArchRule only_readers_know_older_formats = noClasses()
+            .that()
+            .resideOutsideOfPackage("holdfast.format..")
+            .and()
+            .haveNameNotMatching(".*\\.(%s)(\\$.*)?".formatted(READERS))
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("holdfast.format..")
+            .because("all other code sees only today's types");
+
     @ArchTest
     static final ArchRule no_package_cycles =
             slices().matching("holdfast.(**)").should().beFreeOfCycles();
