@@ -82,7 +82,10 @@ final class AdviceScenarioTest extends Scenario {
         assertThat(first).contains("keeps VM.Backup on /vms").doesNotContain("keeps Datastore.Allocate ");
         runCommands(node, first.substring(0, first.indexOf("run this instead")));
         assertThat(node.sh(content)).contains(backup);
-        assertThat(holdfast.scan("access.destructive-reach").out()).doesNotContain(TOKEN);
+        // The token's user still fails, and the advice for that user names the token.
+        assertThat(holdfast.scan("access.destructive-reach").problems())
+                .contains("acceptance@pve can")
+                .doesNotContain(TOKEN);
 
         runCommands(node, holdfast.expect(0, "token", "narrow", TOKEN).out());
         assertThat(node.succeeds(content)).isTrue();
