@@ -9,10 +9,13 @@ import holdfast.remote.probe.SourceReader;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
  * The file system behind a storage or a path. Its device is left out, because device names can change at a boot.
+ *
+ * <p>The key of encrypted ZFS volumes counts as a mount on the directory in which the volumes appear once it is loaded.
  *
  * @param point its mount point
  * @param isMountedAtBoot whether anything is known to mount it at the next boot
@@ -22,7 +25,17 @@ import java.util.TreeMap;
 public record Mount(String point, boolean isMountedAtBoot, boolean responds, boolean outlivesServer) {
     static final String ROOT = "/";
 
-    /** Returns a probe for the directory storages, by their IDs, for these absolute paths, and for the node's own exports. */
+    private static final String ZFS_VOLUMES = "/dev/zvol/";
+
+    /** Returns the encrypted ZFS dataset if the mount point stands for its key. */
+    static Optional<String> encryptedDataset(String point) {
+        return point.startsWith(ZFS_VOLUMES) ? Optional.of(point.substring(ZFS_VOLUMES.length())) : Optional.empty();
+    }
+
+    /**
+     * Returns a probe for the directory storages and the encrypted ZFS storages, by their IDs, for these absolute paths,
+     * and for the node's own exports.
+     */
     static Probe<Map<String, Mount>> probe(Collection<String> paths) {
         String script = ClusterFiles.COMMON
                 + SourceReader.code(SourceReader.UNITS)

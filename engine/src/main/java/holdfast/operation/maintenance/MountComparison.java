@@ -1,10 +1,12 @@
 package holdfast.operation.maintenance;
 
+import holdfast.base.text.Shell;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Phase;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Compares a node's mounts with those at the gate. Proxmox VE reports an empty mount point as an active storage. */
@@ -34,6 +36,11 @@ record MountComparison(MaintainedNode node, Operations operations, NodeTracker t
     }
 
     private static String describe(MountUse use, List<MountUse> lost) {
+        Optional<String> dataset = Mount.encryptedDataset(use.point());
+        if (dataset.isPresent()) {
+            return "the ZFS dataset %s is locked; load its key for %s: zfs load-key %s"
+                    .formatted(dataset.get(), MountUse.users(lost, use.point()), Shell.word(dataset.get()));
+        }
         return use.point().equals(Mount.ROOT)
                 ? "the storage %s was on the root file system, and another mount now hides its files"
                         .formatted(use.user())
@@ -54,7 +61,9 @@ record MountComparison(MaintainedNode node, Operations operations, NodeTracker t
         try {
             return lost(withLate).stream()
                     .filter(use -> use.user().equals(guest))
-                    .map(use -> use.point() + " is not mounted")
+                    .map(use -> Mount.encryptedDataset(use.point())
+                            .map("the ZFS dataset %s is locked"::formatted)
+                            .orElse(use.point() + " is not mounted"))
                     .toList();
         } catch (NodeException e) {
             return List.of("its mounts cannot be read: " + e.why());

@@ -19,6 +19,12 @@ import java.util.TreeSet;
 record MountPlan(List<MountUse> uses, List<String> manual, List<String> ownExports) {
     static final MountPlan NONE = new MountPlan(List.of(), List.of(), List.of());
 
+    /** The command fails for a dataset that needs a prompt, and still loads the other keys. */
+    private static final String LOAD_KEYS = "printf '%s\\n' '[Unit]' DefaultDependencies=no After=zfs-import.target"
+            + " 'Before=zfs-mount.service zfs-volume-wait.service' '[Service]' Type=oneshot RemainAfterExit=yes"
+            + " 'ExecStart=-/usr/sbin/zfs load-key -a' '[Install]' WantedBy=zfs.target"
+            + " > /etc/systemd/system/zfs-load-stored-keys.service && systemctl enable zfs-load-stored-keys";
+
     static MountPlan read(Operations operations, MaintainedNode node, GuestPlan guests) throws NodeException {
         Set<String> needs = new TreeSet<>();
         guests.needs().values().forEach(needs::addAll);
@@ -63,19 +69,36 @@ record MountPlan(List<MountUse> uses, List<String> manual, List<String> ownExpor
         List<String> refusals = new ArrayList<>();
         for (String point : manual) {
             if (isRefused(point, request)) {
-                String field = point.replace(" ", "\\040");
-                refusals.add(String.join(
-                        "\n",
-                        describe(point),
-                        "add it to /etc/fstab on the node, with the option nofail, and then run: systemctl daemon-reload",
-                        "  for a disk:       UUID=ITS_UUID %s auto nofail 0 2".formatted(field),
-                        "  for a bind mount: SOURCE_DIRECTORY %s none bind,nofail 0 0".formatted(field),
-                        "for a ZFS dataset, set canmount=on instead; if it is encrypted, also enable a service that loads its key without a prompt before zfs-mount.service",
-                        "if your own script mounts it at boot, add --assume-mounted " + Shell.word(point),
-                        "if a guest's hookscript mounts it, add --assume-starts with the ID of that guest"));
+                String repair = Mount.encryptedDataset(point)
+                        .map(dataset -> keyRepair(point, dataset))
+                        .orElseGet(() -> mountRepair(point));
+                refusals.add(describe(point) + "\n" + repair);
             }
         }
         return refusals;
+    }
+
+    private static String mountRepair(String point) {
+        String field = point.replace(" ", "\\040");
+        return String.join(
+                "\n",
+                "add it to /etc/fstab on the node, with the option nofail, and then run: systemctl daemon-reload",
+                "  for a disk:       UUID=ITS_UUID %s auto nofail 0 2".formatted(field),
+                "  for a bind mount: SOURCE_DIRECTORY %s none bind,nofail 0 0".formatted(field),
+                "for a ZFS dataset, run this instead: zfs set canmount=on DATASET",
+                "  if it is encrypted, its keylocation must be a file, and a service must load the key: " + LOAD_KEYS,
+                "if your own script mounts it at boot, add --assume-mounted " + Shell.word(point),
+                "if a guest's hookscript mounts it, add --assume-starts with the ID of that guest");
+    }
+
+    private static String keyRepair(String point, String dataset) {
+        return String.join(
+                "\n",
+                "if the key is not in a file yet, and may be stored on the node, write it to a file that only root can read, and run: zfs set keylocation=file:///PATH "
+                        + Shell.word(dataset),
+                "enable a service that loads the stored keys at boot: " + LOAD_KEYS,
+                "if you or your own script load the key after the boot, add --assume-mounted " + Shell.word(point),
+                "if a guest's hookscript loads it, add --assume-starts with the ID of that guest");
     }
 
     List<String> warnings(MaintenanceRequest request) {
@@ -84,7 +107,7 @@ record MountPlan(List<MountUse> uses, List<String> manual, List<String> ownExpor
             if (!request.assumedMounts().contains(point) && !isRefused(point, request)) {
                 warnings.add(
                         describe(point)
-                                + "; after a reboot, the guests return first, and the run then waits until it is mounted again");
+                                + "; after a reboot, the guests return first, and the run then waits until it is available again");
             }
         }
         for (String point : ownExports) {
@@ -109,8 +132,10 @@ record MountPlan(List<MountUse> uses, List<String> manual, List<String> ownExpor
     }
 
     private String describe(String point) {
-        return "%s is not configured to be mounted at boot, but it is needed for %s"
-                .formatted(point, MountUse.users(uses, point));
+        String fault = Mount.encryptedDataset(point)
+                .map("the key of the ZFS dataset %s is not configured to be loaded at boot"::formatted)
+                .orElse(point + " is not configured to be mounted at boot");
+        return "%s, but it is needed for %s".formatted(fault, MountUse.users(uses, point));
     }
 
     /** Returns the checkpoint with these mounts. No guest has to wait for a manual mount that none of them needs. */

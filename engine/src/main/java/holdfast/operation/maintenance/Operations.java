@@ -29,7 +29,7 @@ public interface Operations {
     /** Returns whether these guests can start on the node. */
     GuestStarts starts(String node, List<String> guests) throws NodeException;
 
-    /** Returns the mount behind each of the node's directory storages by its ID, and behind each of these paths. */
+    /** Returns the mount behind each of the node's directory and encrypted ZFS storages by its ID, and behind each of these paths. */
     Map<String, Mount> mounts(String node, Collection<String> paths) throws NodeException;
 
     /** Returns the member that has each guest's configuration, by its name in the cluster. */

@@ -1,4 +1,5 @@
-# Prints the mount behind each directory storage and behind each path in @ARGV. Mount.java describes the rows.
+# Prints the mount behind each directory storage and behind each path in @ARGV, and the key behind each encrypted ZFS
+# storage. Mount.java describes the rows.
 # Given: sections.pl, etc-pve.pl, units.pl.
 $time_limit = 5;
 
@@ -69,7 +70,9 @@ sub dataset { my ($mount) = @_; return unescaped((split " ", $mount->{options})[
 
 sub zfs_properties {
     my ($dataset) = @_;
-    my ($printed, $status) = output("zfs", "get", "-H", "-o", "property,value", "canmount,mountpoint,encryptionroot,keylocation", $dataset);
+    my ($printed, $status) = output("zfs", "get", "-H", "-o", "property,value", "canmount,mountpoint,encryptionroot,keylocation,keystatus", $dataset);
+    # Its pool may not be imported.
+    return {} if $status == 1 && $printed =~ /^cannot open/;
     give_up("zfs get: $printed", $status) if $status;
     return { $printed =~ /^(\w+)\t(.*)$/mg };
 }
@@ -81,13 +84,17 @@ sub has_key_at_boot {
     return 1 if $owner eq "-";
     my $root = mount_of("/");
     return 1 if ($root->{type} // "") eq "zfs" && zfs_properties(dataset($root))->{encryptionroot} eq $owner;
-    my $is_stored = (zfs_properties($owner)->{keylocation} // "prompt") ne "prompt";
+    my $location = zfs_properties($owner)->{keylocation} // "prompt";
+    my ($file) = $location =~ m{^file://(.+)};
+    my $is_stored = defined $file ? -e $file : $location ne "prompt";
     for my $unit (glob "/etc/systemd/system/*.{wants,requires}/*.service") {
         for my $command ((slurp($unit) // "") =~ /^Exec.*\bzfs ((?:load-key|mount .*-\w*l).*)/mg) {
             return 1 if $command =~ /[ '"]\Q$owner\E(?![\w\/.-])/ || ($is_stored && $command =~ / -\w*a| %[iI]/);
         }
     }
-    return (slurp("/etc/zfs/zfs-list.cache/" . $owner =~ s{/.*}{}r) // "") =~ m{^\Q$owner\E\t.*\t(?:file|https?)://}m;
+    # zfs-mount-generator loads a key only for a dataset that it mounts.
+    my $cache = slurp("/etc/zfs/zfs-list.cache/" . $owner =~ s{/.*}{}r) // "";
+    return $is_stored && $cache =~ m{^[^\t]+\t/[^\t]*\ton\t.*\t\Q$owner\E\t}m;
 }
 
 sub is_mounted_by_zfs {
@@ -137,11 +144,18 @@ if (-d "/etc/pve") {
 my %path_of = ((map { $_ => $_ } @ARGV), map { $_ => $storage{$_}{path} } grep { $storage{$_}{type} =~ /^(?:dir|btrfs)$/ } keys %storage);
 my (@rows, %hangs);
 @mounts = mount_table();
-# The disks on a ZFS storage need no mount, but they do need its key.
-for my $mount (installed("zfs") ? grep { $_->{type} eq "zfs" } @mounts : ()) {
-    for my $name (grep { $storage{$_}{type} eq "zfspool" && ($storage{$_}{pool} // "") eq dataset($mount) } keys %storage) {
-        $path_of{$name} //= $mount->{point} if !has_key_at_boot(zfs_properties(dataset($mount)));
-    }
+# ZFS volumes need no mount, but they do need their key.
+my %dataset_of = (
+    (map { m{^/dev/zvol/([a-zA-Z].*?)(?:-part\d+)?$} ? ($_ => $1) : () } @ARGV),
+    map { $_ => $storage{$_}{pool} } grep { $storage{$_}{type} eq "zfspool" && ($storage{$_}{pool} // "") =~ /^[a-zA-Z]/ } keys %storage,
+);
+for my $subject (installed("zfs") ? sort keys %dataset_of : ()) {
+    my $properties = zfs_properties($dataset_of{$subject});
+    my $owner = $properties->{encryptionroot} // "-";
+    next if $owner eq "-";
+    delete $path_of{$subject};
+    push @rows, join "\t", $subject, "/dev/zvol/$owner", has_key_at_boot($properties) ? "boot" : "manual",
+        $properties->{keystatus} eq "available" ? "responds" : "hangs";
 }
 for my $subject (sort keys %path_of) {
     my $path = $path_of{$subject};

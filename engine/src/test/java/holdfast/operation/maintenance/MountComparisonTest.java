@@ -51,6 +51,26 @@ final class MountComparisonTest extends SimulatedRuns {
     }
 
     @Test
+    void guestStartsOnlyAfterTheKeyOfItsStorageIsLoaded() throws InterruptedException {
+        Mount unlocked = new Mount("/dev/zvol/tank/secret", false, true, false);
+        node.nasMount = unlocked;
+        node.afterBoot = () -> node.nasMount = new Mount(unlocked.point(), false, false, false);
+        assertThat(plan(EVERYTHING).getFirst().refusals())
+                .singleElement()
+                .asString()
+                .contains(
+                        "the key of the ZFS dataset tank/secret", "load-key -a", "--assume-mounted " + unlocked.point())
+                .doesNotContain("fstab");
+
+        MaintenanceRequest assuming = with(EVERYTHING, Checkpoint.Key.ASSUMED_MOUNTS, unlocked.point());
+        assertThat(reasons(start(assuming))).contains("zfs load-key tank/secret");
+        assertThat(fleet.started).doesNotContain("start-100");
+
+        node.nasMount = unlocked;
+        assertThat(statuses(resume(assuming, false))).containsOnly("DONE");
+    }
+
+    @Test
     void abortLeavesOnlyGuestsOfLostMount() throws InterruptedException {
         SimulatedFleet.Guest other = fleet.addGuest("vm:101", "a1", false);
         start(ASSUMING);

@@ -89,6 +89,51 @@ final class MountTest {
     }
 
     @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        # at boot | keystatus | keylocation | an enabled service runs | mountpoint and canmount in zfs-list.cache
+        false | available   | prompt             | true                     | ''
+        false | unavailable | prompt             | true                     | ''
+        false | available   | prompt             | zfs load-key -a          | ''
+        true  | available   | prompt             | zfs load-key tank/secret | ''
+        false | available   | file://@ROOT@/key  | true                     | ''
+        true  | available   | file://@ROOT@/key  | zfs load-key -a          | ''
+        false | available   | file://@ROOT@/gone | zfs load-key -a          | ''
+        true  | available   | file://@ROOT@/key  | true                     | /tank/secret on
+        false | available   | file://@ROOT@/key  | true                     | /tank/secret noauto
+        false | available   | file://@ROOT@/key  | true                     | none on
+        """)
+    void unmountedZfsStorageNeedsItsKey(
+            boolean atBoot, String status, String location, String command, String cached, @TempDir Path root) {
+        String cacheLine = "tank/secret %s on on on on off on off tank/secret %s - -\n".formatted(cached, location);
+        ScriptNode node = new ScriptNode(root)
+                .moving("proc")
+                .file("/key", "")
+                .file("/proc/self/mountinfo", "1 0 8:1 / / rw - ext4 a rw\n")
+                .file("/proc/sys/kernel/hostname", "pve1\n")
+                .file("/etc/pve/.members", "{}")
+                .file("/etc/pve/local", "")
+                .file(
+                        "/etc/pve/storage.cfg",
+                        "zfspool: vault\n\tpool tank/secret/vm\n\nzfspool: plain\n\tpool tank\n\nzfspool: usb\n\tpool usb\n")
+                .file("/etc/systemd/system/zfs.target.wants/own.service", "ExecStart=/usr/bin/" + command)
+                .file("/etc/zfs/zfs-list.cache/tank", cacheLine.replace(' ', '\t'))
+                .program("zfs", """
+                        case $6 in
+                            tank/secret*) printf 'encryptionroot\\ttank/secret\\nkeystatus\\t%s\\nkeylocation\\t%s\\n';;
+                            tank) printf 'encryptionroot\\t-\\nkeystatus\\t-\\nkeylocation\\tnone\\n';;
+                            *) echo "cannot open '$6': dataset does not exist"; exit 1;;
+                        esac""".formatted(status, location));
+        Mount key = new Mount("/dev/zvol/tank/secret", atBoot, status.equals("available"), false);
+        String partition = "/dev/zvol/tank/secret/disk-part1";
+
+        Probe<Map<String, Mount>> probe = Mount.probe(List.of(key.point(), partition));
+
+        assertThat(probe.read(node.read(probe)).orThrow())
+                .containsOnlyKeys("local", "vault", key.point(), partition)
+                .containsAllEntriesOf(Map.of("vault", key, key.point(), key, partition, key));
+    }
+
+    @ParameterizedTest
     @CsvSource({
         "127.0.0.1, network.target, true",
         "127.0.0.1, nfs-server.service, false",

@@ -566,7 +566,7 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
                     guests.values().stream().noneMatch(guest -> !guest.running && "nas".equals(guest.serves));
             Map<String, Mount> mounts =
                     new HashMap<>(Map.of("local", root, "nas", nas != null && isServed ? nas : root));
-            paths.forEach(path -> mounts.put(path, path.equals("/mnt/nas") ? mounts.get("nas") : root));
+            paths.forEach(path -> mounts.put(path, path.equals(mounts.get("nas").point()) ? mounts.get("nas") : root));
             return mounts;
         });
     }
