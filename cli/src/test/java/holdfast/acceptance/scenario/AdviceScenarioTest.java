@@ -47,6 +47,31 @@ final class AdviceScenarioTest extends Scenario {
     }
 
     @Test
+    void adviceReplacesADamagedKeyOfRootAndRevokesTheOldOne() {
+        cluster.assumeMembers(2);
+        Node source = cluster.last();
+        String key = "/root/.ssh/id_rsa";
+        String authorized = "/etc/pve/priv/authorized_keys";
+        cleanUp.restore(source, "", key, key + ".pub", key + ".damaged", authorized);
+        String oldKey = source.sh("cut -d ' ' -f 2 %s.pub".formatted(key));
+        List<String> others = source.sh("cat " + authorized)
+                .lines()
+                .filter(line -> line.startsWith("ssh-") && !line.contains(oldKey))
+                .toList();
+        String login = "ssh -o BatchMode=yes -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null %s true"
+                .formatted(cluster.first().clusterAddress());
+        source.sh("truncate -s 200 " + key);
+        assertThat(source.succeeds(login)).isFalse();
+
+        followAdvice(source, MEMBER_LOGIN);
+
+        Await.within(Node.PATIENCE, "the member logs in", () -> source.succeeds(login));
+        assertThat(source.sh("cat " + authorized)).contains(others).doesNotContain(oldKey);
+        Invocation scan = holdfast.scan(MEMBER_LOGIN);
+        assertThat(scan.with("pass")).as(scan.problems()).hasSize(1);
+    }
+
+    @Test
     void adviceRestartsAHungPveproxy() {
         Node node = cluster.last();
         cleanUp.run(node, "systemctl kill --signal CONT pveproxy; systemctl start pveproxy");
