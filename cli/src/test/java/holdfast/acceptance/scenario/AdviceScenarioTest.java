@@ -47,6 +47,31 @@ final class AdviceScenarioTest extends Scenario {
     }
 
     @Test
+    void adviceReplacesADamagedKeyOfRootAndRevokesTheOldOne() {
+        cluster.assumeMembers(2);
+        Node source = cluster.last();
+        String key = "/root/.ssh/id_rsa";
+        String authorized = "/etc/pve/priv/authorized_keys";
+        cleanUp.restore(source, "", key, key + ".pub", key + ".damaged", authorized);
+        String oldKey = source.sh("cut -d ' ' -f 2 %s.pub".formatted(key));
+        List<String> others = source.sh("cat " + authorized)
+                .lines()
+                .filter(line -> line.startsWith("ssh-") && !line.contains(oldKey))
+                .toList();
+        String login = "ssh -o BatchMode=yes -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null %s true"
+                .formatted(cluster.first().clusterAddress());
+        source.sh("truncate -s 200 " + key);
+        assertThat(source.succeeds(login)).isFalse();
+
+        followAdvice(source, MEMBER_LOGIN);
+
+        Await.within(Node.PATIENCE, "the member logs in", () -> source.succeeds(login));
+        assertThat(source.sh("cat " + authorized)).contains(others).doesNotContain(oldKey);
+        Invocation scan = holdfast.scan(MEMBER_LOGIN);
+        assertThat(scan.with("pass")).as(scan.problems()).hasSize(1);
+    }
+
+    @Test
     void adviceRestartsAHungPveproxy() {
         Node node = cluster.last();
         cleanUp.run(node, "systemctl kill --signal CONT pveproxy; systemctl start pveproxy");
@@ -82,7 +107,10 @@ final class AdviceScenarioTest extends Scenario {
         assertThat(first).contains("keeps VM.Backup on /vms").doesNotContain("keeps Datastore.Allocate ");
         runCommands(node, first.substring(0, first.indexOf("run this instead")));
         assertThat(node.sh(content)).contains(backup);
-        assertThat(holdfast.scan("access.destructive-reach").out()).doesNotContain(TOKEN);
+        // The token's user still fails, and the advice for that user names the token.
+        assertThat(holdfast.scan("access.destructive-reach").problems())
+                .contains("acceptance@pve can")
+                .doesNotContain(TOKEN);
 
         runCommands(node, holdfast.expect(0, "token", "narrow", TOKEN).out());
         assertThat(node.succeeds(content)).isTrue();

@@ -1,5 +1,6 @@
 package holdfast.operation.maintenance;
 
+import holdfast.base.text.Shell;
 import java.util.List;
 
 /**
@@ -25,6 +26,7 @@ public record NodeDifference(Kind kind, String subject, String detail, String gu
         STORAGE,
         STORAGES_UNKNOWN,
         MOUNT,
+        ZFS_KEY,
         HIDDEN_STORAGE,
         MOUNTS_UNKNOWN,
         PACKAGE,
@@ -61,6 +63,9 @@ public record NodeDifference(Kind kind, String subject, String detail, String gu
             case STORAGES_UNKNOWN -> "the storages cannot be listed (pvesm status)";
             case MOUNT ->
                 "%s is not mounted as before, or does not respond; mount it again for %s".formatted(subject, detail);
+            case ZFS_KEY ->
+                "the ZFS dataset %s is locked; load its key for %s: zfs load-key %s"
+                        .formatted(subject, detail, Shell.word(subject));
             case HIDDEN_STORAGE ->
                 "the storage %s was on the root file system, and another mount now hides its files".formatted(subject);
             case MOUNTS_UNKNOWN -> "the mounts cannot be read (findmnt)";

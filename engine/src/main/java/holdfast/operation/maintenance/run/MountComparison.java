@@ -11,6 +11,7 @@ import holdfast.remote.node.Phase;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Compares a node's mounts with those before its maintenance. Proxmox VE reports an empty mount point as an active storage. */
@@ -40,6 +41,10 @@ record MountComparison(MaintainedNode node, Operations operations, NodeTracker t
     }
 
     private static NodeDifference difference(MountUse use, List<MountUse> lost) {
+        Optional<String> dataset = Mount.encryptedDataset(use.point());
+        if (dataset.isPresent()) {
+            return new NodeDifference(NodeDifference.Kind.ZFS_KEY, dataset.get(), MountUse.users(lost, use.point()));
+        }
         return use.point().equals(Mount.ROOT)
                 ? NodeDifference.Kind.HIDDEN_STORAGE.of(use.user())
                 : new NodeDifference(NodeDifference.Kind.MOUNT, use.point(), MountUse.users(lost, use.point()));
@@ -58,7 +63,9 @@ record MountComparison(MaintainedNode node, Operations operations, NodeTracker t
         try {
             return lost(withLate).stream()
                     .filter(use -> use.user().equals(guest))
-                    .map(use -> use.point() + " is not mounted")
+                    .map(use -> Mount.encryptedDataset(use.point())
+                            .map("the ZFS dataset %s is locked"::formatted)
+                            .orElse(use.point() + " is not mounted"))
                     .toList();
         } catch (NodeException e) {
             return List.of("its mounts cannot be read: " + e.why());
