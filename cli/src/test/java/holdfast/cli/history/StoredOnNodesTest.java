@@ -27,7 +27,7 @@ final class StoredOnNodesTest {
     private static SimulatedCluster start(String release) throws IOException, InterruptedException {
         TokenNodes.assumePerl();
         // These releases have the archive of only one node.
-        int nodes = List.of("0.1.1762", "0.1.1877", "0.1.1952").contains(release) ? 1 : 2;
+        int nodes = List.of("0.1.1762", "0.1.1877", "0.1.1952", "0.1.2110").contains(release) ? 1 : 2;
         SimulatedCluster cluster = TokenNodes.start(nodes);
         for (int node = 1; node <= nodes; node++) {
             Process tar = new ProcessBuilder(
@@ -51,7 +51,15 @@ final class StoredOnNodesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.1.1058, 3", "0.1.1218, 4", "0.1.1449, 5", "0.1.1586, 1", "0.1.1762, 1", "0.1.1877, 2", "0.1.1952, 2"
+    @CsvSource({
+        "0.1.1058, 3",
+        "0.1.1218, 4",
+        "0.1.1449, 5",
+        "0.1.1586, 1",
+        "0.1.1762, 1",
+        "0.1.1877, 2",
+        "0.1.1952, 2",
+        "0.1.2110, 1"
     })
     void everyRecordIsListed(String release, int runs) throws IOException, InterruptedException {
         try (SimulatedCluster cluster = start(release)) {

@@ -56,7 +56,8 @@ final class StoredRunsTest {
         "0.1.1586, 2",
         "0.1.1762, 2",
         "0.1.1877, 3",
-        "0.1.1952, 6"
+        "0.1.1952, 6",
+        "0.1.2110, 5"
     })
     void everyRunIsIntactAndCanBeShown(String release, int journals) throws IOException {
         StoredState.unpack(release + ".zip", directory);
