@@ -231,9 +231,9 @@ final class ArchitectureTest {
             .resideInAPackage("org.yaml..");
 
     @ArchTest
-    static final ArchRule only_store_uses_databases = noClasses()
+    static final ArchRule only_store_and_its_migrations_use_databases = noClasses()
             .that()
-            .resideOutsideOfPackage("holdfast.output.store")
+            .resideOutsideOfPackages("holdfast.output.store", "holdfast.format.history")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("java.sql..", "javax.sql..", "org.sqlite..", "org.postgresql..");
@@ -250,6 +250,8 @@ final class ArchitectureTest {
                     "holdfast.audit.result",
                     "holdfast.operation.journal",
                     "holdfast.remote.cached",
+                    "holdfast.format",
+                    "holdfast.format.history",
                     "holdfast.base.text",
                     "java..",
                     "org.sqlite..",

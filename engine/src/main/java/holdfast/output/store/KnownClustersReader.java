@@ -1,6 +1,7 @@
 package holdfast.output.store;
 
 import holdfast.audit.result.NodeResult;
+import holdfast.format.history.Patch;
 import holdfast.output.report.json.JsonParts;
 import holdfast.output.report.json.JsonReader;
 import holdfast.remote.cached.KnownClusters;

@@ -130,7 +130,7 @@ final class Migrations {
     }
 
     private static String read(String file) {
-        try (InputStream input = Migrations.class.getResourceAsStream("/holdfast/output/store/" + file)) {
+        try (InputStream input = Migrations.class.getResourceAsStream("/holdfast/format/history/" + file)) {
             if (input == null) {
                 throw new IllegalStateException("missing migration resource " + file);
             }

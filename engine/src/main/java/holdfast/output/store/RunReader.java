@@ -4,6 +4,7 @@ import holdfast.audit.result.ClusterResult;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Run;
+import holdfast.format.history.Patch;
 import holdfast.output.report.json.JsonParts;
 import holdfast.output.report.json.JsonReader;
 import java.nio.charset.StandardCharsets;

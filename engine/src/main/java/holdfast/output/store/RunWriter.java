@@ -2,6 +2,7 @@ package holdfast.output.store;
 
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.Run;
+import holdfast.format.history.Patch;
 import holdfast.output.report.json.JsonParts;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -3,6 +3,7 @@ package holdfast.output.store;
 import holdfast.audit.result.Run;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.format.history.Patch;
 import holdfast.operation.journal.JournalEnd;
 import holdfast.operation.journal.JournalException;
 import holdfast.output.report.json.JsonParts;

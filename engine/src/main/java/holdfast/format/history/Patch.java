@@ -1,4 +1,4 @@
-package holdfast.output.store;
+package holdfast.format.history;
 
 import java.util.Arrays;
 import java.util.zip.DataFormatException;
@@ -9,10 +9,10 @@ import java.util.zip.Inflater;
  * Delta-encodes a text against a similar one, as a raw DEFLATE stream (RFC 1951) with the base text as the preset
  * dictionary. A finding that differs from its base in one measurement takes about 20 bytes. Not thread-safe.
  */
-final class Patch implements AutoCloseable {
+public final class Patch implements AutoCloseable {
 
     /** The maximum text size in bytes, far above anything in a report. */
-    static final int LIMIT = 32 << 20;
+    public static final int LIMIT = 32 << 20;
 
     /** The DEFLATE window size. */
     private static final int WINDOW = 32 << 10;
@@ -22,7 +22,7 @@ final class Patch implements AutoCloseable {
     private byte[] buffer = new byte[4096];
 
     /** Returns the patch that turns {@code base} into {@code text}. */
-    byte[] make(byte[] base, byte[] text) {
+    public byte[] make(byte[] base, byte[] text) {
         deflater.reset();
         dictionary(base);
         deflater.setInput(text);
@@ -47,7 +47,7 @@ final class Patch implements AutoCloseable {
      *
      * @throws DataFormatException if the patch is corrupt or the result exceeds {@link #LIMIT}
      */
-    byte[] apply(byte[] base, byte[] patch) throws DataFormatException {
+    public byte[] apply(byte[] base, byte[] patch) throws DataFormatException {
         inflater.reset();
         int from = Math.max(0, base.length - WINDOW);
         inflater.setDictionary(base, from, base.length - from);
