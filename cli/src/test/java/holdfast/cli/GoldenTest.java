@@ -17,6 +17,7 @@ import holdfast.cli.scan.ConsoleView;
 import holdfast.lab.embedded.SimulatedCluster;
 import holdfast.model.policy.Waiver;
 import holdfast.remote.node.Phase;
+import holdfast.testkit.StoredFindings;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -102,7 +103,7 @@ public final class GoldenTest {
 
     static Finding finding(String check, Severity severity, Finding.Status status, String message) {
         boolean failed = status == Finding.Status.FAIL || status == Finding.Status.WAIVED;
-        return new Finding(
+        return StoredFindings.withoutBasis(
                 check,
                 "Title of " + check,
                 severity,

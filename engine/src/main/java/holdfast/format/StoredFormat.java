@@ -4,9 +4,9 @@ import java.util.Optional;
 
 /** The kinds of data that holdfast stores, each with the version that this build writes. */
 public enum StoredFormat {
-    HISTORY("history", 7),
+    HISTORY("history", 8),
 
-    NOTIFICATION_STATE("notification state", 1),
+    NOTIFICATION_STATE("notification state", 2),
 
     JOURNAL("journal", 1),
 

@@ -75,7 +75,8 @@ final class ChangeTriage {
         Map<String, List<ItemChange>> byNode = new TreeMap<>();
         for (String key : changed) {
             ConfigItem item = ConfigItem.of(key);
-            boolean isWatched = !(item instanceof ConfigItem.Context) && wasRead.test(item) && isInApprovedGroup(item);
+            boolean isWatched =
+                    !(item instanceof ConfigItem.Context) && wasRead.test(item) && approved.hasRecorded(item);
             if (isWatched && !timers.isTemporaryUnit(item, runs) && !happensByItself(change(item))) {
                 byNode.computeIfAbsent(item.owner().orElse(""), first -> new ArrayList<>())
                         .add(change(item));
@@ -213,32 +214,20 @@ final class ChangeTriage {
             return backups != null && backups.equals(approved.items().get(node + ConfigSnapshot.CRON_BACKUPS));
         }
         if (change.path().equals(ConfigSnapshot.KERNEL_LIST)) {
-            // For an older approval, the file counts as one without other directives.
+            // If the approved run did not record the directives, the file counts as one without any.
             String directives = node + ConfigSnapshot.KERNEL_DIRECTIVES;
             return approved.items().getOrDefault(directives, "").equals(now.get(directives));
         }
         return change.after() == null && change.path().startsWith("/run/");
     }
 
-    private boolean isInApprovedGroup(ConfigItem item) {
-        String node = item.node();
-        return switch (item.group()) {
-            case BASIC -> true;
-            case SYSTEM ->
-                approved.items()
-                        .containsKey(node.isEmpty() ? ConfigSnapshot.GUESTS : node + ":" + ConfigSnapshot.PACKAGES);
-            case SSHD -> approved.items().containsKey(node + ":" + ConfigSnapshot.SSHD_READ);
-            case CERTIFICATE -> approved.items().containsKey(item.key());
-        };
-    }
-
-    /** The watched items that the approved run is too old for. */
+    /** The watched items that the approved run did not record. */
     ConfigNotes.Lacking lacking() {
         ConfigNotes.Lacking lacking = ConfigNotes.Lacking.NOTHING;
         for (String key : now.keySet()) {
             ConfigItem item = ConfigItem.of(key);
             boolean marksGroup = item instanceof ConfigItem.Context || item.group() == ConfigItem.Group.CERTIFICATE;
-            if (marksGroup && !isInApprovedGroup(item)) {
+            if (marksGroup && !approved.hasRecorded(item)) {
                 ConfigNotes.Lacking ofItem = switch (item.group()) {
                     case BASIC, SYSTEM -> ConfigNotes.Lacking.SYSTEM;
                     case SSHD -> ConfigNotes.Lacking.SSHD;

@@ -21,6 +21,10 @@ final class GuestChanges {
     private final ExpectedConfig expected;
     private final Map<String, String> now;
     private final Set<String> presentIds;
+
+    /** Without the list of guests, the approved run shows only those with a network device or a firewall file. */
+    private final boolean hasGuestList;
+
     private final Set<String> approvedIds;
     private final Set<String> expectedIds;
     private final Set<String> replacedIds = new HashSet<>();
@@ -35,6 +39,7 @@ final class GuestChanges {
         this.expected = expected;
         this.now = now;
         this.presentIds = presentIds;
+        this.hasGuestList = approved.hasRecorded(ConfigItem.of(ConfigSnapshot.GUESTS));
         this.approvedIds = ids(approved.items());
         this.expectedIds = ids(expected.items());
         approvedIds.forEach(id -> approvedNetworks.addAll(networks(devices(approved.items()::get, id))));
@@ -43,12 +48,12 @@ final class GuestChanges {
         }
     }
 
-    private static Set<String> ids(Map<String, String> items) {
+    private Set<String> ids(Map<String, String> items) {
         Set<String> ids = new HashSet<>(ItemChange.lines(items.get(ConfigSnapshot.GUESTS)));
         for (String key : items.keySet()) {
-            // A clone has its firewall file before its devices. Only an older approval needs that file to know a guest.
+            // A clone has its firewall file before its devices, so that file counts only without the list of guests.
             if (ConfigItem.of(key) instanceof ConfigItem.OfGuest guest
-                    && (guest instanceof ConfigItem.GuestDevices || !items.containsKey(ConfigSnapshot.GUESTS))) {
+                    && (guest instanceof ConfigItem.GuestDevices || !hasGuestList)) {
                 ids.add(guest.id());
             }
         }
@@ -66,7 +71,7 @@ final class GuestChanges {
                 .toList();
     }
 
-    /** An older approval lacks a node's list, so the time of the task decides. */
+    /** If the approved run did not record a node's list, the time of the task decides. */
     private void addReplaced(@Nullable String known, String destroyed) {
         for (String line : ItemChange.lines(destroyed)) {
             String[] words = line.split(" ", 2);
@@ -107,21 +112,17 @@ final class GuestChanges {
         return isAdded(id, approvedIds) || isAdded(id, expectedIds) || isReplaced(id) || (exists(id) && wasReplaced);
     }
 
-    /** An older approval lacks the guests without a network device, so it cannot show that one of those is new. */
     private boolean isAdded(String id, Set<String> earlier) {
         return exists(id)
                 && !earlier.contains(id)
-                && (knowsAllGuests() || !devices(now::get, id).isEmpty());
+                && (hasGuestList || !devices(now::get, id).isEmpty());
     }
 
-    private boolean knowsAllGuests() {
-        return approved.items().containsKey(ConfigSnapshot.GUESTS);
-    }
-
-    /** Whether a firewall file equals the approved one of an approved template. An older approval does not say which guests those are. */
+    /** Whether a firewall file equals the approved one of a template. The approved templates count, if they were recorded. */
     boolean isCopyOfTemplate(String rules) {
-        Map<String, String> listed =
-                keysOf(approved.items(), ConfigSnapshot.TEMPLATES).isEmpty() ? now : approved.items();
+        boolean hasTemplateLists =
+                !keysOf(approved.items(), ConfigSnapshot.TEMPLATES).isEmpty();
+        Map<String, String> listed = hasTemplateLists ? approved.items() : now;
         return keysOf(listed, ConfigSnapshot.TEMPLATES).stream()
                 .flatMap(key -> ItemChange.lines(listed.get(key)).stream())
                 .anyMatch(id -> rules.equals(expected.items().get("/etc/pve/firewall/%s.fw".formatted(id))));
@@ -134,7 +135,7 @@ final class GuestChanges {
     Map<String, String> acceptedLists() {
         Map<String, String> lists = new HashMap<>();
         destroyLists().forEach(key -> lists.put(key, now.getOrDefault(key, "")));
-        if (knowsAllGuests()) {
+        if (hasGuestList) {
             lists.put(
                     ConfigSnapshot.GUESTS,
                     ItemChange.lines(expected.items().get(ConfigSnapshot.GUESTS)).stream()

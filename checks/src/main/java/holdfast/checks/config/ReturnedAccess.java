@@ -163,8 +163,7 @@ final class ReturnedAccess {
 
     /** The nodes add the runs of other controllers. A run ID starts with its time. */
     private List<AccessEvent> events() {
-        List<AccessEvent> all = new ArrayList<>();
-        ledger.changes().forEach(change -> AccessEvents.of(change).ifPresent(all::add));
+        List<AccessEvent> all = new ArrayList<>(ledger.events());
         Set<List<Object>> known = new HashSet<>();
         all.forEach(event -> known.add(List.of(event.run(), event.access())));
         for (ConfigDrift.Facts member : members) {

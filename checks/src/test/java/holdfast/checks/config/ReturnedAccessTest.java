@@ -8,6 +8,7 @@ import holdfast.audit.result.Subjects;
 import holdfast.model.access.UserEntry;
 import holdfast.model.policy.Waiver;
 import holdfast.model.proxmox.ConfigFiles;
+import holdfast.model.record.AccessEvents;
 import holdfast.model.record.NodeRecord;
 import holdfast.model.record.UnfinishedOffboarding;
 import holdfast.remote.cached.AccessEvent;
@@ -22,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -53,8 +53,7 @@ final class ReturnedAccessTest {
     }
 
     private Verdict after(AccessEvent... events) {
-        node.ledger = new AccessLedger(
-                "one", Stream.of(events).map(event -> event.asChange("one")).toList(), Set.of());
+        node.ledger = new AccessLedger("one", List.of(events), Set.of());
         return node.verdict();
     }
 
@@ -180,14 +179,12 @@ final class ReturnedAccessTest {
     }
 
     @Test
-    void revocationOfAnOlderVersionCounts() {
+    void removedEntryOfATokenIsAnEnding() {
         String entry = new UserEntry(UserEntry.Kind.TOKEN, TOKEN.name(), "").key();
-        node.ledger = new AccessLedger(
-                "one",
-                List.of(new ConfigChange("one", FIRST, Kind.ACCESS, entry, ConfigChange.digest(""), Optional.empty())),
-                Set.of());
+        ConfigChange removal =
+                new ConfigChange("one", FIRST, Kind.ACCESS, entry, ConfigChange.digest(""), Optional.empty());
 
-        assertThat(node.verdict().because()).contains("ci@pve!deploy", FIRST);
+        assertThat(after(AccessEvents.of(removal).orElseThrow()).because()).contains("ci@pve!deploy", FIRST);
     }
 
     @Test
@@ -199,7 +196,7 @@ final class ReturnedAccessTest {
                         .getFirst()
                         .id());
 
-        node.ledger = new AccessLedger("one", node.ledger.changes(), settled);
+        node.ledger = new AccessLedger("one", node.ledger.events(), settled);
         assertThat(node.verdict()).isInstanceOf(Verdict.Pass.class);
         node.recorded = List.of(ended(LATER, Kind.ACCESS, TOKEN));
         assertThat(node.verdict()).isInstanceOf(Verdict.Fail.class);

@@ -5,7 +5,6 @@ import holdfast.audit.result.Finding;
 import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Run;
 import holdfast.audit.scan.Scan;
-import holdfast.base.text.AdviceLayout;
 import holdfast.inventory.ClusterHosts;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
@@ -151,7 +150,7 @@ public final class PolicyAdvice {
         if (step.action() instanceof PolicyEntries(var entries)) {
             return step.with(new Advice.OnNode(String.join("\n", render(entries, places))));
         }
-        return isForStoredRuns() ? step.reworded(AdviceLayout::ofOlderRun) : step;
+        return step;
     }
 
     /** Registers the entries of a plan, whose texts join them with other lines. */

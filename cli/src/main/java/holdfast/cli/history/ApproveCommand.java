@@ -121,7 +121,7 @@ public final class ApproveCommand implements Callable<Integer> {
             Optional<Approval> replaced = archive.store().approved(run.context().series());
             archive.store().approve(run.id(), name, why, environment.now(), until);
             if (!isAutomatic) {
-                archive.store().configurations().settle(run.id(), returnedAccess(run));
+                archive.store().accessEvents().settle(run.id(), returnedAccess(run));
             }
             show(run, name, until);
             if (replaced.isPresent()
@@ -188,8 +188,7 @@ public final class ApproveCommand implements Callable<Integer> {
                 changes.add(change.withAuthor());
             }
         }
-        if (notes.open().isEmpty() && finding.failing()) {
-            // An older version has stored only the message.
+        if (ConfigFindings.hasUnrecordedChanges(finding)) {
             changes.add(finding.message());
         }
         if (!notes.accepted().isEmpty()) {

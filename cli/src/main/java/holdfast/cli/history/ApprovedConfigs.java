@@ -1,8 +1,7 @@
 package holdfast.cli.history;
 
-import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Run;
-import holdfast.output.store.Configurations;
+import holdfast.output.store.ConfigBaselines;
 import holdfast.output.store.Store;
 import holdfast.output.store.StoreException;
 import holdfast.remote.cached.ConfigIdentity;
@@ -32,51 +31,36 @@ final class ApprovedConfigs {
      * @throws StoreException if the database cannot be read
      */
     Optional<ConfigSnapshot.Approved> of(String key, List<String> hosts) throws StoreException {
-        Configurations stored = store.configurations();
-        Map<String, String> keys = keysOfHosts();
-        if (hosts.stream().anyMatch(host -> key.equals(keys.get(host)))) {
-            return stored.at(run, key);
-        }
-        for (String host : hosts) {
-            String former = keys.getOrDefault(host, "");
-            if (!former.isEmpty()
-                    && scanned().nodes().stream().anyMatch(node -> node.name().equals(host))) {
-                return stored.at(run, new ConfigIdentity(former, key));
+        ConfigBaselines stored = store.configBaselines();
+        String approvedKey = approvedKey(key, hosts);
+        if (approvedKey.equals(ConfigIdentity.NOT_RECORDED)) {
+            Optional<ConfigSnapshot.Approved> own = stored.at(run, key);
+            if (own.isPresent() && !own.get().items().isEmpty()) {
+                return own;
             }
         }
-        Optional<ConfigSnapshot.Approved> own = stored.at(run, key);
-        if (own.isEmpty() || !own.get().items().isEmpty()) {
-            return own;
-        }
-        for (NodeResult node : scanned().nodes()) {
-            List<String> candidates =
-                    hosts.contains(node.name()) && !keys.containsKey(node.name()) ? possibleKeys(node) : List.of();
-            if (!candidates.isEmpty()) {
-                // Another project's node can have the same name, and its files must not appear in this report.
-                return stored.at(run, new ConfigIdentity(candidates.size() == 1 ? candidates.getFirst() : "", key));
-            }
-        }
-        return own;
+        return stored.at(run, new ConfigIdentity(approvedKey, key));
     }
 
-    /** For a run of an older version, which did not store the keys of its hosts. */
-    private List<String> possibleKeys(NodeResult node) throws StoreException {
-        if (node.facts().isEmpty()) {
-            return List.of();
+    /** Returns the present key, unless the approved run has these hosts only under other keys. */
+    private String approvedKey(String presentKey, List<String> hosts) throws StoreException {
+        Map<String, String> keys = keysOfHosts();
+        if (hosts.stream().anyMatch(host -> presentKey.equals(keys.get(host)))) {
+            return presentKey;
         }
-        String name = node.facts().get().hostname().replaceFirst("\\..*", "");
-        Optional<String> authority = scanned().clusters().stream()
-                .filter(cluster -> cluster.members().contains(node.name()))
-                .flatMap(cluster -> cluster.id().stream())
-                .findFirst();
-        return store.configurations().keysWithNode(run, name).stream()
-                .filter(key -> authority.isPresent() ? key.startsWith(authority.get() + " ") : key.endsWith(" " + name))
-                .toList();
+        for (String host : hosts) {
+            String former = keys.get(host);
+            if (former != null
+                    && scanned().nodes().stream().anyMatch(node -> node.name().equals(host))) {
+                return former;
+            }
+        }
+        return presentKey;
     }
 
     private Map<String, String> keysOfHosts() throws StoreException {
         if (keysOfHosts == null) {
-            keysOfHosts = store.configurations().keysOfHosts(run);
+            keysOfHosts = store.configBaselines().keysOfHosts(run);
         }
         return keysOfHosts;
     }

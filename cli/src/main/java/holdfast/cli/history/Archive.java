@@ -222,9 +222,7 @@ public final class Archive implements AutoCloseable {
     public void saveConfigChanges(List<ConfigChange> changes) {
         try {
             if (store.isPresent() && !changes.isEmpty()) {
-                store.get()
-                        .configurations()
-                        .addChanges(changes, change -> AccessEvents.of(change).isPresent());
+                store.get().configChanges().add(changes, AccessEvents::of);
             }
         } catch (StoreException e) {
             notices.error("cannot store the changed configuration, so config.drift will report it: " + e.why());

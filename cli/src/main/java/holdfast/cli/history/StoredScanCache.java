@@ -132,7 +132,7 @@ public final class StoredScanCache implements ScanCache {
         try {
             return store.isEmpty()
                     ? AccessLedger.EMPTY
-                    : store.get().configurations().accessLedger(cluster);
+                    : store.get().accessEvents().ledger(cluster);
         } catch (StoreException e) {
             notices.error("cannot read which access earlier runs have ended: " + e.why());
             return AccessLedger.EMPTY;
@@ -160,8 +160,9 @@ public final class StoredScanCache implements ScanCache {
     public synchronized void finish() {
         try {
             if (store.isPresent() && !keysOfHosts.isEmpty()) {
-                store.get().configurations().add(configs);
-                store.get().configurations().addResults(series, keysOfHosts, accepted);
+                store.get().configVersions().add(configs);
+                store.get().hostClusters().add(series, keysOfHosts);
+                store.get().acceptedWork().add(accepted);
             }
         } catch (StoreException e) {
             notices.error("cannot store the configuration, so do not approve this run for config.drift: " + e.why());

@@ -2,7 +2,6 @@ package holdfast.cli.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.audit.check.AdviceReader;
 import holdfast.inventory.ClusterHosts;
 import holdfast.inventory.Inventory;
 import holdfast.model.accounts.KeptAccess;
@@ -116,13 +115,5 @@ final class PolicyAdviceTest {
                             - { protocol: tcp, ports: [9100], from: [NETWORK] }
                             - { protocol: gre, from: [NETWORK] }
                         more""");
-    }
-
-    @Test
-    void onlyAnOlderRunIsReadFromItsSentence() {
-        Advice stored = AdviceReader.ofStoredRun("add: access: { administrators: [ci@pve] }");
-        assertThat(PolicyAdvice.NONE.placed(stored, List.of()).toString())
-                .isEqualTo("add:\naccess:\n  administrators: [ci@pve]");
-        assertThat(blocks("pve1.ams,pve2.ams").placed(stored, List.of())).isEqualTo(stored);
     }
 }

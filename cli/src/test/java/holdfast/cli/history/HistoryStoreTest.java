@@ -21,6 +21,7 @@ import holdfast.operation.journal.JournalException;
 import holdfast.output.store.Store;
 import holdfast.output.store.StoreAddress;
 import holdfast.output.store.StoreException;
+import holdfast.testkit.StoredFindings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,7 +53,7 @@ final class HistoryStoreTest {
         List<Finding> findings = new ArrayList<>();
         for (int i = 0; i < 6; i++) {
             Finding.Status status = i < failures ? Finding.Status.FAIL : Finding.Status.PASS;
-            findings.add(new Finding(
+            findings.add(StoredFindings.withoutBasis(
                     "sshd.check-" + i,
                     "A title",
                     Severity.HIGH,

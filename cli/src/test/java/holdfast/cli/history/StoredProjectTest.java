@@ -90,9 +90,9 @@ final class StoredProjectTest {
         String sudoers = "cnode1:/etc/sudoers.d/holdfast-anna";
         try (Store store = open()) {
             ConfigSnapshot.Approved first =
-                    store.configurations().at(FIRST_APPROVED, CLUSTER).orElseThrow();
+                    store.configBaselines().at(FIRST_APPROVED, CLUSTER).orElseThrow();
             ConfigSnapshot.Approved last =
-                    store.configurations().at(LAST_APPROVED, CLUSTER).orElseThrow();
+                    store.configBaselines().at(LAST_APPROVED, CLUSTER).orElseThrow();
 
             assertThat(first.items()).doesNotContainKey(sudoers);
             assertThat(first.changes())
@@ -111,7 +111,7 @@ final class StoredProjectTest {
                             "cnode2:" + ConfigSnapshot.SSHD_READ,
                             "cnode3:" + ConfigSnapshot.CUSTOM_CERTIFICATE);
             assertThat(last.changes()).isEmpty();
-            assertThat(store.configurations().accessLedger(CLUSTER).changes()).hasSize(6);
+            assertThat(store.accessEvents().ledger(CLUSTER).events()).hasSize(6);
         }
     }
 }

@@ -192,7 +192,7 @@ final class StoredRunsTest {
                     .run();
             String cluster = "3bfc49f39c144007ec6a2abccf914cc491508d2cadf340a2724db7159fd0afba solo1";
 
-            assertThat(store.configurations().at(run, cluster).orElseThrow().items())
+            assertThat(store.configBaselines().at(run, cluster).orElseThrow().items())
                     .containsKeys("vm:100", "solo1:/etc/apt/apt.conf.d/76pveconf")
                     .doesNotContainKey("vm:101");
         }

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  *
  * @param accepted the changes since the approved run that are no fault
  * @param lacking the watched items that the approved run lacks
- * @param open the changes that fail the check, the worst first. Older versions did not record them
+ * @param open the changes that fail the check, the worst first
  */
 public record ConfigNotes(List<String> accepted, Lacking lacking, List<Change> open) {
 
@@ -84,6 +84,9 @@ public record ConfigNotes(List<String> accepted, Lacking lacking, List<Change> o
     private static final String ACCEPTED = "routine-change";
     private static final String PARTIAL = "not-compared";
     private static final String OPEN = "open-change";
+
+    /** The detail of a stored failure that names its changes only in its message. */
+    public static final String CHANGES_NOT_RECORDED = OPEN + " not-recorded";
 
     private static final int SHOWN = 4;
     private static final int CLAUSE_LENGTH = 160;

@@ -386,7 +386,9 @@ public record Drift(Baseline since, List<Difference> differences, List<String> r
         private boolean hasOtherRequirements() {
             List<String> old = before.context().policy().requirements();
             List<String> now = after.context().policy().requirements();
-            if (old.isEmpty() || now.isEmpty() || waiversAndNodes(before).equals(waiversAndNodes(after))) {
+            boolean areRecorded = before.context().policy().hasRequirements()
+                    && after.context().policy().hasRequirements();
+            if (!areRecorded || waiversAndNodes(before).equals(waiversAndNodes(after))) {
                 return hasOtherPolicy();
             }
             return !old.containsAll(now) || (sameHosts && !now.containsAll(old));

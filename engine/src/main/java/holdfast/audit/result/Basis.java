@@ -13,7 +13,9 @@ import java.util.Optional;
  * @param subjects the faults of a failure, or {@link Waiver#UNKNOWN} for a waived unknown result
  * @param details the other values that identify a failure, such as a limit or an expiry date, or that qualify a pass
  * @param waivers the valid waivers that cover at least one of the subjects
- * @param recordedGap read it with {@link Finding#gap}, which also decodes older runs
+ * @param gap the data that a result other than a failure lacks
+ * @param isRecorded false if the run did not record its basis. The reason, the exemption and the gap are then derived
+ *     from the message, and the faults of a failure are not known
  */
 public record Basis(
         Optional<SkipReason> reason,
@@ -21,10 +23,11 @@ public record Basis(
         List<String> subjects,
         List<String> details,
         List<Waiver> waivers,
-        DataGap recordedGap) {
+        DataGap gap,
+        boolean isRecorded) {
 
-    public static final Basis NONE =
-            new Basis(Optional.empty(), Optional.empty(), List.of(), List.of(), List.of(), DataGap.NONE);
+    public static final Basis NONE = empty(/* isRecorded= */ true);
+    public static final Basis NOT_RECORDED = empty(/* isRecorded= */ false);
 
     public Basis {
         subjects = List.copyOf(subjects);
@@ -32,24 +35,34 @@ public record Basis(
         waivers = List.copyOf(waivers);
     }
 
-    public Basis with(DataGap gap) {
-        return gap.equals(recordedGap) ? this : new Basis(reason, exemption, subjects, details, waivers, gap);
+    private static Basis empty(boolean isRecorded) {
+        return new Basis(Optional.empty(), Optional.empty(), List.of(), List.of(), List.of(), DataGap.NONE, isRecorded);
+    }
+
+    public Basis with(DataGap other) {
+        return other.equals(gap) ? this : new Basis(reason, exemption, subjects, details, waivers, other, isRecorded);
     }
 
     public Basis withDetails(List<String> values) {
-        return values.equals(details) ? this : new Basis(reason, exemption, subjects, values, waivers, recordedGap);
+        return values.equals(details) ? this : new Basis(reason, exemption, subjects, values, waivers, gap, isRecorded);
     }
 
     /** The basis of a pass or a skip. */
     public static Basis of(Optional<SkipReason> reason, Optional<String> exemption) {
         return reason.isEmpty() && exemption.isEmpty()
                 ? NONE
-                : new Basis(reason, exemption, List.of(), List.of(), List.of(), DataGap.NONE);
+                : new Basis(reason, exemption, List.of(), List.of(), List.of(), DataGap.NONE, /* isRecorded= */ true);
     }
 
     /** The basis of a failure, or of a waived unknown result. */
     public static Basis of(List<String> subjects, List<String> details, List<Waiver> waivers) {
-        return new Basis(Optional.empty(), Optional.empty(), subjects, details, waivers, DataGap.NONE);
+        return new Basis(
+                Optional.empty(), Optional.empty(), subjects, details, waivers, DataGap.NONE, /* isRecorded= */ true);
+    }
+
+    /** Whether this is the basis of a failure whose faults were recorded. */
+    public boolean hasFaults() {
+        return isRecorded && !subjects.isEmpty();
     }
 
     /** The subjects that no waiver covers. */

@@ -17,6 +17,11 @@ public final class ConfigFindings {
         return ConfigNotes.of(finding.check().equals(CHECK) ? finding.basis().details() : List.of());
     }
 
+    /** Whether the run of this failure did not record its changes, so that its notes list none. */
+    public static boolean hasUnrecordedChanges(Finding finding) {
+        return finding.basis().details().contains(ConfigNotes.CHANGES_NOT_RECORDED);
+    }
+
     /** Returns the notes of the clusters and standalone nodes that have any, by name. */
     public static Map<String, ConfigNotes> notes(Run run) {
         Map<String, ConfigNotes> all = new LinkedHashMap<>();

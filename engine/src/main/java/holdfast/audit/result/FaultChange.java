@@ -14,9 +14,9 @@ public record FaultChange(Basis before, Basis after) {
 
     private static final int SHOWN = 5;
 
-    /** Whether both failures have their subjects. Older versions did not store them. */
+    /** Whether the faults of both failures are known. */
     public boolean isKnown() {
-        return !before.subjects().isEmpty() && !after.subjects().isEmpty();
+        return before.hasFaults() && after.hasFaults();
     }
 
     /** The faults that are not part of an earlier one. */

@@ -1,6 +1,5 @@
 package holdfast.audit.result;
 
-import holdfast.audit.check.AdviceReader;
 import holdfast.audit.check.FaultEntry;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.SkipReason;
@@ -19,19 +18,12 @@ import java.util.stream.Stream;
  * @param check the check id
  * @param title the desired state
  * @param severity the severity of a failure
- * @param status the outcome
- * @param message one sentence
- * @param expected the value that the policy requires; empty unless failed
- * @param actual the value on the node; empty unless failed
- * @param evidence the data that was read
- * @param steps the steps to fix the failure
- * @param snippet the rendered file that the advice refers to
- * @param remedy the automatic fix; retained only when a fix is planned
+ * @param message one sentence for the reader; no decision depends on it
+ * @param observation what the check expected and found
+ * @param repair how to resolve a failure
  * @param waiver the matching waiver: valid if the status is waived, expired if the status is fail
- * @param fixable whether {@code holdfast fix} can fix it
  * @param fingerprint identifies the result across runs; see {@link Fingerprint}
- * @param triage what resolves a failure and what causes it; empty for other results and for runs of older versions
- * @param recorded the {@link #basis}; empty for runs of older versions
+ * @param basis why the finding has its status, as data
  */
 public record Finding(
         String check,
@@ -39,234 +31,64 @@ public record Finding(
         Severity severity,
         Status status,
         String message,
-        String expected,
-        String actual,
-        List<String> evidence,
-        List<Advice> steps,
-        Optional<RenderedFile> snippet,
-        Optional<Remedy> remedy,
+        Observation observation,
+        Repair repair,
         Optional<Waiver> waiver,
-        boolean fixable,
         String fingerprint,
-        Optional<Triage> triage,
-        Optional<Basis> recorded) {
+        Basis basis) {
 
     private static final Pattern MEASUREMENT = Pattern.compile("[-+]?\\b\\d[\\d.]*");
 
-    public Finding {
-        evidence = List.copyOf(evidence);
-        steps = List.copyOf(steps);
-    }
-
-    /** Creates a finding as older versions stored it, without a triage and a basis. */
-    public Finding(
-            String check,
-            String title,
-            Severity severity,
-            Status status,
-            String message,
-            String expected,
-            String actual,
-            List<String> evidence,
-            List<String> advice,
-            Optional<RenderedFile> snippet,
-            Optional<Remedy> remedy,
-            Optional<Waiver> waiver,
-            boolean fixable,
-            String fingerprint) {
-        this(
-                check,
-                title,
-                severity,
-                status,
-                message,
-                expected,
-                actual,
-                evidence,
-                advice.stream().map(AdviceReader::ofStoredRun).toList(),
-                snippet,
-                remedy,
-                waiver,
-                fixable,
-                fingerprint,
-                Optional.empty(),
-                Optional.empty());
-    }
-
-    /**
-     * What it takes to resolve this failure; empty unless the status is fail. Runs of older versions recorded only
-     * whether a failure is fixable, so it is also empty for their other failures.
-     */
-    public Optional<Resolution> resolution() {
-        return triage.map(Triage::resolution).or(() -> fixable ? Optional.of(Resolution.FIXABLE) : Optional.empty());
-    }
-
-    /** See {@link Triage#causes}. */
-    public List<String> causes() {
-        return triage.map(Triage::causes).orElse(List.of());
-    }
-
-    /**
-     * A key for grouping the findings of one check within a run. The fingerprint of a result other than a failure has
-     * no values, so its message is added, without numbers and without the time of cached output.
-     */
-    public String groupingKey() {
-        return failing() && !undetermined()
-                ? fingerprint
-                : fingerprint
-                        + MEASUREMENT.matcher(MessageParts.withoutAge(message)).replaceAll("");
-    }
-
-    /** Returns a copy for a fix that the plan has refused, with the advice that lets it proceed. */
-    public Finding refused(String why, List<Advice> instead) {
-        return new Finding(
-                check,
-                title,
-                severity,
-                status,
-                message,
-                expected,
-                actual,
-                Stream.concat(evidence.stream(), Stream.of(why)).toList(),
-                instead,
-                Optional.empty(),
-                Optional.of(new Remedy.Refused(why, instead, Optional.empty())),
-                waiver,
-                false,
-                fingerprint,
-                Optional.of(new Triage(Resolution.DECISION, causes(), why)),
-                recorded);
-    }
-
-    /** Returns a copy for a fix that a plan would refuse. The manual steps follow the advice that lets it proceed. */
-    public Finding refusedInAdvance(String why, List<Advice> instead) {
-        return new Finding(
-                check,
-                title,
-                severity,
-                status,
-                message,
-                expected,
-                actual,
-                evidence,
-                Advice.orManually(instead, steps),
-                snippet,
-                Optional.empty(),
-                waiver,
-                false,
-                fingerprint,
-                Optional.of(new Triage(Resolution.DECISION, causes(), why)),
-                recorded);
-    }
-
-    /** Returns the steps as reports and the history store them. */
-    public List<String> advice() {
-        return steps.stream().map(Advice::toString).toList();
-    }
-
-    public Finding withAdvice(List<Advice> other) {
-        return new Finding(
-                check,
-                title,
-                severity,
-                status,
-                message,
-                expected,
-                actual,
-                evidence,
-                other,
-                snippet,
-                remedy,
-                waiver,
-                fixable,
-                fingerprint,
-                triage,
-                recorded);
-    }
-
-    /** Why {@code fix} refuses this failure. */
-    public Optional<String> refusal() {
-        return triage.map(Triage::refusal).filter(why -> !why.isEmpty());
-    }
-
-    /** Returns a copy with another remedy. */
-    public Finding withRemedy(Remedy other) {
-        return withRemedy(other, message);
-    }
-
-    /** Returns a copy with another remedy, and the reason for it as its message. */
-    public Finding withRemedy(Remedy other, String why) {
-        return new Finding(
-                check,
-                title,
-                severity,
-                status,
-                why,
-                expected,
-                actual,
-                evidence,
-                steps,
-                snippet,
-                Optional.of(other),
-                waiver,
-                other instanceof Remedy.Steps,
-                fingerprint,
-                triage,
-                recorded);
-    }
-
-    /** Returns a copy of a failure or an unknown result that these waivers accept. */
-    public Finding waivedBy(List<Waiver> added) {
-        Basis old = basis();
-        boolean isUnknown = status == Status.UNKNOWN;
-        List<Waiver> all =
-                Stream.concat(old.waivers().stream(), added.stream()).distinct().toList();
-        Basis accepted = Basis.of(isUnknown ? List.of(Waiver.UNKNOWN) : old.subjects(), old.details(), all);
-        return new Finding(
-                check,
-                title,
-                severity,
-                Status.WAIVED,
-                isUnknown ? "unknown: " + message : message,
-                expected,
-                actual,
-                evidence,
-                steps,
-                snippet,
-                Optional.empty(),
-                Optional.of(Waiver.joined(all)),
-                false,
-                Fingerprint.of(Status.WAIVED, severity, accepted.subjects()),
-                Optional.empty(),
-                Optional.of(accepted.with(gap())));
-    }
-
-    /** Whether the waiver of an offline member accepts this finding. */
-    public boolean isWaivedAsOffline() {
-        return status == Status.WAIVED && basis().waivers().stream().anyMatch(Waiver::isForOffline);
-    }
+    // ------------------------------------------------------------------ the status, and the reason for it
 
     /** Whether the status is fail or waived. */
     public boolean failing() {
         return status == Status.FAIL || status == Status.WAIVED;
     }
 
-    /** Why the finding has its status. */
-    public Basis basis() {
-        return recorded.isPresent() ? recorded.get() : LegacyBasis.of(this);
+    /** Whether the check's own result is unknown, waived or not. */
+    public boolean undetermined() {
+        boolean isWaivedUnknown = status == Status.WAIVED && basis.subjects().contains(Waiver.UNKNOWN);
+        return status == Status.UNKNOWN || isWaivedUnknown;
+    }
+
+    /** Whether the check was skipped or had nothing to examine, so that it cannot show that a failure has ended. */
+    public boolean unchecked() {
+        return status == Status.SKIP || has(SkipReason.NOTHING_TO_EXAMINE);
+    }
+
+    /** Whether the check is later than the policy's {@code checks_version}. */
+    public boolean uncounted() {
+        boolean isNew = has(SkipReason.NEW) || has(SkipReason.NEW_FAILURE) || has(SkipReason.NEW_UNKNOWN);
+        return status == Status.SKIP && isNew;
+    }
+
+    /** Whether this is a failure whose waiver has expired. */
+    public boolean waiverExpired() {
+        return status == Status.FAIL && waiver.isPresent();
+    }
+
+    /** Whether the waiver of an offline member accepts this finding. */
+    public boolean isWaivedAsOffline() {
+        return status == Status.WAIVED && basis.waivers().stream().anyMatch(Waiver::isForOffline);
     }
 
     /** Why the check was skipped, or why its pass is no evidence. */
     public Optional<SkipReason> reason() {
-        return basis().reason();
-    }
-
-    public DataGap gap() {
-        return recorded.isPresent() ? recorded.get().recordedGap() : LegacyBasis.gap(this);
+        return basis.reason();
     }
 
     public boolean has(SkipReason wanted) {
         return reason().orElse(null) == wanted;
+    }
+
+    /** Returns the policy key and values that this pass or skip depends on, if it is exempted. */
+    public Optional<String> exemption() {
+        return basis.exemption();
+    }
+
+    public DataGap gap() {
+        return basis.gap();
     }
 
     /** Returns the message, which starts with the words of the {@link #reason} if there is one. */
@@ -276,38 +98,190 @@ public record Finding(
                 .orElse(message);
     }
 
-    /** Returns the policy key and values that this pass or skip depends on, if it is exempted. */
-    public Optional<String> exemption() {
-        return basis().exemption();
+    /**
+     * A key for grouping the findings of one check within a run. The fingerprint of a result other than a failure has
+     * no values, so its message is added, without numbers and without the time of cached output.
+     */
+    public String groupingKey() {
+        if (failing() && !undetermined()) {
+            return fingerprint;
+        }
+        return fingerprint
+                + MEASUREMENT.matcher(MessageParts.withoutAge(message)).replaceAll("");
     }
 
-    /** Whether the check's own result is unknown, waived or not. */
-    public boolean undetermined() {
-        return status == Status.UNKNOWN
-                || (status == Status.WAIVED && basis().subjects().contains(Waiver.UNKNOWN));
+    // ------------------------------------------------------------------ the observation and the repair
+
+    public String expected() {
+        return observation.expected();
     }
 
-    /** Whether the check is later than the policy's {@code checks_version}. */
-    public boolean uncounted() {
-        return status == Status.SKIP
-                && (has(SkipReason.NEW) || has(SkipReason.NEW_FAILURE) || has(SkipReason.NEW_UNKNOWN));
+    public String actual() {
+        return observation.actual();
     }
 
-    /** Whether the check was skipped or had nothing to examine, so that it cannot show that a failure has ended. */
-    public boolean unchecked() {
-        return status == Status.SKIP || has(SkipReason.NOTHING_TO_EXAMINE);
+    public List<String> evidence() {
+        return observation.evidence();
     }
 
-    /** Whether this is a failure whose waiver has expired. */
-    public boolean waiverExpired() {
-        return status == Status.FAIL && waiver.isPresent();
+    public List<Advice> steps() {
+        return repair.steps();
+    }
+
+    /** Returns the steps as reports and the history store them. */
+    public List<String> advice() {
+        return steps().stream().map(Advice::toString).toList();
+    }
+
+    public Optional<RenderedFile> snippet() {
+        return repair.snippet();
     }
 
     /** Returns all files that the advice says to write. */
     public List<RenderedFile> files() {
-        return snippet.stream()
-                .flatMap(first -> Stream.concat(Stream.of(first), first.others().stream()))
+        return snippet().map(RenderedFile::withOthers).orElse(List.of());
+    }
+
+    public Optional<Remedy> remedy() {
+        return repair.remedy();
+    }
+
+    public boolean fixable() {
+        return repair.fixable();
+    }
+
+    public Optional<Triage> triage() {
+        return repair.triage();
+    }
+
+    /** What it takes to resolve this failure; empty for other results, and if the run did not record it. */
+    public Optional<Resolution> resolution() {
+        return triage().map(Triage::resolution).filter(resolution -> resolution != Resolution.NOT_RECORDED);
+    }
+
+    /** See {@link Triage#causes}. */
+    public List<String> causes() {
+        return triage().map(Triage::causes).orElse(List.of());
+    }
+
+    /** Why {@code fix} refuses this failure. */
+    public Optional<String> refusal() {
+        return triage().map(Triage::refusal).filter(why -> !why.isEmpty());
+    }
+
+    // ------------------------------------------------------------------ copies
+
+    public Finding withAdvice(List<Advice> other) {
+        return with(message, observation, new Repair(other, snippet(), remedy(), fixable(), triage()));
+    }
+
+    /** Returns a copy with another remedy. */
+    public Finding withRemedy(Remedy other) {
+        return withRemedy(other, message);
+    }
+
+    /** Returns a copy with another remedy, and the reason for it as its message. */
+    public Finding withRemedy(Remedy other, String why) {
+        boolean isFixable = other instanceof Remedy.Steps;
+        return with(why, observation, new Repair(steps(), snippet(), Optional.of(other), isFixable, triage()));
+    }
+
+    /** Returns a copy for a fix that the plan has refused, with the advice that lets it proceed. */
+    public Finding refused(String why, List<Advice> instead) {
+        List<String> evidence =
+                Stream.concat(evidence().stream(), Stream.of(why)).toList();
+        Remedy refusal = new Remedy.Refused(why, instead, Optional.empty());
+        Repair decision =
+                new Repair(instead, Optional.empty(), Optional.of(refusal), /* fixable= */ false, needsDecision(why));
+        return with(message, new Observation(expected(), actual(), evidence), decision);
+    }
+
+    /** Returns a copy for a fix that a plan would refuse. The manual steps follow the advice that lets it proceed. */
+    public Finding refusedInAdvance(String why, List<Advice> instead) {
+        List<Advice> steps = Advice.orManually(instead, steps());
+        Repair decision = new Repair(steps, snippet(), Optional.empty(), /* fixable= */ false, needsDecision(why));
+        return with(message, observation, decision);
+    }
+
+    private Optional<Triage> needsDecision(String why) {
+        return Optional.of(new Triage(Resolution.DECISION, causes(), why));
+    }
+
+    /** Returns a copy of a failure or an unknown result that these waivers accept. */
+    public Finding waivedBy(List<Waiver> added) {
+        boolean isUnknown = status == Status.UNKNOWN;
+        List<String> subjects = isUnknown ? List.of(Waiver.UNKNOWN) : basis.subjects();
+        List<Waiver> waivers = Stream.concat(basis.waivers().stream(), added.stream())
+                .distinct()
                 .toList();
+        Repair adviceOnly = new Repair(steps(), snippet(), Optional.empty(), /* fixable= */ false, Optional.empty());
+        return new Finding(
+                check,
+                title,
+                severity,
+                Status.WAIVED,
+                isUnknown ? "unknown: " + message : message,
+                observation,
+                adviceOnly,
+                Optional.of(Waiver.joined(waivers)),
+                Fingerprint.of(Status.WAIVED, severity, subjects),
+                Basis.of(subjects, basis.details(), waivers).with(gap()));
+    }
+
+    private Finding with(String otherMessage, Observation otherObservation, Repair otherRepair) {
+        return new Finding(
+                check,
+                title,
+                severity,
+                status,
+                otherMessage,
+                otherObservation,
+                otherRepair,
+                waiver,
+                fingerprint,
+                basis);
+    }
+
+    // ------------------------------------------------------------------ parts
+
+    /**
+     * What a check expected and found.
+     *
+     * @param expected the value that the policy requires; empty unless the check failed
+     * @param actual the value on the node; empty unless the check failed
+     * @param evidence the data that was read
+     */
+    public record Observation(String expected, String actual, List<String> evidence) {
+
+        public static final Observation NONE = new Observation("", "", List.of());
+
+        public Observation {
+            evidence = List.copyOf(evidence);
+        }
+    }
+
+    /**
+     * How to resolve a failure.
+     *
+     * @param steps the manual steps
+     * @param snippet the rendered file that the steps refer to
+     * @param remedy the automatic fix; retained only when a fix is planned
+     * @param fixable whether {@code holdfast fix} can fix it
+     * @param triage present if the status is fail
+     */
+    public record Repair(
+            List<Advice> steps,
+            Optional<RenderedFile> snippet,
+            Optional<Remedy> remedy,
+            boolean fixable,
+            Optional<Triage> triage) {
+
+        public static final Repair NONE =
+                new Repair(List.of(), Optional.empty(), Optional.empty(), false, Optional.empty());
+
+        public Repair {
+            steps = List.copyOf(steps);
+        }
     }
 
     /**
@@ -340,6 +314,10 @@ public record Finding(
 
         public RenderedFile(String path, String content) {
             this(path, content, List.of());
+        }
+
+        private List<RenderedFile> withOthers() {
+            return Stream.concat(Stream.of(this), others.stream()).toList();
         }
 
         /** The first of these files, with the rest as its {@link #others}. */

@@ -50,7 +50,7 @@ public final class Fingerprint {
                 : ofWording(status, severity, parts.stream().sorted().collect(Collectors.joining(" ")));
     }
 
-    /** A fingerprint in version 1, for findings from older reports. */
+    /** A fingerprint in version 1, which is comparable only with others of that version. */
     public static String ofWording(Finding.Status status, Severity severity, String text) {
         return Digests.sha256(status.label() + "\n" + severity.label() + "\n" + text)
                 .substring(0, 32);

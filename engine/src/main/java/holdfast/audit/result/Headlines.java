@@ -51,7 +51,7 @@ public final class Headlines {
         if (!BY_CHECK.containsKey(worst.check())) {
             return problem;
         }
-        // Runs of older versions have no subjects.
+        // The message stands for faults that have no headline, or that were not recorded.
         String first = named(worst).findFirst().orElseGet(() -> Clean.line(worst.message(), LENGTH));
         long others = failures.stream()
                 .flatMap(Headlines::named)

@@ -11,7 +11,9 @@ public enum Resolution {
     /** The operator must decide first: the fix would do harm as things are, or it needs a policy value. */
     DECISION("needs a decision"),
     /** holdfast has no fix for it. */
-    MANUAL("manual fix");
+    MANUAL("manual fix"),
+    /** The stored run did not record it. Reports omit this value. */
+    NOT_RECORDED("not recorded");
 
     private final String displayName;
 

@@ -104,7 +104,16 @@ public record Run(
                 String limit,
                 Series series,
                 Optional<Shard> shard) {
-            this(version, operator, controller, inventory, policyDigest, limit, series, shard, PolicySummary.NONE);
+            this(
+                    version,
+                    operator,
+                    controller,
+                    inventory,
+                    policyDigest,
+                    limit,
+                    series,
+                    shard,
+                    PolicySummary.NOT_RECORDED);
         }
 
         /** Returns a copy that names the profiles and exemptions. */

@@ -308,15 +308,17 @@ public record ShardMerge(Run run, List<String> split) {
                         ? "the cluster members were scanned in different shards and could not be compared (%s)"
                                 .formatted(messages)
                         : messages,
-                "",
-                "",
-                List.of(),
-                List.of(),
+                Finding.Observation.NONE,
+                Finding.Repair.NONE,
                 Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                false,
-                Fingerprint.of(Finding.Status.UNKNOWN, severity, List.of()));
+                Fingerprint.of(Finding.Status.UNKNOWN, severity, List.of()),
+                Basis.NONE.with(gap(findings)));
+    }
+
+    private static DataGap gap(List<Finding> findings) {
+        boolean timedOut = findings.stream().anyMatch(finding -> finding.gap().timedOut());
+        return new DataGap(
+                timedOut, 0, 0, distinct(findings, finding -> finding.gap().concerns()));
     }
 
     private static boolean areSame(List<Finding> findings) {
@@ -329,33 +331,29 @@ public record ShardMerge(Run run, List<String> split) {
                 .max(Comparator.comparing((Finding finding) -> finding.status() == Finding.Status.FAIL)
                         .thenComparing(Finding::severity))
                 .orElseThrow();
-        return areSame(failing)
-                ? worst
-                : new Finding(
-                        worst.check(),
-                        worst.title(),
-                        worst.severity(),
-                        worst.status(),
-                        failing.stream().map(Finding::message).distinct().collect(Collectors.joining("; ")),
-                        worst.expected(),
-                        worst.actual(),
-                        Plural.firstLines(distinct(failing, Finding::evidence), 40),
-                        distinct(failing, Finding::steps),
-                        worst.snippet(),
-                        Optional.empty(),
-                        worst.waiver(),
-                        worst.fixable(),
-                        Fingerprint.ofParts(
-                                worst.status(),
-                                worst.severity(),
-                                failing.stream().map(Finding::fingerprint).toList()),
-                        worst.triage()
-                                .map(triage -> new Finding.Triage(triage.resolution(), List.of(), triage.refusal())),
-                        worst.recorded()
-                                .map(present -> Basis.of(
-                                        union(failing, Basis::subjects),
-                                        union(failing, Basis::details),
-                                        union(failing, Basis::waivers))));
+        if (areSame(failing)) {
+            return worst;
+        }
+        List<String> evidence = Plural.firstLines(distinct(failing, Finding::evidence), 40);
+        Optional<Finding.Triage> triage =
+                worst.triage().map(own -> new Finding.Triage(own.resolution(), List.of(), own.refusal()));
+        List<String> fingerprints = failing.stream().map(Finding::fingerprint).toList();
+        Basis basis = worst.basis().isRecorded()
+                ? Basis.of(
+                        union(failing, Basis::subjects), union(failing, Basis::details), union(failing, Basis::waivers))
+                : worst.basis();
+        return new Finding(
+                worst.check(),
+                worst.title(),
+                worst.severity(),
+                worst.status(),
+                failing.stream().map(Finding::message).distinct().collect(Collectors.joining("; ")),
+                new Finding.Observation(worst.expected(), worst.actual(), evidence),
+                new Finding.Repair(
+                        distinct(failing, Finding::steps), worst.snippet(), Optional.empty(), worst.fixable(), triage),
+                worst.waiver(),
+                Fingerprint.ofParts(worst.status(), worst.severity(), fingerprints),
+                basis);
     }
 
     private static <T> List<T> union(List<Finding> findings, Function<Basis, List<T>> of) {

@@ -20,6 +20,7 @@ import holdfast.base.text.Plural;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyKeys;
 import holdfast.model.policy.Waiver;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Lockout;
 import holdfast.remote.remedy.Remedy;
 import holdfast.remote.session.TimeFactor;
@@ -143,44 +144,53 @@ final class Findings {
                 : waivers.stream()
                         .filter(expired -> open.stream().anyMatch(expired::covers))
                         .max(Comparator.comparing(Waiver::expires));
+        boolean hasValidWaiver =
+                waivers.stream().anyMatch(other -> !other.expiredOn(today()) && !other.covers(Waiver.UNKNOWN));
+        String message = !open.isEmpty() && hasValidWaiver
+                ? "not covered by the waiver: %s; found: %s".formatted(Plural.list(open, 3), message(key))
+                : message(key);
+        Finding.Observation observation = new Finding.Observation(
+                interner.intern(Clean.line(fail.expected(), 400)),
+                Clean.line(fail.actual(), 400),
+                evidence(fail.evidence()));
         return new Finding(
                 key.check().id(),
                 key.check().definition().title(),
                 severity,
                 status,
-                !open.isEmpty()
-                                && waivers.stream()
-                                        .anyMatch(other -> !other.expiredOn(today()) && !other.covers(Waiver.UNKNOWN))
-                        ? "not covered by the waiver: %s; found: %s".formatted(Plural.list(open, 3), message(key))
-                        : message(key),
-                interner.intern(Clean.line(fail.expected(), 400)),
-                Clean.line(fail.actual(), 400),
-                evidence(fail.evidence()),
-                Lockout.cautioned(key.check().id(), key.check().definition().tags(), fail.advice()).stream()
-                        .map(step -> step.reworded(Clean::block))
-                        .map(interner::intern)
-                        .toList(),
-                Finding.RenderedFile.of(fail.snippets().stream()
-                                .map(file -> new Finding.RenderedFile(
-                                        file.path(), templates.render(file.template(), file.model())))
-                                .toList())
-                        .map(interner::intern),
-                isForFix ? fail.remedy() : Optional.empty(),
+                message,
+                observation,
+                repair(key.check(), fail, status),
                 waiver,
-                status == Finding.Status.FAIL && fail.remedy().orElse(null) instanceof Remedy.Steps,
                 Fingerprint.of(status, severity, fail.identity()),
-                status == Finding.Status.FAIL
-                        ? Optional.of(new Finding.Triage(
-                                Resolution.of(fail),
-                                Causes.of(key.check().id(), FaultEntry.of(fail)).stream()
-                                        .map(cause -> Clean.line(cause, 400))
-                                        .toList(),
-                                isForFix ? FaultEntry.of(fail) : List.of(),
-                                fail.remedy().orElse(null) instanceof Remedy.Refused refused
-                                        ? Clean.line(refused.why(), 1000)
-                                        : ""))
-                        : Optional.empty(),
-                Optional.of(interner.intern(basis)));
+                interner.intern(basis));
+    }
+
+    private Finding.Repair repair(Check<?> check, Verdict.Fail fail, Finding.Status status) {
+        List<Advice> steps = Lockout.cautioned(check.id(), check.definition().tags(), fail.advice()).stream()
+                .map(step -> step.reworded(Clean::block))
+                .map(interner::intern)
+                .toList();
+        List<Finding.RenderedFile> files = fail.snippets().stream()
+                .map(file -> new Finding.RenderedFile(file.path(), templates.render(file.template(), file.model())))
+                .toList();
+        boolean isOpen = status == Finding.Status.FAIL;
+        return new Finding.Repair(
+                steps,
+                Finding.RenderedFile.of(files).map(interner::intern),
+                isForFix ? fail.remedy() : Optional.empty(),
+                isOpen && fail.remedy().orElse(null) instanceof Remedy.Steps,
+                isOpen ? Optional.of(triage(check, fail)) : Optional.empty());
+    }
+
+    private Finding.Triage triage(Check<?> check, Verdict.Fail fail) {
+        List<FaultEntry> faults = FaultEntry.of(fail);
+        List<String> causes = Causes.of(check.id(), faults).stream()
+                .map(cause -> Clean.line(cause, 400))
+                .toList();
+        String refusal =
+                fail.remedy().orElse(null) instanceof Remedy.Refused refused ? Clean.line(refused.why(), 1000) : "";
+        return new Finding.Triage(Resolution.of(fail), causes, isForFix ? faults : List.of(), refusal);
     }
 
     private List<String> evidence(List<String> lines) {
@@ -191,41 +201,31 @@ final class Findings {
 
     private Finding withoutAdvice(FindingKey key, Finding.Status status, String message, Optional<Waiver> waiver) {
         CheckDefinition info = key.check().definition();
+        List<String> evidence = switch (key.verdict()) {
+            case Verdict.Pass pass -> pass.evidence();
+            case Verdict.Unknown unknown -> unknown.evidence();
+            default -> List.of();
+        };
+        Basis basis = switch (key.verdict()) {
+            case Verdict.Pass pass ->
+                Basis.of(pass.reason(), pass.exemption().map(Clean::line)).withDetails(pass.details());
+            case Verdict.NotApplicable skip ->
+                Basis.of(Optional.of(skip.reason()), skip.exemption().map(Clean::line));
+            default ->
+                waiver.map(one -> Basis.of(List.of(Waiver.UNKNOWN), List.of(), List.of(one)))
+                        .orElse(Basis.NONE);
+        };
         return new Finding(
                 key.check().id(),
                 info.title(),
                 info.severity(),
                 status,
                 message,
-                "",
-                "",
-                evidence(
-                        switch (key.verdict()) {
-                            case Verdict.Pass pass -> pass.evidence();
-                            case Verdict.Unknown unknown -> unknown.evidence();
-                            default -> List.of();
-                        }),
-                List.of(),
-                Optional.empty(),
-                Optional.empty(),
+                new Finding.Observation("", "", evidence(evidence)),
+                Finding.Repair.NONE,
                 waiver,
-                false,
                 Fingerprint.of(status, info.severity(), List.of()),
-                Optional.empty(),
-                Optional.of(
-                                switch (key.verdict()) {
-                                    case Verdict.Pass pass ->
-                                        Basis.of(pass.reason(), pass.exemption().map(Clean::line))
-                                                .withDetails(pass.details());
-                                    case Verdict.NotApplicable skip ->
-                                        Basis.of(
-                                                Optional.of(skip.reason()),
-                                                skip.exemption().map(Clean::line));
-                                    default ->
-                                        waiver.map(one -> Basis.of(List.of(Waiver.UNKNOWN), List.of(), List.of(one)))
-                                                .orElse(Basis.NONE);
-                                })
-                        .map(basis -> basis.with(key.gap())));
+                basis.with(key.gap()));
     }
 
     private Finding plain(FindingKey key, Finding.Status status) {

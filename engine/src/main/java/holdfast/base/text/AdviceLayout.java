@@ -54,16 +54,6 @@ public record AdviceLayout(String instruction, String command) {
         return new AdviceLayout(step, "");
     }
 
-    /** Turns the policy snippet at the end of a step that an older version has stored into a YAML block. */
-    public static String ofOlderRun(String step) {
-        AdviceLayout advice = of(step);
-        if (advice.instruction.isEmpty() || !POLICY.matcher(advice.command).matches()) {
-            return step;
-        }
-        String[] parts = advice.command.split(" ?[{}] ?", -1);
-        return "%s:\n%s\n  %s".formatted(advice.instruction, parts[0], parts[1].replaceAll(", (?=[a-z_]+: )", "\n  "));
-    }
-
     private static int after(String step, int at) {
         int colon = step.indexOf(": ", at);
         return colon < 0 ? -1 : colon + 2;

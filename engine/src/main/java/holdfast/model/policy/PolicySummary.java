@@ -15,15 +15,15 @@ import java.util.stream.Stream;
 /**
  * What a report says about the policies of a run.
  *
- * @param profiles the names of the profiles; empty for a run from an older version
+ * @param profiles the names of the profiles; see {@link #isRecorded}
  * @param exemptions each setting that exempts something from a check, as {@code key: values}
  * @param frameworks the names of the frameworks that were selected for any node
- * @param requirements a digest of each distinct policy without its waivers; empty for a run from an older version
+ * @param requirements a digest of each distinct policy without its waivers; see {@link #hasRequirements}
  */
 public record PolicySummary(
         List<String> profiles, List<String> exemptions, List<String> frameworks, List<String> requirements) {
 
-    public static final PolicySummary NONE = new PolicySummary(List.of(), List.of());
+    public static final PolicySummary NOT_RECORDED = new PolicySummary(List.of(), List.of());
 
     public PolicySummary {
         profiles = profiles.stream().distinct().sorted().toList();
@@ -34,6 +34,16 @@ public record PolicySummary(
 
     public PolicySummary(List<String> profiles, List<String> exemptions) {
         this(profiles, exemptions, List.of(), List.of());
+    }
+
+    /** Whether the run recorded its profiles and exemptions. */
+    public boolean isRecorded() {
+        return !profiles.isEmpty();
+    }
+
+    /** Whether the run recorded the digests of its requirements. */
+    public boolean hasRequirements() {
+        return !requirements.isEmpty();
     }
 
     public PolicySummary withFrameworks(List<String> names) {

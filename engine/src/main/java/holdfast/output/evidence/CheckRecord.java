@@ -1,7 +1,9 @@
 package holdfast.output.evidence;
 
+import holdfast.audit.result.Basis;
 import holdfast.audit.result.ConfigFindings;
 import holdfast.audit.result.Finding;
+import holdfast.audit.result.Resolution;
 import holdfast.audit.result.Run;
 import holdfast.audit.result.Series;
 import java.time.Instant;
@@ -208,21 +210,20 @@ final class CheckRecord {
         if (open.isEmpty()) {
             String message =
                     "run %s applied the fix for this check; the result before it was not stored".formatted(fix.id());
+            Finding.Triage triage = new Finding.Triage(Resolution.FIXABLE, List.of(), "");
+            Finding.Repair fixable = new Finding.Repair(
+                    List.of(), Optional.empty(), Optional.empty(), /* fixable= */ true, Optional.of(triage));
             Finding failure = new Finding(
                     id,
                     newest.title(),
                     newest.severity(),
                     Finding.Status.FAIL,
                     message,
-                    "",
-                    "",
-                    List.of(),
-                    List.of(),
+                    Finding.Observation.NONE,
+                    fixable,
                     Optional.empty(),
-                    Optional.empty(),
-                    Optional.empty(),
-                    true,
-                    fix.id());
+                    fix.id(),
+                    Basis.NOT_RECORDED);
             Episode episode = new Episode(AuditResult.FAILED, subject, fix.startedAt(), Episode.Start.UNKNOWN, failure);
             episode.close(fix.startedAt(), Episode.End.PASSED);
             episodes.add(episode);

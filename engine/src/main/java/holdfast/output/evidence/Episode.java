@@ -146,7 +146,7 @@ final class Episode {
                         && before.limit().equals(run.limit())
                         && !before.policyDigest().equals(run.policyDigest())
                         // Another waiver or node changes the digest too.
-                        && (before.policy().requirements().isEmpty()
+                        && (!before.policy().hasRequirements()
                                 || !before.policy()
                                         .requirements()
                                         .equals(run.policy().requirements())))

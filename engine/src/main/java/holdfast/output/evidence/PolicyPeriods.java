@@ -85,8 +85,8 @@ final class PolicyPeriods {
                             Period.day(span.scans.getFirst().at()),
                             Period.day(span.scans.getLast().at()),
                             span.scans.size(),
-                            policy.profiles().isEmpty() ? "not stored" : String.join(", ", policy.profiles()),
-                            policy.profiles().isEmpty() ? "not stored" : String.join("; ", policy.exemptions()),
+                            policy.isRecorded() ? String.join(", ", policy.profiles()) : "not stored",
+                            policy.isRecorded() ? String.join("; ", policy.exemptions()) : "not stored",
                             context.policyDigest()
                                     .substring(
                                             0,

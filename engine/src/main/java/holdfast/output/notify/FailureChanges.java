@@ -6,22 +6,19 @@ import holdfast.audit.result.Finding;
 import holdfast.audit.result.Fingerprint;
 import holdfast.audit.result.Run;
 import holdfast.base.text.Plural;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Compares a failure with its notified state. What an older version did not store is looked up in earlier runs. */
+/** Compares a failure with its notified state. */
 final class FailureChanges {
 
     private final Optional<Run> baseline;
     private final Supplier<Optional<Run>> previous;
     private @Nullable List<Run> runs;
-    private @Nullable Map<String, Finding> earlier;
 
     FailureChanges(Optional<Run> baseline, Supplier<Optional<Run>> previous) {
         this.baseline = baseline;
@@ -58,8 +55,7 @@ final class FailureChanges {
         FaultChange change = change(now, former);
         String values = change.isKnown()
                 ? change.describe()
-                : notified(now, former)
-                        .map(Finding::message)
+                : FailureState.message(former)
                         .filter(old -> !old.equals(now.message()))
                         .map("was: "::concat)
                         .orElse("the earlier values were not recorded");
@@ -100,14 +96,8 @@ final class FailureChanges {
         return new FaultChange(FailureState.basis(former), FailureState.basis(now.state()));
     }
 
-    private Optional<Severity> otherSeverity(AlertCondition now, String former) {
-        return Fingerprint.severity(FailureState.fingerprint(former))
-                .or(() -> notified(now, former).map(Finding::severity))
-                .filter(old -> old != now.severity().orElse(old));
-    }
-
-    private Optional<Finding> notified(AlertCondition now, String former) {
-        return Optional.ofNullable(earlier().get(now.check() + FailureState.fingerprint(former)));
+    private static Optional<Severity> otherSeverity(AlertCondition now, String former) {
+        return FailureState.severity(former).filter(old -> old != now.severity().orElse(old));
     }
 
     /** A node that could not be read shows nothing about its faults. */
@@ -145,17 +135,5 @@ final class FailureChanges {
             runs = Stream.concat(baseline.stream(), previous.get().stream()).toList();
         }
         return runs;
-    }
-
-    private Map<String, Finding> earlier() {
-        if (earlier == null) {
-            Map<String, Finding> found = new HashMap<>();
-            runs().stream()
-                    .flatMap(Run::findings)
-                    .filter(Finding::failing)
-                    .forEach(finding -> found.put(finding.check() + finding.fingerprint(), finding));
-            earlier = found;
-        }
-        return earlier;
     }
 }

@@ -230,8 +230,8 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
      * @param notified the previously delivered state; empty for a new channel
      * @param baseline the run to compare with for a new channel; without one, it gets the open failures, the
      *     unreachable nodes and the waivers that expire
-     * @param previous loads the scan before this one; called only for states that an older version stored, and for
-     *     results that lack an offline member
+     * @param previous loads the scan before this one; called only for a waived failure that the channel has no state of,
+     *     and for results that lack an offline member
      * @param wanted the topics
      */
     public static Notification of(
@@ -352,12 +352,13 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
             // A newly waived failure is reported as such, and here only if it also has a further fault.
             String unwaived =
                     before.get(new AlertCondition.Key(AlertCondition.Kind.FAILING, now.subject(), now.check()).text());
-            return now.state().isEmpty()
-                            || (unwaived != null
-                                    && FailureState.basis(unwaived).subjects().isEmpty())
-                    ? Optional.empty()
-                    : failures.underWaiver(now, Optional.ofNullable(unwaived == null ? former : unwaived))
-                            .map(message -> began(now, Change.CHANGED, message, Detail.NONE));
+            boolean lacksEarlierFaults =
+                    unwaived != null && !FailureState.basis(unwaived).hasFaults();
+            if (now.state().isEmpty() || lacksEarlierFaults) {
+                return Optional.empty();
+            }
+            return failures.underWaiver(now, Optional.ofNullable(unwaived == null ? former : unwaived))
+                    .map(message -> began(now, Change.CHANGED, message, Detail.NONE));
         }
         if (former == null) {
             return Optional.of(began(now, Change.BEGAN, now.message(), Detail.NONE));

@@ -21,8 +21,6 @@ public final class ApiUsageStore {
 
     private record RowKey(String name, String address) {}
 
-    private static final String TABLE = "api_use";
-
     /** The number of days after which the data of a cluster that is no longer scanned is deleted. */
     private static final int RETENTION_DAYS = 400;
 
@@ -42,7 +40,7 @@ public final class ApiUsageStore {
      * @throws StoreException if the database cannot be read
      */
     public ApiUsageHistory memory(String cluster) throws StoreException {
-        return transactions.reading("read", () -> transactions.has(TABLE) ? read(cluster) : ApiUsageHistory.NONE);
+        return transactions.reading("read", () -> read(cluster));
     }
 
     /**

@@ -164,4 +164,9 @@ record ChainEntry(
                 row.getString(at++),
                 row.getString(at));
     }
+
+    /** Returns the sequence number of the entry that is added next. */
+    static long nextSeq(Connection connection) throws SQLException {
+        return Sql.number(connection, "SELECT MAX(seq) FROM entry") + 1;
+    }
 }

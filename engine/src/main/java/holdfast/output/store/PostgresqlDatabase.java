@@ -67,12 +67,6 @@ record PostgresqlDatabase(String url) implements Database {
     }
 
     @Override
-    public boolean isReadOnly(SQLException problem) {
-        // insufficient_privilege, read_only_sql_transaction
-        return String.valueOf(problem.getSQLState()).matches("42501|25006");
-    }
-
-    @Override
     public void beginReading(Connection connection) throws SQLException {
         connection.setAutoCommit(false);
         Database.run(connection, "SET TRANSACTION ISOLATION LEVEL REPEATABLE READ, READ ONLY");

@@ -28,16 +28,15 @@ public final class ProbeCache {
     public Map<String, CachedProbeResult> read(String machine) throws StoreException {
         return transactions.reading("read", () -> {
             Map<String, CachedProbeResult> cached = new HashMap<>();
-            if (transactions.has("answer")) {
-                Sql.query(
-                        connection,
-                        "SELECT probe, question, at, text FROM answer WHERE machine = ?",
-                        List.of(machine),
-                        row -> cached.put(
-                                row.getString(1),
-                                new CachedProbeResult(
-                                        row.getString(2), Instant.ofEpochMilli(row.getLong(3)), row.getString(4))));
-            }
+
+            Sql.query(
+                    connection,
+                    "SELECT probe, question, at, text FROM answer WHERE machine = ?",
+                    List.of(machine),
+                    row -> cached.put(
+                            row.getString(1),
+                            new CachedProbeResult(
+                                    row.getString(2), Instant.ofEpochMilli(row.getLong(3)), row.getString(4))));
             return cached;
         });
     }
@@ -53,10 +52,10 @@ public final class ProbeCache {
         transactions.writing("written", () -> {
             insert(results);
             if (isLast) {
-                long oldest = now.minus(RETENTION).toEpochMilli();
-                Sql.update(connection, "DELETE FROM answer WHERE at < ?", oldest);
-                // Only earlier releases write this table.
-                Sql.update(connection, "DELETE FROM visit WHERE at < ?", oldest);
+                Sql.update(
+                        connection,
+                        "DELETE FROM answer WHERE at < ?",
+                        now.minus(RETENTION).toEpochMilli());
             }
             return results.size();
         });

@@ -130,6 +130,9 @@ public final class Pruner {
         Database.run(connection, "DELETE FROM content WHERE id NOT IN (SELECT content FROM change)");
         Database.run(connection, "DELETE FROM slot WHERE id NOT IN (SELECT slot FROM change)");
         Database.run(connection, "DELETE FROM subject WHERE id NOT IN (SELECT subject FROM slot)");
-        Configurations.prune(connection);
+        new ConfigVersions(transactions).prune();
+        new ConfigChangeLog(transactions).prune();
+        new AcceptedWorkLog(transactions).prune();
+        new HostClusters(transactions).prune();
     }
 }

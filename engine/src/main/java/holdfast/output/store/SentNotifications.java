@@ -1,6 +1,7 @@
 package holdfast.output.store;
 
 import holdfast.audit.result.Series;
+import holdfast.format.StoredFormat;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -10,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /** Stores what each notification channel has reported, and which process may notify it now. */
@@ -38,7 +40,7 @@ public final class SentNotifications {
             List<Long> claims = new ArrayList<>();
             Sql.query(
                     connection,
-                    "SELECT at FROM remembered WHERE series = ? AND channel = ? AND name = ?",
+                    "SELECT at FROM notification_state WHERE series = ? AND channel = ? AND name = ?",
                     List.of(series.text(), channel, CLAIM),
                     row -> claims.add(row.getLong(1)));
             if (claims.stream()
@@ -47,14 +49,7 @@ public final class SentNotifications {
                 return false;
             }
             delete(series, channel, CLAIM);
-            Sql.update(
-                    connection,
-                    "INSERT INTO remembered (series, channel, name, digest, at) VALUES (?, ?, ?, ?, ?)",
-                    series.text(),
-                    channel,
-                    CLAIM,
-                    "",
-                    at.toEpochMilli());
+            insert(series, channel, CLAIM, "", at);
             return true;
         });
     }
@@ -71,10 +66,22 @@ public final class SentNotifications {
         });
     }
 
+    private void insert(Series series, String channel, String name, String state, Instant at) throws SQLException {
+        Sql.update(
+                connection,
+                "INSERT INTO notification_state (series, channel, name, state, version, at) VALUES (?, ?, ?, ?, ?, ?)",
+                series.text(),
+                channel,
+                name,
+                state,
+                StoredFormat.NOTIFICATION_STATE.version(),
+                at.toEpochMilli());
+    }
+
     private void delete(Series series, String channel, String name) throws SQLException {
         Sql.update(
                 connection,
-                "DELETE FROM remembered WHERE series = ? AND channel = ? AND name = ?",
+                "DELETE FROM notification_state WHERE series = ? AND channel = ? AND name = ?",
                 series.text(),
                 channel,
                 name);
@@ -94,9 +101,15 @@ public final class SentNotifications {
         Map<String, String> states = new LinkedHashMap<>();
         Sql.query(
                 connection,
-                "SELECT name, digest FROM remembered WHERE series = ? AND channel = ? AND name <> ?",
+                "SELECT name, state, version FROM notification_state WHERE series = ? AND channel = ? AND name <> ?",
                 List.of(series.text(), channel, CLAIM),
-                row -> states.put(row.getString(1), row.getString(2).intern()));
+                row -> {
+                    Optional<String> refusal = StoredFormat.NOTIFICATION_STATE.refusal(row.getInt("version"));
+                    if (refusal.isPresent()) {
+                        throw new StoreException("%s", refusal.get());
+                    }
+                    states.put(row.getString("name"), row.getString("state").intern());
+                });
         return states;
     }
 
@@ -127,14 +140,7 @@ public final class SentNotifications {
             }
             for (Map.Entry<String, String> one : states.entrySet()) {
                 if (!Objects.equals(before.get(one.getKey()), one.getValue())) {
-                    Sql.update(
-                            connection,
-                            "INSERT INTO remembered (series, channel, name, digest, at) VALUES (?, ?, ?, ?, ?)",
-                            series.text(),
-                            channel,
-                            one.getKey(),
-                            one.getValue(),
-                            at.toEpochMilli());
+                    insert(series, channel, one.getKey(), one.getValue(), at);
                 }
             }
             return states.size();

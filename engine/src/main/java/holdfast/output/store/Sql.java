@@ -8,6 +8,7 @@ import java.sql.SQLException;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 
 /** Helpers for parameterized SQL statements. */
 final class Sql {
@@ -96,6 +97,7 @@ final class Sql {
         }
     }
 
+    /** Binds the parameters in order. An empty {@code Optional} is NULL. */
     static void bind(PreparedStatement statement, List<?> parameters) throws SQLException {
         int at = 1;
         for (Object parameter : parameters) {
@@ -103,8 +105,19 @@ final class Sql {
                 case byte[] bytes -> statement.setBytes(at++, bytes);
                 case Long number -> statement.setLong(at++, number);
                 case Integer number -> statement.setInt(at++, number);
+                case Optional<?> text ->
+                    statement.setString(at++, text.map(Object::toString).orElse(null));
                 default -> statement.setString(at++, parameter.toString());
             }
+        }
+    }
+
+    /** Reads a column that has the name of a constant. */
+    static <E extends Enum<E>> E constant(ResultSet row, String column, Class<E> type) throws SQLException {
+        try {
+            return Enum.valueOf(type, row.getString(column));
+        } catch (IllegalArgumentException e) {
+            throw new SQLException("the column %s has an invalid value".formatted(column), e);
         }
     }
 

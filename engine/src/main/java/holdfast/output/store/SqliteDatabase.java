@@ -174,12 +174,6 @@ record SqliteDatabase(Path file) implements Database {
     }
 
     @Override
-    public boolean isReadOnly(SQLException problem) {
-        // https://www.sqlite.org/rescode.html: the lower byte is the primary code.
-        return (problem.getErrorCode() & 0xff) == 8;
-    }
-
-    @Override
     public void beginReading(Connection connection) throws SQLException {
         Database.run(connection, "BEGIN DEFERRED");
     }

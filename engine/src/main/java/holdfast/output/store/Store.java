@@ -3,6 +3,7 @@ package holdfast.output.store;
 import holdfast.audit.result.Run;
 import holdfast.audit.result.Series;
 import holdfast.audit.result.TrendPoint;
+import holdfast.format.history.Migrations;
 import holdfast.operation.journal.JournalEnd;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -28,16 +29,17 @@ public final class Store implements AutoCloseable {
     private final Entries entries;
     private final ChainHead chainHead;
 
-    private Store(Database database, Connection connection, ChainHead chainHead) {
-        this.database = database;
-        this.connection = connection;
-        this.transactions = new Transactions(database, connection);
+    private Store(Transactions transactions, ChainHead chainHead) {
+        this.database = transactions.database;
+        this.connection = transactions.connection;
+        this.transactions = transactions;
         this.entries = new Entries(database, connection);
         this.chainHead = chainHead;
     }
 
     /**
-     * Opens the database, creating it and migrating its schema as needed.
+     * Opens the database, creating it and migrating its schema as needed. A history that cannot be migrated, such as a
+     * read-only one, can be read but not written.
      *
      * @param state the controller's state directory, which records the last entry written
      * @throws StoreException if the database is unreachable, writable by other users or from a newer holdfast
@@ -48,20 +50,22 @@ public final class Store implements AutoCloseable {
             case StoreAddress.Server server -> new PostgresqlDatabase(server.url());
         };
         Connection connection = database.connect();
-        Store store = new Store(database, connection, new ChainHead(address, state));
         try {
-            Migrations.apply(database, connection);
-            return store;
+            Optional<SQLException> migrationFailure = new Migrations(database, connection).apply();
+            return new Store(new Transactions(database, connection, migrationFailure), new ChainHead(address, state));
         } catch (SQLException e) {
-            store.abandon(e);
+            abandon(connection, e);
             throw database.explained(e, "migrated to the current schema");
-        } catch (StoreException | RuntimeException e) {
-            store.abandon(e);
+        } catch (Migrations.UnsupportedSchemaException e) {
+            abandon(connection, e);
+            throw new StoreException(e, "%s cannot be used: %s", database.where(), String.valueOf(e.getMessage()));
+        } catch (RuntimeException e) {
+            abandon(connection, e);
             throw e;
         }
     }
 
-    private void abandon(Exception problem) {
+    private static void abandon(Connection connection, Exception problem) {
         try {
             connection.close();
         } catch (SQLException e) {
@@ -108,8 +112,28 @@ public final class Store implements AutoCloseable {
         return new ApiUsageStore(transactions);
     }
 
-    public Configurations configurations() {
-        return new Configurations(transactions);
+    public ConfigBaselines configBaselines() {
+        return new ConfigBaselines(transactions);
+    }
+
+    public ConfigVersions configVersions() {
+        return new ConfigVersions(transactions);
+    }
+
+    public ConfigChangeLog configChanges() {
+        return new ConfigChangeLog(transactions);
+    }
+
+    public AcceptedWorkLog acceptedWork() {
+        return new AcceptedWorkLog(transactions);
+    }
+
+    public HostClusters hostClusters() {
+        return new HostClusters(transactions);
+    }
+
+    public AccessEventLog accessEvents() {
+        return new AccessEventLog(transactions);
     }
 
     public ProbeCache probeCache() {

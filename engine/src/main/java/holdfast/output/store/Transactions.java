@@ -2,30 +2,21 @@ package holdfast.output.store;
 
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.HashSet;
-import java.util.Set;
+import java.util.Optional;
 
 /** Runs work in transactions on the connection of a store. */
 final class Transactions {
 
     final Database database;
     final Connection connection;
-    private final Set<String> tables = new HashSet<>();
 
-    Transactions(Database database, Connection connection) {
+    /** Why the schema could not be migrated. The newer tables are then temporary, so whatever is written to them is lost. */
+    private final Optional<SQLException> migrationFailure;
+
+    Transactions(Database database, Connection connection, Optional<SQLException> migrationFailure) {
         this.database = database;
         this.connection = connection;
-    }
-
-    /**
-     * Whether a table exists; a database that could not be migrated lacks some. Cached, because a scan checks this for
-     * every node.
-     */
-    boolean has(String table) throws SQLException {
-        if (!tables.contains(table) && database.hasTable(connection, table)) {
-            tables.add(table);
-        }
-        return tables.contains(table);
+        this.migrationFailure = migrationFailure;
     }
 
     interface Work<T> {
@@ -37,6 +28,9 @@ final class Transactions {
     }
 
     <T> T writing(String action, Work<T> work) throws StoreException {
+        if (migrationFailure.isPresent()) {
+            throw database.explained(migrationFailure.get(), "migrated to the current schema");
+        }
         return transaction(true, action, work);
     }
 

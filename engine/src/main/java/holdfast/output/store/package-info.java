@@ -1,4 +1,4 @@
-/** The history of all runs as a hash chain in SQLite or PostgreSQL. This is the only package that uses JDBC. */
+/** The history of all runs as a hash chain in SQLite or PostgreSQL. Only this package and its migrations use JDBC. */
 @NullMarked
 package holdfast.output.store;
 

@@ -10,7 +10,7 @@ import java.util.Optional;
  */
 public record AccessEvent(String run, ConfigChange.Kind cause, Access access, String node, boolean hasEnded) {
 
-    /** Precedes the item of an account or a key in the history. The format is permanent. */
+    /** Precedes the item of a change that stands for an account or a key. */
     private static final String ITEM = "/holdfast/access";
 
     /** What an access is. The history stores these names. */
@@ -37,7 +37,7 @@ public record AccessEvent(String run, ConfigChange.Kind cause, Access access, St
         return new AccessEvent(run, cause, access, other, hasEnded);
     }
 
-    /** Returns the event in the form that the history stores. */
+    /** Returns the event as one of the changes of its run. */
     public ConfigChange asChange(String cluster) {
         String item = String.join("\t", ITEM, access.type().name(), access.name(), access.fingerprint(), node);
         return new ConfigChange(

@@ -8,10 +8,10 @@ import java.util.Set;
  * on an approved run, and it survives the loss of a node.
  *
  * @param cluster the cluster's key in the history
- * @param changes oldest first
+ * @param events oldest first
  * @param settled the IDs of the returned accesses that an operator has approved
  */
-public record AccessLedger(String cluster, List<ConfigChange> changes, Set<String> settled) {
+public record AccessLedger(String cluster, List<AccessEvent> events, Set<String> settled) {
 
     public static final AccessLedger EMPTY = new AccessLedger("", List.of(), Set.of());
 }

@@ -6,9 +6,12 @@ import holdfast.base.text.Digests;
  * The keys under which the history stores the configuration of some hosts. A key is the fingerprint of the CA, a space,
  * and the name of the cluster or standalone node.
  *
- * @param approved the key in the approved run; empty if it cannot be determined
+ * @param approved the key in the approved run, or {@link #NOT_RECORDED}
  */
 public record ConfigIdentity(String approved, String present) {
+
+    /** Stands for a key that the approved run did not record. No configuration is stored under it. */
+    public static final String NOT_RECORDED = "";
 
     private static final String NO_CA = "unidentified-";
 

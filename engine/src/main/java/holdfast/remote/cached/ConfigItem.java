@@ -5,14 +5,13 @@ import java.util.Optional;
 /** The parsed key of an item of a {@link ConfigSnapshot}. The history stores the keys, so their format is permanent. */
 public sealed interface ConfigItem {
 
-    /** Each group was added by another release. A run that was approved before a group existed has none of its items, so
-     * they must not be reported as new. */
+    /** The items that a run records together. Those of a group that the approved run did not record are not compared. */
     enum Group {
         /** Firewall, users, storage, network, sudo and cron. */
         BASIC,
         /** Logins, and what runs as root. */
         SYSTEM,
-        /** The configuration of sshd, and the {@link Context} items that were added with it. */
+        /** The configuration of sshd, and the {@link Context} items that are read with it. */
         SSHD,
         /** Whether a node has a custom certificate. Every node has this one item. */
         CERTIFICATE

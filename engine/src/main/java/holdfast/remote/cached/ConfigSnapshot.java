@@ -44,6 +44,20 @@ public record ConfigSnapshot(SortedMap<String, String> items, Set<String> unread
             this(run, at, items, changes, Optional.empty());
         }
 
+        /**
+         * Whether the run recorded the group of this item, on the item's node. If it did not, the item's absence from
+         * {@link #items} says nothing. One item of each group marks it as recorded.
+         */
+        public boolean hasRecorded(ConfigItem item) {
+            String node = item.node();
+            return switch (item.group()) {
+                case BASIC -> true;
+                case SYSTEM -> items.containsKey(node.isEmpty() ? GUESTS : node + ":" + PACKAGES);
+                case SSHD -> items.containsKey(node + ":" + SSHD_READ);
+                case CERTIFICATE -> items.containsKey(item.key());
+            };
+        }
+
         public Approved without(ConfigChange.Kind kind) {
             return new Approved(
                     run,

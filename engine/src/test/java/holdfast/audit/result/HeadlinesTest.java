@@ -20,17 +20,11 @@ final class HeadlinesTest {
                 severity,
                 Finding.Status.FAIL,
                 "message",
+                Finding.Observation.NONE,
+                Finding.Repair.NONE,
+                Optional.empty(),
                 "",
-                "",
-                List.of(),
-                List.of(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                false,
-                "",
-                Optional.empty(),
-                Optional.of(Basis.of(List.of(subjects), List.of(), waivers)));
+                Basis.of(List.of(subjects), List.of(), waivers));
     }
 
     @ParameterizedTest

@@ -3,6 +3,7 @@ package holdfast.audit.result;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.audit.check.Severity;
+import holdfast.testkit.StoredFindings;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,7 +22,7 @@ final class ShardMergeTest {
     }
 
     private static Finding finding(String check, Finding.Status status, String message, List<String> evidence) {
-        return new Finding(
+        return StoredFindings.withoutBasis(
                 check,
                 "A title",
                 Severity.HIGH,
@@ -141,7 +142,7 @@ final class ShardMergeTest {
 
     private static Finding failure(String check, String message) {
         Finding plain = finding(check, Finding.Status.FAIL, message);
-        return new Finding(
+        return StoredFindings.withoutBasis(
                 check,
                 plain.title(),
                 plain.severity(),

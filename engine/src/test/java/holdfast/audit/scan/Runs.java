@@ -9,6 +9,7 @@ import holdfast.audit.result.Run;
 import holdfast.audit.result.Series;
 import holdfast.model.policy.Waiver;
 import holdfast.remote.node.Phase;
+import holdfast.testkit.StoredFindings;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -28,7 +29,7 @@ public final class Runs {
     /** Returns a finding whose fingerprint is derived from its status and message. */
     public static Finding finding(String check, Severity severity, Finding.Status status, String message) {
         boolean failing = status == Finding.Status.FAIL || status == Finding.Status.WAIVED;
-        return new Finding(
+        return StoredFindings.withoutBasis(
                 check,
                 "Title of " + check,
                 severity,
@@ -47,7 +48,7 @@ public final class Runs {
 
     /** The finding as an older release stored it, with a fingerprint of its wording. */
     public static Finding inVersion1(Finding finding) {
-        return new Finding(
+        return StoredFindings.withoutBasis(
                 finding.check(),
                 finding.title(),
                 finding.severity(),
@@ -67,7 +68,7 @@ public final class Runs {
     /** A failure whose waiver has expired. */
     public static Finding expired(String check, Severity severity, String message) {
         Finding failing = finding(check, severity, Finding.Status.FAIL, message);
-        return new Finding(
+        return StoredFindings.withoutBasis(
                 failing.check(),
                 failing.title(),
                 severity,

@@ -124,16 +124,10 @@ public final class FrameworkSamples {
                 finding.severity(),
                 finding.status(),
                 finding.message(),
-                finding.expected(),
-                finding.actual(),
-                finding.evidence(),
-                finding.steps(),
-                finding.snippet(),
-                finding.remedy(),
+                finding.observation(),
+                finding.repair(),
                 finding.waiver(),
-                finding.fixable(),
                 finding.fingerprint(),
-                finding.triage(),
-                Optional.of(basis));
+                basis);
     }
 }

@@ -14,6 +14,7 @@ import holdfast.audit.result.WaiverReview;
 import holdfast.model.policy.Waiver;
 import holdfast.model.proxmox.NodeFacts;
 import holdfast.remote.node.Phase;
+import holdfast.testkit.StoredFindings;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -159,7 +160,7 @@ public final class ReportSamples {
     public static Finding finding(CheckPage page, Finding.Status status, String message, Optional<Waiver> waiver) {
         boolean failing = status == Finding.Status.FAIL || status == Finding.Status.WAIVED;
         boolean fixable = failing && page.severity() != Severity.LOW;
-        return new Finding(
+        return StoredFindings.withoutBasis(
                 page.id(),
                 page.title(),
                 page.severity(),
@@ -629,7 +630,7 @@ public final class ReportSamples {
                 "## " + evil + "\n\n- " + evil + "\n\n`" + evil + "` **" + evil + "** " + evil);
         List<Finding> findings = new ArrayList<>();
         for (Finding.Status status : Finding.Status.values()) {
-            findings.add(new Finding(
+            findings.add(StoredFindings.withoutBasis(
                     status == Finding.Status.FAIL ? evil : evil + status.label(),
                     evil,
                     Severity.HIGH,

@@ -58,6 +58,28 @@ final class PostgresqlStoreTest extends StoreContract {
         return server.connect(database);
     }
 
+    @Override
+    StoreAddress readOnlyAddress() throws SQLException {
+        String reader = database + "_reader";
+        try (Connection connection = directConnection();
+                Statement statement = connection.createStatement()) {
+            statement.execute("CREATE ROLE " + reader);
+            statement.execute("GRANT SELECT ON ALL TABLES IN SCHEMA public TO " + reader);
+        }
+        return new StoreAddress.Server(server.url(database) + "&options=-c%20role%3D" + reader);
+    }
+
+    /** A standby server also refuses temporary tables. */
+    @Test
+    void runsAreReadableIfAllTransactionsAreReadOnly() throws Exception {
+        createVersionSeven();
+        String url = server.url(database) + "&options=-c%20default_transaction_read_only%3Don";
+        try (Store store = Store.open(new StoreAddress.Server(url), state)) {
+            assertThat(store.read(SampleRuns.id(1)).nodes()).hasSize(2);
+            assertThat(store.verify(VerificationInputs.NONE).faults()).isEmpty();
+        }
+    }
+
     /** Connects to the address in its argument and prints the name of the user. */
     public static final class Login {
         private Login() {}

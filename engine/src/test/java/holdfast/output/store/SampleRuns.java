@@ -13,6 +13,7 @@ import holdfast.inventory.discovery.InventoryComparison;
 import holdfast.model.policy.Waiver;
 import holdfast.model.proxmox.NodeFacts;
 import holdfast.remote.node.Phase;
+import holdfast.testkit.StoredFindings;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.util.ArrayList;
@@ -163,7 +164,7 @@ final class SampleRuns {
 
     private static Finding measured(String check, int millis) {
         String shown = "%d.%03d ms".formatted(millis / 1000, millis % 1000);
-        return new Finding(
+        return StoredFindings.withoutBasis(
                 check,
                 "The clock agrees with the others",
                 Severity.MEDIUM,
@@ -192,7 +193,7 @@ final class SampleRuns {
                 + (fails
                         ? "root can log in with a password from 10.0.0.0/24: PermitRootLogin yes"
                         : "root does not log in with a password, whatever address it comes from");
-        return new Finding(
+        return StoredFindings.withoutBasis(
                 check,
                 "Root does not log in over SSH",
                 Severity.HIGH,
@@ -220,7 +221,7 @@ final class SampleRuns {
     }
 
     private static Finding unknown(String check) {
-        return new Finding(
+        return StoredFindings.withoutBasis(
                 check,
                 "Root does not log in over SSH",
                 Severity.HIGH,
@@ -304,7 +305,7 @@ final class SampleRuns {
 
     private static Finding odd(String check, RandomGenerator random) {
         Finding.Status status = random.nextBoolean() ? Finding.Status.FAIL : Finding.Status.WAIVED;
-        return new Finding(
+        return StoredFindings.withoutBasis(
                 check,
                 "A title with \"quotes\", ünïcode and 日本語",
                 one(Severity.values(), random),

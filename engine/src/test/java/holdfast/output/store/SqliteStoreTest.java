@@ -175,20 +175,12 @@ final class SqliteStoreTest extends StoreContract {
         }
     }
 
-    /** For example, on a backup or a read-only share. */
-    @Test
-    void readOnlyVersionOneStoreOpens() throws StoreException, SQLException {
-        open().close();
-        try (Connection connection = directConnection();
-                Statement statement = connection.createStatement()) {
-            statement.execute("DROP TABLE api_use");
-            statement.execute("DROP TABLE answer");
-            statement.execute("DELETE FROM holdfast_schema WHERE version > 1");
-            statement.execute("PRAGMA query_only = ON");
-            SqliteDatabase database = new SqliteDatabase(file());
-            Migrations.apply(database, connection);
-            assertThat(database.hasTable(connection, "entry")).isTrue();
-            assertThat(database.hasTable(connection, "api_use")).isFalse();
-        }
+    /** SQLite treats a file whose write version is above 2 as read-only (sqlite.org/fileformat, 1.3.3), also for root. */
+    @Override
+    StoreAddress readOnlyAddress() throws IOException {
+        byte[] content = Files.readAllBytes(file());
+        content[18] = 3;
+        Files.write(file(), content);
+        return address();
     }
 }

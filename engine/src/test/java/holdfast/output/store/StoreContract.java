@@ -48,26 +48,11 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The behavior that every store must have, on any database. */
-abstract class StoreContract {
+abstract class StoreContract extends MigrationContract {
 
     private static final Instant NOW = Instant.parse("2026-11-22T05:00:00Z");
-
-    @TempDir
-    @SuppressWarnings("NullAway.Init")
-    Path state;
-
-    /** Returns the address of an empty store, which is different for each test. */
-    abstract StoreAddress address();
-
-    /** Opens a direct connection to the tables, bypassing the store. */
-    abstract Connection directConnection() throws SQLException;
-
-    final Store open() throws StoreException {
-        return Store.open(address(), state);
-    }
 
     private void tamper(String... statements) throws SQLException {
         try (Connection connection = directConnection();
@@ -312,8 +297,8 @@ abstract class StoreContract {
                 new ConfigChange("one", "run", ConfigChange.Kind.UNDO, "/a", "digest", Optional.empty()));
         try (Store store = open()) {
             for (int day = 1; day <= days.size(); day++) {
-                store.configurations().addChanges(day == 2 ? fixed : List.of(), change -> false);
-                store.configurations()
+                store.configChanges().add(day == 2 ? fixed : List.of(), change -> Optional.empty());
+                store.configVersions()
                         .add(Map.of("one", new ConfigSnapshot(new TreeMap<>(days.get(day - 1)), Set.of())));
                 Run run = SampleRuns.empty(day, "scan", "fleet");
                 add(
@@ -332,37 +317,37 @@ abstract class StoreContract {
             store.approve(SampleRuns.id(1), "ann", "as agreed", NOW);
             assertThat(store.pruner().prune(new Retention.Last(1), "ann", NOW)).containsExactly(SampleRuns.id(2));
 
-            assertThat(store.configurations()
+            assertThat(store.configBaselines()
                             .at(SampleRuns.id(1), "one")
                             .orElseThrow()
                             .items())
                     .isEqualTo(days.get(0));
-            assertThat(store.configurations()
+            assertThat(store.configBaselines()
                             .at(SampleRuns.id(3), "one")
                             .orElseThrow()
                             .items())
                     .isEqualTo(days.get(2));
-            assertThat(store.configurations()
+            assertThat(store.configBaselines()
                             .at(SampleRuns.id(3), "other")
                             .orElseThrow()
                             .items())
                     .isEmpty();
-            assertThat(store.configurations()
+            assertThat(store.configBaselines()
                             .at(SampleRuns.id(1), "one")
                             .orElseThrow()
                             .changes())
                     .isEqualTo(fixed);
-            assertThat(store.configurations()
+            assertThat(store.configBaselines()
                             .at(SampleRuns.id(1), "other")
                             .orElseThrow()
                             .changes())
                     .isEmpty();
-            assertThat(store.configurations()
+            assertThat(store.configBaselines()
                             .at(SampleRuns.id(3), "one")
                             .orElseThrow()
                             .changes())
                     .isEmpty();
-            assertThat(store.configurations().at(SampleRuns.id(4), "one")).isEmpty();
+            assertThat(store.configBaselines().at(SampleRuns.id(4), "one")).isEmpty();
         }
     }
 
@@ -1007,78 +992,13 @@ abstract class StoreContract {
 
     // ------------------------------------------------------------------ versions
 
-    /** Schema version 1 had no table for API usage. */
-    @Test
-    void versionOneStoreIsMigrated() throws StoreException, SQLException {
-        Run run = SampleRuns.fleet(1, 3, 4);
-        try (Store store = open()) {
-            add(store, run);
-        }
-        try (Connection connection = directConnection();
-                Statement statement = connection.createStatement()) {
-            statement.executeUpdate("DROP TABLE api_use");
-            statement.executeUpdate("DROP TABLE answer");
-            statement.executeUpdate("DROP TABLE part");
-            statement.executeUpdate("DROP TABLE visit");
-            statement.executeUpdate("DROP TABLE configuration");
-            statement.executeUpdate("DELETE FROM holdfast_schema WHERE version > 1");
-        }
-        try (Store store = open()) {
-            assertThat(JsonReport.render(store.read(run.id()))).isEqualTo(JsonReport.render(run));
-            assertThat(store.verify(VerificationInputs.NONE).faults()).isEmpty();
-            assertThat(store.uses().memory("lab")).isEqualTo(ApiUsageHistory.NONE);
-            store.uses().update(Map.of("lab", before -> uses("ann@pve", "192.0.2.1", 1)), Instant.now());
-            add(store, SampleRuns.fleet(2, 3, 4));
-            assertThat(store.verify(VerificationInputs.NONE).faults()).isEmpty();
-        }
-    }
-
-    /** Schema version 3 had no table for shard results. */
-    @Test
-    void migrationAddsShardTable() throws StoreException, SQLException {
-        Run run = SampleRuns.fleet(1, 3, 4);
-        try (Store store = open()) {
-            add(store, run);
-        }
-        try (Connection connection = directConnection();
-                Statement statement = connection.createStatement()) {
-            statement.executeUpdate("DROP TABLE part");
-            statement.executeUpdate("DROP TABLE visit");
-            statement.executeUpdate("DROP TABLE configuration");
-            statement.executeUpdate("DELETE FROM holdfast_schema WHERE version > 3");
-        }
-        try (Store store = open()) {
-            assertThat(store.shards().addPart(new ShardRound(Series.parse("fleet"), "", 2), 1, run, NOW))
-                    .containsExactly(2);
-            assertThat(JsonReport.render(store.read(run.id()))).isEqualTo(JsonReport.render(run));
-            assertThat(store.verify(VerificationInputs.NONE).faults()).isEmpty();
-        }
-    }
-
-    /** Schema version 4 cached only the output of expensive probes. */
-    @Test
-    void migrationKeepsCachedOutput() throws StoreException, SQLException {
-        open().close();
-        try (Connection connection = directConnection();
-                Statement statement = connection.createStatement()) {
-            statement.executeUpdate("DROP TABLE visit");
-            statement.executeUpdate("DROP TABLE configuration");
-            statement.executeUpdate("DELETE FROM holdfast_schema WHERE version > 4");
-            statement.executeUpdate("INSERT INTO answer VALUES ('pve1', 'dear', 'q', 7, 'text')");
-        }
-        try (Store store = open()) {
-            assertThat(store.probeCache().read("pve1"))
-                    .isEqualTo(Map.of("dear", new CachedProbeResult("q", Instant.ofEpochMilli(7), "text")));
-        }
-    }
-
     @Test
     void storeFromNewerVersionIsRejected() throws StoreException, SQLException {
         open().close();
         tamper("INSERT INTO holdfast_schema VALUES (99, 'x', 0)");
         assertThatThrownBy(this::open)
                 .isInstanceOf(StoreException.class)
-                .hasMessageContaining("newer holdfast")
+                .hasMessageContaining("format version 99")
                 .hasMessageContaining("upgrade holdfast");
     }
 

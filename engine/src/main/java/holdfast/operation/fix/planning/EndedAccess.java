@@ -294,9 +294,7 @@ public record EndedAccess(
         if (gained.isEmpty() || own.cluster().isEmpty()) {
             return Optional.empty();
         }
-        List<AccessEvent> events = ledgers.apply(own.cluster().get()).changes().stream()
-                .flatMap(change -> AccessEvents.of(change).stream())
-                .toList();
+        List<AccessEvent> events = ledgers.apply(own.cluster().get()).events();
         for (AccessEvent ending : AccessEvents.endings(events)) {
             AccessEvent.Access access = ending.access();
             boolean isRecorded = members.stream()

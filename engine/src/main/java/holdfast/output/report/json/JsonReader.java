@@ -8,7 +8,6 @@ import holdfast.audit.result.Basis;
 import holdfast.audit.result.ClusterResult;
 import holdfast.audit.result.DataGap;
 import holdfast.audit.result.Finding;
-import holdfast.audit.result.Fingerprint;
 import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Resolution;
 import holdfast.audit.result.Run;
@@ -16,6 +15,8 @@ import holdfast.audit.result.Series;
 import holdfast.audit.result.Shard;
 import holdfast.audit.result.WaiverReview;
 import holdfast.base.text.Clean;
+import holdfast.format.history.FindingUpgrade;
+import holdfast.format.history.HeaderUpgrade;
 import holdfast.inventory.discovery.InventoryComparison;
 import holdfast.model.policy.PolicySummary;
 import holdfast.model.policy.Waiver;
@@ -48,8 +49,8 @@ import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.databind.node.StringNode;
 
 /**
- * Reads reports that {@link JsonReport} wrote in this or an older version. Reports do not contain remedies, so the
- * findings have none; everything else is restored.
+ * Reads the reports and stored runs that {@link JsonReport} wrote, after {@code holdfast.format} has upgraded them.
+ * Reports do not contain remedies, so the findings have none; everything else is restored.
  */
 public final class JsonReader {
 
@@ -212,6 +213,9 @@ public final class JsonReader {
     }
 
     static Run run(Value root) {
+        if (root.json() instanceof ObjectNode stored) {
+            HeaderUpgrade.apply(stored);
+        }
         Value run = root.at("run");
         Run read = new Run(
                         run.text("id"),
@@ -225,8 +229,7 @@ public final class JsonReader {
                                 run.texts("inventory"),
                                 run.text("policyDigest"),
                                 run.at("selection").text("limit"),
-                                Series.parse(
-                                        run.optional("series").map(Value::text).orElse("")),
+                                Series.parse(run.text("series")),
                                 run.at("selection")
                                         .optional("shard")
                                         .flatMap(label -> Shard.of(
@@ -243,11 +246,11 @@ public final class JsonReader {
                                                 run.texts("exemptions"),
                                                 optionalTexts(run, "frameworks"),
                                                 optionalTexts(run, "requirementDigests"))
-                                        : PolicySummary.NONE),
+                                        : PolicySummary.NOT_RECORDED),
                         run.at("selection").texts("checks"),
                         root.list("nodes", JsonReader::node),
                         root.list("clusters", JsonReader::cluster))
-                .withWaivers(root.optional("waivers").isEmpty() ? List.of() : root.list("waivers", JsonReader::review));
+                .withWaivers(root.list("waivers", JsonReader::review));
         return root.optional("discovery")
                 .map(JsonReader::discovery)
                 .map(read::withDiscovery)
@@ -298,42 +301,43 @@ public final class JsonReader {
     }
 
     static Finding finding(Value finding) {
-        Severity severity = finding.constant("severity", Severity.values(), Severity::label);
-        Finding.Status status = finding.constant("status", Finding.Status.values(), Finding.Status::label);
-        String message = finding.text("message");
-        String expected = finding.optional("expected").map(Value::text).orElse("");
-        String actual = finding.optional("actual").map(Value::text).orElse("");
-        List<String> evidence = finding.texts("evidence");
+        if (finding.json() instanceof ObjectNode stored) {
+            FindingUpgrade.apply(stored);
+        }
         return new Finding(
                 finding.text("check"),
                 finding.text("title"),
-                severity,
-                status,
-                message,
-                expected,
-                actual,
-                evidence,
+                finding.constant("severity", Severity.values(), Severity::label),
+                finding.constant("status", Finding.Status.values(), Finding.Status::label),
+                finding.text("message"),
+                observation(finding),
+                repair(finding),
+                finding.optional("waiver").map(JsonReader::waiver),
+                finding.text("fingerprint"),
+                basis(finding));
+    }
+
+    private static Finding.Observation observation(Value finding) {
+        return new Finding.Observation(
+                finding.optional("expected").map(Value::text).orElse(""),
+                finding.optional("actual").map(Value::text).orElse(""),
+                finding.texts("evidence"));
+    }
+
+    private static Finding.Repair repair(Value finding) {
+        Optional<Finding.Triage> triage = finding.optional("resolution")
+                .map(present -> new Finding.Triage(
+                        finding.constant("resolution", Resolution.values(), Resolution::label),
+                        optionalTexts(finding, "causes"),
+                        finding.optional("refusal").map(Value::text).orElse("")));
+        return new Finding.Repair(
                 optionalTexts(finding, "advice").stream()
                         .map(AdviceReader::ofStoredRun)
                         .toList(),
                 finding.optional("snippet").map(JsonReader::file),
                 Optional.empty(),
-                finding.optional("waiver").map(JsonReader::waiver),
                 finding.at("fixable").bool(),
-                // Reports that predate fingerprints get a version 1 fingerprint.
-                finding.optional("fingerprint")
-                        .map(Value::text)
-                        .orElseGet(() -> Fingerprint.ofWording(
-                                status,
-                                severity,
-                                String.join("\n", List.of(message, expected, actual)) + "\n"
-                                        + String.join("\n", evidence))),
-                finding.optional("resolution")
-                        .map(present -> new Finding.Triage(
-                                finding.constant("resolution", Resolution.values(), Resolution::label),
-                                optionalTexts(finding, "causes"),
-                                finding.optional("refusal").map(Value::text).orElse(""))),
-                finding.json().has("reason") ? Optional.of(basis(finding)) : Optional.empty());
+                triage);
     }
 
     private static Basis basis(Value finding) {
@@ -350,7 +354,8 @@ public final class JsonReader {
                                 Math.toIntExact(gap.number("membersRead")),
                                 Math.toIntExact(gap.number("membersTotal")),
                                 gap.texts("concerns")))
-                        .orElse(DataGap.NONE));
+                        .orElse(DataGap.NONE),
+                finding.optional("basisRecorded").map(Value::bool).orElse(true));
     }
 
     private static List<String> optionalTexts(Value object, String field) {

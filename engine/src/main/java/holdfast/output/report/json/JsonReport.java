@@ -142,7 +142,7 @@ public final class JsonReport {
         strings(json.putArray("inventory"), run.context().inventory());
         json.put("policyDigest", run.context().policyDigest());
         unlessEmpty(json, "requirementDigests", run.context().policy().requirements());
-        if (!run.context().policy().profiles().isEmpty()) {
+        if (run.context().policy().isRecorded()) {
             strings(json.putArray("profiles"), run.context().policy().profiles());
             strings(json.putArray("exemptions"), run.context().policy().exemptions());
         }
@@ -288,12 +288,13 @@ public final class JsonReport {
         json.put("actual", finding.actual().isEmpty() ? null : finding.actual());
         strings(json.putArray("evidence"), finding.evidence());
         json.put("fixable", finding.fixable());
-        // Absent from the findings of older versions, whose stored text must not change.
-        finding.recorded().ifPresent(basis -> basis(json, basis));
-        finding.triage().ifPresent(triage -> {
-            json.put("resolution", triage.resolution().label());
+        if (finding.basis().isRecorded()) {
+            basis(json, finding.basis());
+        }
+        finding.resolution().ifPresent(resolution -> {
+            json.put("resolution", resolution.label());
             finding.refusal().ifPresent(why -> json.put("refusal", why));
-            unlessEmpty(json, "causes", triage.causes());
+            unlessEmpty(json, "causes", finding.causes());
         });
         strings(json.putArray("advice"), finding.advice());
         if (finding.snippet().isPresent()) {
@@ -342,7 +343,7 @@ public final class JsonReport {
         basis.exemption().ifPresent(exemption -> json.put("exemption", exemption));
         unlessEmpty(json, "subjects", basis.subjects());
         unlessEmpty(json, "details", basis.details());
-        DataGap gap = basis.recordedGap();
+        DataGap gap = basis.gap();
         if (!gap.equals(DataGap.NONE)) {
             JsonObject lacking = json.putObject("gap");
             lacking.put("timedOut", gap.timedOut());

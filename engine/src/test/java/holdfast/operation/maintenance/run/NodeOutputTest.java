@@ -241,21 +241,20 @@ class NodeOutputTest {
                 Severity.HIGH,
                 Status.FAIL,
                 "two keys",
-                "",
-                "",
-                List.of(),
-                List.of(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                false,
-                "",
-                Optional.of(new Finding.Triage(
-                        Resolution.DECISION,
+                Finding.Observation.NONE,
+                new Finding.Repair(
                         List.of(),
-                        List.of(FaultEntry.parse("no-rejoin=pve2 KEY"), FaultEntry.parse("no-rejoin=pve3 KEY")),
-                        "")),
-                Optional.of(Basis.of(List.of("no-rejoin pve2 KEY", "no-rejoin pve3 KEY"), List.of(), List.of(waiver))));
+                        Optional.empty(),
+                        Optional.empty(),
+                        false,
+                        Optional.of(new Finding.Triage(
+                                Resolution.DECISION,
+                                List.of(),
+                                List.of(FaultEntry.parse("no-rejoin=pve2 KEY"), FaultEntry.parse("no-rejoin=pve3 KEY")),
+                                ""))),
+                Optional.empty(),
+                "",
+                Basis.of(List.of("no-rejoin pve2 KEY", "no-rejoin pve3 KEY"), List.of(), List.of(waiver)));
         List<OpenFinding> open = OpenFinding.of(finding).stream().toList();
 
         assertThat(Gate.rejoinObstacles(new MaintainedNode("pve2", "pve2", "lab", List.of()), open))
