@@ -195,6 +195,12 @@ final class StoredRunsTest {
             assertThat(store.configBaselines().at(run, cluster).orElseThrow().items())
                     .containsKeys("vm:100", "solo1:/etc/apt/apt.conf.d/76pveconf")
                     .doesNotContainKey("vm:101");
+            assertThat(new ApprovedConfigs(store, run)
+                            .of("another-ca solo1", List.of("solo1"))
+                            .orElseThrow()
+                            .items())
+                    .as("the migration has determined the key of the host, which this release did not store")
+                    .containsKey("vm:100");
         }
     }
 

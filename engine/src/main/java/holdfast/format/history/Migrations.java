@@ -153,7 +153,7 @@ public final class Migrations {
         if (step.version() == 8) {
             new ChangeRowsMigration(sql).run();
             new HostRowsMigration(sql).run();
-            new NotificationRowsMigration(sql).run();
+            new ChannelRowsMigration(sql).run();
         }
         if (!isTemporary) {
             for (String drop : drops) {

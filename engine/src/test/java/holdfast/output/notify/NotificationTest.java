@@ -111,6 +111,17 @@ class NotificationTest {
     }
 
     @Test
+    void changesThatWereNotRecordedCountAsReceived() {
+        String unrecorded = FailureState.of(finding("config.drift", Severity.HIGH, Status.FAIL, "/a changed"));
+        String now = "fingerprint\nc first";
+
+        assertThat(FailureState.changes(FailureState.withoutUnsent(now, unrecorded)))
+                .containsExactly("first");
+        assertThat(FailureState.changes(FailureState.withoutUnsent(now, "fingerprint")))
+                .isEmpty();
+    }
+
+    @Test
     void unchangedStateIsNotNotifiedTwice() {
         Notification one = first(day(0, node("pve1", root(Status.FAIL), time(Status.PASS))));
         Notification two = next(day(1, node("pve1", root(Status.FAIL), time(Status.PASS))), one);

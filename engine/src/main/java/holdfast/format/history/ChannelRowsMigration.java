@@ -13,7 +13,7 @@ import tools.jackson.databind.JsonNode;
  * Part of migration 8: converts the failures that channels have received to version 2 of the notification state, which
  * says what was not recorded. A state is a fingerprint, followed by lines that start with a letter for their kind.
  */
-final class NotificationRowsMigration {
+final class ChannelRowsMigration {
 
     private static final Pattern FINGERPRINT = Pattern.compile("[0-9a-f]{32}");
 
@@ -23,7 +23,7 @@ final class NotificationRowsMigration {
     /** The stored findings of the failures without subjects, by check and fingerprint. */
     private final Map<List<String>, JsonNode> findings = new HashMap<>();
 
-    NotificationRowsMigration(MigrationSql sql) {
+    ChannelRowsMigration(MigrationSql sql) {
         this.sql = sql;
     }
 
