@@ -56,7 +56,8 @@ final class StoredRunsTest {
         "0.1.1586, 2",
         "0.1.1762, 2",
         "0.1.1877, 3",
-        "0.1.1952, 6"
+        "0.1.1952, 6",
+        "0.1.2110, 5"
     })
     void everyRunIsIntactAndCanBeShown(String release, int journals) throws IOException {
         StoredState.unpack(release + ".zip", directory);
@@ -191,9 +192,15 @@ final class StoredRunsTest {
                     .run();
             String cluster = "3bfc49f39c144007ec6a2abccf914cc491508d2cadf340a2724db7159fd0afba solo1";
 
-            assertThat(store.configurations().at(run, cluster).orElseThrow().items())
+            assertThat(store.configBaselines().at(run, cluster).orElseThrow().items())
                     .containsKeys("vm:100", "solo1:/etc/apt/apt.conf.d/76pveconf")
                     .doesNotContainKey("vm:101");
+            assertThat(new ApprovedConfigs(store, run)
+                            .of("another-ca solo1", List.of("solo1"))
+                            .orElseThrow()
+                            .items())
+                    .as("the migration has determined the key of the host, which this release did not store")
+                    .containsKey("vm:100");
         }
     }
 
