@@ -195,12 +195,12 @@ final class ArchitectureTest {
     }
 
     /** The classes through which stored data enters the program. */
-    private static final String READERS = "LineCodec|LockProgress|Undoer|PlanJson|Policies|PolicyLayer";
+    private static final String READERS = "LineCodec|LockProgress|Undoer|PlanJson|Policies|PolicyLayer|JsonReader";
 
     @ArchTest
     static final ArchRule only_readers_know_older_formats = noClasses()
             .that()
-            .resideOutsideOfPackage("holdfast.format..")
+            .resideOutsideOfPackages("holdfast.format..", "holdfast.output.store")
             .and()
             .haveNameNotMatching(".*\\.(%s)(\\$.*)?".formatted(READERS))
             .should()

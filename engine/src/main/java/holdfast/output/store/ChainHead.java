@@ -103,21 +103,6 @@ final class ChainHead {
         }
     }
 
-    /** Moves the record when a database is moved together with the state directory. */
-    static void moved(StoreAddress.File from, StoreAddress.File to, Path state) throws StoreException {
-        ChainHead before = new ChainHead(from, state);
-        Optional<String> digest = before.digest();
-        if (digest.isEmpty()) {
-            return;
-        }
-        try {
-            new ChainHead(to, state).record(before.recordedSequence(), digest.get());
-            Files.delete(before.file);
-        } catch (IOException e) {
-            throw new StoreException(e, "cannot read %s: %s; check the file's permissions", before.file, e);
-        }
-    }
-
     private long recordedSequence() throws IOException {
         try {
             Matcher line = LINE.matcher(Files.readString(file));

@@ -91,11 +91,6 @@ public final class Store implements AutoCloseable {
         SqliteDatabase.unpackLibrary(file);
     }
 
-    /** Updates the chain head record after a history was moved together with the state directory. */
-    public static void moved(Path from, Path to, Path state) throws StoreException {
-        ChainHead.moved(new StoreAddress.File(from), new StoreAddress.File(to), state);
-    }
-
     public Shards shards() {
         return new Shards(transactions, entries, chainHead);
     }

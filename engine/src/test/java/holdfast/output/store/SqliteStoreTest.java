@@ -69,24 +69,6 @@ final class SqliteStoreTest extends StoreContract {
         }
     }
 
-    @Test
-    void recordedHeadMovesWithStore() throws Exception {
-        Path former = state.resolve("history.db");
-        try (Store store = Store.open(new StoreAddress.File(former), state)) {
-            store.add(SampleRuns.fleet(1, 2, 3), Optional.empty());
-        }
-        Path moved = Files.move(former, state.resolve("moved.db"));
-        Store.moved(former, moved, state);
-
-        assertThat(Store.lastWrittenDigest(new StoreAddress.File(former), state))
-                .isEmpty();
-        assertThat(Store.lastWrittenDigest(new StoreAddress.File(moved), state)).isPresent();
-        try (Store store = Store.open(new StoreAddress.File(moved), state)) {
-            assertThat(store.verify(VerificationInputs.NONE).faults()).isEmpty();
-            assertThat(store.verify(VerificationInputs.NONE).notes()).isEmpty();
-        }
-    }
-
     private Path noted() throws IOException {
         try (Stream<Path> files = Files.list(state.resolve("history-heads"))) {
             return files.filter(file -> !file.getFileName().toString().startsWith("."))
