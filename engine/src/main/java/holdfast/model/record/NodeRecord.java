@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  *
  * @param part empty, or {@code -account} or {@code -cluster} for those stages of the run
  * @param ended when the run last changed the node; {@link Instant#EPOCH} if that is unknown
- * @param command empty in the records of older versions
+ * @param command empty if it was not recorded
  * @param changes what the run did on any node: {@code logins} for an administrator account or the inventory, and
  *     {@code cluster} for a cluster-wide change; also the entries of {@link #missed}
  * @param files the files that the run wrote itself
