@@ -135,7 +135,7 @@ sub is_writable_local {
 }
 
 # Whether a guest can keep data at a path of this node. Devices, sockets, and the node's programs and drivers are none,
-# and neither is a directory with only sockets or the mount points of other machines' shares.
+# and neither is a directory with only sockets, device nodes, pipes or the mount points of other machines' shares.
 sub holds_local_data {
     my ($path) = @_;
     return 0 if $path =~ m{^/(?:dev|proc|sys|boot|s?bin|lib(?:64)?|usr(?!/local/)|tmp/[.]X11-unix)(?:/|\z)} || !is_on_writable_disk($path);
@@ -144,7 +144,7 @@ sub holds_local_data {
     my $is_empty = 1;
     while (defined(my $name = readdir $directory)) {
         next if $name eq "." || $name eq "..";
-        return 1 if is_on_writable_disk("$path/$name") && !-S "$path/$name";
+        return 1 if is_on_writable_disk("$path/$name") && !-S "$path/$name" && !-c _ && !-b _ && !-p _;
         $is_empty = 0;
     }
     return $is_empty;

@@ -453,6 +453,11 @@ final class StoredBackupsTest {
             socket.bind(UnixDomainSocketAddress.of(
                     Files.createDirectory(root.resolve("sockets")).resolve("s")));
         }
+        // A pipe stands in for the device nodes, which only root can create.
+        assertThat(new ProcessBuilder("mkfifo", root.resolve("sockets/pipe").toString())
+                        .start()
+                        .waitFor())
+                .isZero();
         write(
                 "etc/pve/mapping/directory.cfg",
                 "nas\n\tmap node=pve1,path=%1$s/mnt/nas\n\ndata\n\tmap node=pve2,path=/x\n\tmap node=pve1,path=%1$s/data\n"
