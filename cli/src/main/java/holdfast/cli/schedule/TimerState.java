@@ -134,6 +134,10 @@ public record TimerState(
         if (result.equals("timeout")) {
             return "failed: exceeded --time-limit";
         }
+        boolean isAcceptedByUnit = result.equals("success") && !code.matches("0|10");
+        if (isAcceptedByUnit) {
+            return "completed with exit code %s, which the unit accepts".formatted(code);
+        }
         return switch (code) {
             case "0" -> result.equals("success") ? "passed (exit code 0)" : "failed: " + result;
             case "10" -> "completed with findings";

@@ -23,6 +23,7 @@ import static holdfast.operation.maintenance.CheckpointKey.WORKING;
 
 import holdfast.format.StoredFormat;
 import holdfast.format.journal.JournalUpgrade;
+import holdfast.model.proxmox.StartupOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -83,7 +84,7 @@ public record LockProgress(String member, Checkpoint checkpoint) {
             ObjectNode json = JsonMapper.shared().readValue(text, ObjectNode.class);
             JournalUpgrade.upgradeProgress(json);
             Checkpoint checkpoint = Checkpoint.read(json.path("step").asString(""), json.path("values"), KEYS);
-            return refusal(text).isEmpty() && hasValidNames(checkpoint)
+            return refusal(text).isEmpty() && hasValidNames(checkpoint) && hasValidDelays(checkpoint)
                     ? Optional.of(new LockProgress(json.path("member").asString(""), checkpoint))
                     : Optional.empty();
         } catch (RuntimeException invalid) {
@@ -108,10 +109,24 @@ public record LockProgress(String member, Checkpoint checkpoint) {
         List.of(SUSPENDED, RUNNING, NOT_RETURNED, IGNORED).forEach(key -> guests.addAll(checkpoint.get(key)));
         List<String> mountPoints = new ArrayList<>(checkpoint.get(LATE_MOUNTS));
         checkpoint.get(MOUNTS).forEach(use -> mountPoints.add(use.point()));
+        List<String> words = new ArrayList<>(checkpoint.get(UNFINISHED));
+        checkpoint.get(BOOT_ID).ifPresent(words::add);
+        checkpoint.get(KERNEL).ifPresent(words::add);
+        checkpoint.get(MOUNTS).forEach(use -> words.add(use.user()));
+        checkpoint.get(WORKING).forEach(resource -> words.add(resource.name() + resource.bridge()));
+        checkpoint.get(GUEST_PORTS).forEach(port -> words.add(port.name() + port.bridge()));
         return allMatch(guests, GUEST)
+                && allMatch(words, "\\S+")
                 && allMatch(mountPoints, "/.*")
                 && allMatch(checkpoint.get(NOOUT), "osd\\.\\d{1,9}")
                 && allMatch(checkpoint.get(CEPH_DAEMONS), "(mon|osd|mds)\\.[\\w.-]+");
+    }
+
+    /** Only what a guest's {@code startup} option can express is valid. */
+    private static boolean hasValidDelays(Checkpoint checkpoint) {
+        return checkpoint.guests().stream()
+                .map(GuestMove::startup)
+                .allMatch(startup -> StartupOrder.parse(startup.text()).equals(startup));
     }
 
     private static boolean allMatch(List<String> names, String pattern) {

@@ -131,7 +131,9 @@ record FindingComparison(MaintainedNode node, MaintenanceRequest request, Operat
                 .map(CheckpointKey.KnownFaults::digests)
                 .orElse(List.of());
         return finding.faults().stream()
-                .filter(fault -> !known.contains(digest(finding, withoutPort(fault))))
+                // A stored digest may include the port.
+                .filter(fault ->
+                        !known.contains(digest(finding, withoutPort(fault))) && !known.contains(digest(finding, fault)))
                 .filter(fault -> !isKeyMigration(finding, fault) && !OpenFinding.isWarning(fault))
                 .map(FaultEntry::toString)
                 .toList();

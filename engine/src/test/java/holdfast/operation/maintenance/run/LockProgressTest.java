@@ -73,6 +73,9 @@ class LockProgressTest extends SimulatedRuns {
                 "{'step':'run','working':['port']}",
                 "{'step':'run','cleared-at':['soon']}",
                 "{'format':99,'step':'run'}",
+                "{'format':2,'step':'run','values':{'kernel':'6.8 and more'}}",
+                "{'format':2,'step':'run','values':{'guests':[{'guest':'vm:1','managed':false,'returns':true,'disks':{},'target':'a2',"
+                        + "'startup':{'order':1,'up':'PT9999999999999H','down':'PT0S'}}]}}",
                 "{'format':2,'step':'run','values':{'noout':['--yes-i-really-mean-it']}}",
                 "{'format':2,'step':'run','values':{'noout':[null]}}",
                 "{'format':2,'step':'run','values':{'failed':1,'unfinished':[null]}}",
