@@ -149,8 +149,8 @@ public final class FirewallPreview {
                         .filter(address -> !interfaces.isOwn(address)
                                 && interfaces.delivery(address) == PacketKind.Delivery.UNICAST)
                         .toList()),
-                present.switches(),
-                present.transparent());
+                present.kernelSettings(),
+                present.transparentSockets());
     }
 
     Netfilter netfilter(boolean ipv6, PacketKind packets, Collection<Ruleset> rulesets) {
