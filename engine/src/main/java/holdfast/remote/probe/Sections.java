@@ -1,6 +1,5 @@
 package holdfast.remote.probe;
 
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -182,30 +181,40 @@ public record Sections(Map<String, Section> all) {
      * @throws IllegalArgumentException if the section is missing, or a line does not have the format
      */
     public <T extends Record> List<T> rows(String name, RowFormat<T> format) {
-        Section section = section(name)
-                .orElseThrow(() -> new IllegalArgumentException("the section %s is missing".formatted(name)));
-        List<T> rows = new ArrayList<>();
-        for (String line : section.text().lines().toList()) {
-            if (!line.isEmpty()) {
-                rows.add(format.parse(line)
-                        .orElseThrow(() ->
-                                new IllegalArgumentException("the section %s has an invalid line".formatted(name))));
-            }
+        return format.all(present(name), invalidLine(name));
+    }
+
+    /** Like {@link #rows(String, RowFormat)}, for fields that are separated by tabs. */
+    public <T extends Record> List<T> rows(String name, Class<T> type) {
+        return rows(name, RowFormat.tabs(type));
+    }
+
+    /**
+     * Returns the lines of a section that has one value in each.
+     *
+     * @throws IllegalArgumentException if the section is missing, or a line does not match the regular expression
+     */
+    public List<String> lines(String name, String syntax) {
+        List<String> lines =
+                present(name).lines().filter(line -> !line.isEmpty()).toList();
+        if (!lines.stream().allMatch(line -> line.matches(syntax))) {
+            throw new IllegalArgumentException(invalidLine(name));
         }
-        return rows;
+        return lines;
     }
 
     /** Returns the tab-separated fields of each line. Throws if a line does not have this syntax. */
     public Stream<String[]> rows(String name, String syntax) {
-        List<String> lines = section(name)
+        return lines(name, syntax).stream().map(line -> line.split("\t", -1));
+    }
+
+    private String present(String name) {
+        return section(name)
                 .orElseThrow(() -> new IllegalArgumentException("the section %s is missing".formatted(name)))
-                .text()
-                .lines()
-                .filter(line -> !line.isEmpty())
-                .toList();
-        if (!lines.stream().allMatch(line -> line.matches(syntax))) {
-            throw new IllegalArgumentException("the section %s has an invalid line".formatted(name));
-        }
-        return lines.stream().map(line -> line.split("\t", -1));
+                .text();
+    }
+
+    private static String invalidLine(String name) {
+        return "the section " + name + " has an invalid line";
     }
 }

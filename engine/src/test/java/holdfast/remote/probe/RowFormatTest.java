@@ -3,8 +3,11 @@ package holdfast.remote.probe;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,6 +27,13 @@ final class RowFormatTest {
             List<Long> ports) {}
 
     private record Named(int number, String rest) {}
+
+    private record Job(
+            @FieldFlag(yes = "on", no = "off") boolean isOn,
+            @DashIfEmpty Optional<String> owner,
+            Instant start,
+            Duration length,
+            Set<String> tags) {}
 
     private static final RowFormat<Unit> UNIT = RowFormat.tabs(Unit.class);
 
@@ -65,5 +75,36 @@ final class RowFormatTest {
         Sections sections = Sections.parse("#: units\nssh\tactive\t1\nzzqx\n#= 0\n");
 
         assertThatThrownBy(() -> sections.rows("units", UNIT)).hasMessageContaining("units has an invalid line");
+    }
+
+    @Test
+    void flagsDashesAndTimesAreConverted() {
+        assertThat(RowFormat.tabsAndRest(Job.class).parse("on\t-\t60\t5\ta b\ta"))
+                .contains(new Job(
+                        /* isOn= */ true,
+                        Optional.empty(),
+                        Instant.ofEpochSecond(60),
+                        Duration.ofSeconds(5),
+                        Set.of("a", "b")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"1\t-\t60\t5", "on\t-\t999999999999999999\t5", "on\t-\t60\t99999999999999999999"})
+    void otherWordsAndNumbersOutOfRangeAreNotRecognized(String line) {
+        assertThat(RowFormat.tabs(Job.class).parse(line)).isEmpty();
+    }
+
+    @Test
+    void errorNamesTheFirstUnrecognizedLine() {
+        assertThatThrownBy(() -> RowFormat.words(Named.class).all("1 a\n\n100% b\n", "invalid: %s"))
+                .hasMessage("invalid: 100% b");
+    }
+
+    @Test
+    void keywordLineMustHaveAllItsFields() {
+        assertThat(KeywordLine.of("unit\tssh\tactive\t1\t\t").as(Unit.class).name())
+                .isEqualTo("ssh");
+        assertThatThrownBy(() -> KeywordLine.of("unit\tssh\tactive\t1").as(Unit.class))
+                .isInstanceOf(IllegalArgumentException.class);
     }
 }
