@@ -5,8 +5,10 @@ import holdfast.model.policy.CaFile;
 import holdfast.model.proxmox.CertificateChain;
 import holdfast.model.proxmox.Certificates;
 import holdfast.model.proxmox.Certificates.Certificate;
+import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.RowFormat;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import holdfast.remote.probe.SourceReader;
@@ -41,6 +43,12 @@ record ReverseProxy(String port, String program, String unit, List<Handshake> ha
         }
     }
 
+    /** The name of a section, after its first word. */
+    private record Listener(
+            String socket,
+            @FieldSyntax(".*") String program,
+            @FieldSyntax(".*") String unit) {}
+
     private static final int TIMED_OUT = 124;
     private static final int ACME_LIFETIME_DAYS = 100;
 
@@ -60,11 +68,13 @@ record ReverseProxy(String port, String program, String unit, List<Handshake> ha
                 .sorted()
                 .map(name -> {
                     Sections.Section section = sections.section(name).orElseThrow();
-                    String[] words = name.split(" ", 4);
+                    Listener listener = RowFormat.words(Listener.class)
+                            .parse(name.substring("proxy ".length()))
+                            .orElseThrow();
                     return new ReverseProxy(
-                            words[1].replaceFirst(".*:", ""),
-                            words[2],
-                            words[3],
+                            listener.socket().replaceFirst(".*:", ""),
+                            listener.program(),
+                            listener.unit(),
                             Stream.of(section.text().split("(?m)^name ", -1))
                                     .filter(text -> !text.isBlank())
                                     .map(Handshake::parse)

@@ -3,6 +3,8 @@ package holdfast.checks.sshd;
 import holdfast.audit.check.FaultId;
 import holdfast.base.text.Cidr;
 import holdfast.model.accounts.Globs;
+import holdfast.remote.probe.FieldSyntax;
+import holdfast.remote.probe.RowFormat;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -30,7 +32,12 @@ record ConfigLines(String main, List<Line> lines, Optional<Line> include, List<L
     private static final Pattern CRITERIA = Pattern.compile(
             "(?i)all|invalid-user|(?:(?:user|group|host|address|localaddress|localport)[\\s=]+\\S+\\s*+)++");
 
-    private static final Pattern NUMBER = Pattern.compile("\\d{1,7}");
+    /** A line of a file. The number 0 marks the end of the file. */
+    private record Row(
+            String file,
+            @FieldSyntax("\\d{1,7}") int number,
+            @FieldSyntax(".*") String setting) {}
+
     private static final Pattern SEPARATOR = Pattern.compile("[\\s=]+");
     private static final Pattern COMMENT = Pattern.compile("\\s+#.*$");
 
@@ -103,15 +110,15 @@ record ConfigLines(String main, List<Line> lines, Optional<Line> include, List<L
         Deque<String> matches = new ArrayDeque<>();
         String match = "";
         String main = "";
-        for (String row : text.split("\n", -1)) {
-            String[] columns = row.split("\t", 3);
-            if (row.isEmpty()) {
+        for (String printed : text.split("\n", -1)) {
+            if (printed.isEmpty()) {
                 continue;
             }
-            if (columns.length < 3 || !NUMBER.matcher(columns[1]).matches()) {
-                throw new IllegalArgumentException("unrecognized sshd configuration line: " + row);
-            }
-            String file = columns[0];
+            Row row = RowFormat.tabsAndRest(Row.class)
+                    .parse(printed)
+                    .orElseThrow(
+                            () -> new IllegalArgumentException("unrecognized sshd configuration line: " + printed));
+            String file = row.file();
             main = main.isEmpty() ? file : main;
             if (files.isEmpty() || !files.peek().equals(file)) {
                 if (!files.isEmpty()) {
@@ -119,12 +126,12 @@ record ConfigLines(String main, List<Line> lines, Optional<Line> include, List<L
                 }
                 files.push(file);
             }
-            if (columns[1].equals("0")) {
+            if (row.number() == 0) {
                 files.pop();
                 match = matches.isEmpty() ? "" : matches.pop();
                 continue;
             }
-            String setting = columns[2].strip();
+            String setting = row.setting().strip();
             String[] words = SEPARATOR.split(setting, 2);
             String keyword = words[0].toLowerCase(Locale.ROOT);
             String value = words.length > 1
@@ -133,7 +140,7 @@ record ConfigLines(String main, List<Line> lines, Optional<Line> include, List<L
                             .replace("\"", "")
                             .strip()
                     : "";
-            Line line = new Line(file, Integer.parseInt(columns[1]), keyword, value, match);
+            Line line = new Line(file, row.number(), keyword, value, match);
             if (keyword.equals("match")) {
                 match = value;
                 blocks.add(line);

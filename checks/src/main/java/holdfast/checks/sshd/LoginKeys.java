@@ -2,17 +2,19 @@ package holdfast.checks.sshd;
 
 import holdfast.base.text.Clean;
 import holdfast.model.accounts.AccessEffect;
+import holdfast.remote.probe.DashIfEmpty;
+import holdfast.remote.probe.FieldFlag;
+import holdfast.remote.probe.FieldSyntax;
+import holdfast.remote.probe.KeywordLine;
 import holdfast.remote.probe.Sections;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -40,10 +42,7 @@ record LoginKeys(
     /** The host keys. */
     static final String HOST = "/";
 
-    private static final Pattern FILE = Pattern.compile("file\t/[^\t]*\t(own|shared)\t[a-z]+\t[^\t]+\t[^\t]*");
-    private static final Pattern KEY = Pattern.compile(
-            "key\t\\d{1,5}\tSHA256:\\S+\t(RSA|DSA|(ECDSA|ED25519)(-SK)?)(-CERT)?"
-                    + "\t((command|expired|member|authority|principals|invalid|not-from=\\S+) ?+)*+\t\\d{1,10}\t[^\t]*");
+    private static final String MARKS = "((command|expired|member|authority|principals|invalid|not-from=\\S+) ?+)*+";
 
     /** Whether sshd can use a file. */
     enum State {
@@ -87,9 +86,19 @@ record LoginKeys(
      *     {@code invalid} and {@code not-from=ADDRESS}; also {@code member} for the key of a current or former member
      * @param line the checksum of its line
      */
-    record LoginKey(int bits, String fingerprint, String type, Set<String> marks, long line, String comment) {
+    record LoginKey(
+            @FieldSyntax("\\d{1,5}") int bits,
+            @FieldSyntax("SHA256:\\S+") String fingerprint,
+
+            @FieldSyntax("(RSA|DSA|(ECDSA|ED25519)(-SK)?)(-CERT)?")
+            String type,
+
+            @FieldSyntax(MARKS) Set<String> marks,
+            @FieldSyntax("\\d{1,10}") long line,
+            @DashIfEmpty @FieldSyntax(".*") String comment) {
         LoginKey {
             marks = Set.copyOf(marks);
+            comment = comment.strip();
         }
 
         /** The fingerprint and the comment. */
@@ -118,6 +127,17 @@ record LoginKeys(
         }
     }
 
+    private record FileRow(
+            @FieldSyntax("/.*") String path,
+            @FieldFlag(yes = "shared", no = "own") boolean isShared,
+            State state,
+            String culprit,
+            Set<String> logins) {
+        KeyFile with(List<LoginKey> keys) {
+            return new KeyFile(path, isShared, state, culprit, logins, keys);
+        }
+    }
+
     /**
      * Parses the output of {@code keys.pl}.
      *
@@ -128,15 +148,15 @@ record LoginKeys(
         Map<String, List<String>> commands = new HashMap<>();
         List<Sshd.Caller> logins = new ArrayList<>();
         sections.all().forEach((name, section) -> {
-            String[] messagePrefix = name.split(" ");
-            if (messagePrefix[0].equals("keys")) {
+            String[] title = name.split(" ");
+            if (title[0].equals("keys")) {
                 List<String> programs = new ArrayList<>();
-                files.put(messagePrefix[1], files(section.text(), programs));
-                commands.put(messagePrefix[1], programs.stream().distinct().toList());
-            } else if (messagePrefix[0].equals("login")) {
-                Sshd.Kind kind = Sshd.Kind.valueOf(messagePrefix[3]);
-                logins.add(new Sshd.Caller(
-                        messagePrefix[1], messagePrefix[2], "", kind, SshdSettings.parse(section.text()), List.of()));
+                files.put(title[1], files(section.text(), programs));
+                commands.put(title[1], programs.stream().distinct().toList());
+            } else if (title[0].equals("login")) {
+                Sshd.Kind kind = Sshd.Kind.valueOf(title[3]);
+                logins.add(
+                        new Sshd.Caller(title[1], title[2], "", kind, SshdSettings.parse(section.text()), List.of()));
             }
         });
         logins.sort(Comparator.comparing(Sshd.Caller::user)
@@ -163,31 +183,23 @@ record LoginKeys(
     private static List<KeyFile> files(String text, List<String> commands) {
         List<KeyFile> files = new ArrayList<>();
         List<LoginKey> keys = new ArrayList<>();
-        // Backwards, because a file's keys follow it. Sections drops the tab before an empty last field.
-        for (String line :
-                text.isEmpty() ? List.<String>of() : List.of(text.split("\n")).reversed()) {
-            String[] field = (line + "\t").split("\t", -1);
-            if (KEY.matcher(line).matches() || KEY.matcher(line + "\t").matches()) {
-                keys.add(new LoginKey(
-                        Integer.parseInt(field[1]),
-                        field[2],
-                        field[3],
-                        messagePrefix(field[4]),
-                        Long.parseLong(field[5]),
-                        field[6].equals("-") ? "" : field[6].strip()));
-            } else if (FILE.matcher(line).matches() || FILE.matcher(line + "\t").matches()) {
-                files.add(new KeyFile(
-                        field[1],
-                        field[2].equals("shared"),
-                        State.valueOf(field[3].toUpperCase(Locale.ROOT)),
-                        field[4],
-                        messagePrefix(field[5]),
-                        keys.reversed()));
-                keys.clear();
-            } else if (field[0].equals("command")) {
-                commands.add(field[1]);
-            } else if (!line.isEmpty()) {
-                throw new IllegalArgumentException("unrecognized line in the key list: " + line);
+        // Backwards, because a file's keys follow it.
+        for (String line : List.of(text.split("\n")).reversed()) {
+            KeywordLine row = KeywordLine.of(line);
+            switch (row.keyword()) {
+                case "key" -> keys.add(row.parse(LoginKey.class).orElseThrow(() -> unrecognized(line)));
+                case "file" -> {
+                    files.add(row.parse(FileRow.class)
+                            .orElseThrow(() -> unrecognized(line))
+                            .with(keys.reversed()));
+                    keys.clear();
+                }
+                case "command" -> commands.add(row.rest());
+                default -> {
+                    if (!line.isEmpty()) {
+                        throw unrecognized(line);
+                    }
+                }
             }
         }
         if (!keys.isEmpty()) {
@@ -196,8 +208,8 @@ record LoginKeys(
         return List.copyOf(files.reversed());
     }
 
-    private static Set<String> messagePrefix(String text) {
-        return text.isEmpty() ? Set.of() : Set.copyOf(List.of(text.split(" ")));
+    private static IllegalArgumentException unrecognized(String line) {
+        return new IllegalArgumentException("unrecognized line in the key list: " + line);
     }
 
     List<KeyFile> of(String user) {

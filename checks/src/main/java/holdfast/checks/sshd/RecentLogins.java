@@ -2,8 +2,10 @@ package holdfast.checks.sshd;
 
 import holdfast.base.text.Cidr;
 import holdfast.model.accounts.NodeUse;
+import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.RowFormat;
 import holdfast.remote.probe.Sections;
 import java.time.Duration;
 import java.time.LocalDate;
@@ -51,15 +53,18 @@ public final class RecentLogins {
         }
     }
 
+    private record Age(
+            String user,
+            String address,
+            String method,
+            @FieldSyntax("\\d{1,11}") Duration sinceFirst) {}
+
     private static List<Login> logins(Sections sections) {
         Map<List<Object>, Duration> ages = new HashMap<>();
-        for (String row : sections.text("ages").orElse("").lines().toList()) {
-            String[] fields = row.split("\t", -1);
-            if (fields.length == 4 && fields[3].matches("\\d{1,11}")) {
-                Cidr.parse(fields[1])
-                        .ifPresent(source -> ages.put(
-                                List.of(fields[0], source, fields[2]), Duration.ofSeconds(Long.parseLong(fields[3]))));
-            }
+        for (Age age :
+                RowFormat.tabs(Age.class).recognized(sections.text("ages").orElse(""))) {
+            Cidr.parse(age.address())
+                    .ifPresent(source -> ages.put(List.of(age.user(), source, age.method()), age.sinceFirst()));
         }
         return NodeUse.logins(sections).stream()
                 .map(client -> new Login(

@@ -1,5 +1,6 @@
 package holdfast.model.accounts;
 
+import holdfast.remote.probe.FieldSyntax;
 import java.util.List;
 
 /**
@@ -17,7 +18,7 @@ import java.util.List;
 public record Account(
         String name,
         long uid,
-        String shell,
+        @FieldSyntax(".*") String shell,
         Password password,
         boolean isExpired,
         boolean hasExpiredPassword,
@@ -39,9 +40,9 @@ public record Account(
     }
 
     public Account {
-        samePassword = List.copyOf(samePassword);
-        privilegedGroups = List.copyOf(privilegedGroups);
-        groups = List.copyOf(groups);
+        samePassword = samePassword.stream().distinct().toList();
+        privilegedGroups = privilegedGroups.stream().distinct().toList();
+        groups = groups.stream().distinct().toList();
     }
 
     public boolean isRoot() {

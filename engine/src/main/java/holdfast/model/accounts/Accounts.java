@@ -1,18 +1,18 @@
 package holdfast.model.accounts;
 
-import holdfast.model.accounts.Account.Password;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyKeys;
+import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.RowFormat;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import holdfast.remote.probe.SourceReader;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -42,9 +42,23 @@ public record Accounts(
      * A PAM module that may refuse a user.
      *
      * @param service {@code sshd} or {@code sudo}
-     * @param checksPassword whether it is used only when a password is entered
      */
-    public record PamModule(String service, boolean checksPassword, String name) {}
+    public record PamModule(
+            @FieldSyntax("sshd|sudo") String service,
+            PamType type,
+            @FieldSyntax("\\S+") String name) {
+        /** Whether it is used only when a password is entered. */
+        public boolean checksPassword() {
+            return type == PamType.AUTH;
+        }
+    }
+
+    /** The stack that a PAM module is in. */
+    public enum PamType {
+        AUTH,
+        ACCOUNT,
+        SESSION
+    }
 
     public Accounts {
         all = List.copyOf(all);
@@ -72,8 +86,8 @@ public record Accounts(
     private static Accounts parse(Sections sections, SudoRules sudo, boolean withLogins) {
         Sections.Section lines = sections.section("accounts")
                 .orElseThrow(() -> new IllegalArgumentException("the list of accounts is missing"));
-        List<Account> all = lines.text().lines().map(Accounts::account).toList();
-        Set<String> timedOut = Set.copyOf(words(text(sections, "silent")));
+        List<Account> all = RowFormat.tabs(Account.class).all(lines.text(), "invalid account line: %s");
+        Set<String> timedOut = Set.copyOf(words(sections.required("silent")));
         Set<String> names = new HashSet<>(timedOut);
         all.forEach(account -> names.add(account.name()));
         return new Accounts(
@@ -82,55 +96,11 @@ public record Accounts(
                 lines.ok()
                         && all.stream().anyMatch(Account::isRoot)
                         && sudo.rules().stream().allMatch(rule -> names.contains(rule.user())),
-                withLogins ? text(sections, "pam").lines().map(Accounts::module).toList() : List.of(),
-                withLogins ? words(text(sections, "nologin")) : List.of(),
+                withLogins
+                        ? RowFormat.words(PamModule.class).all(sections.required("pam"), "invalid PAM module line: %s")
+                        : List.of(),
+                withLogins ? words(sections.required("nologin")) : List.of(),
                 sudo);
-    }
-
-    private static String text(Sections sections, String name) {
-        return switch (sections.text(name)) {
-            case Reading.Known<String>(var text) -> text;
-            case Reading.Unknown<String>(var why) -> throw new IllegalArgumentException(why);
-        };
-    }
-
-    private static Account account(String line) {
-        String[] field = fields(line, 11);
-        return new Account(
-                field[0],
-                Long.parseLong(field[1]),
-                field[2],
-                Password.valueOf(field[3].toUpperCase(Locale.ROOT)),
-                flag(field[4]),
-                flag(field[5]),
-                flag(field[6]),
-                words(field[7]),
-                words(field[8]),
-                words(field[9]),
-                field[10]);
-    }
-
-    private static PamModule module(String line) {
-        if (!line.matches("(sshd|sudo) (auth|account|session) \\S+")) {
-            throw new IllegalArgumentException("invalid PAM module line: " + line);
-        }
-        String[] word = line.split(" ");
-        return new PamModule(word[0], word[1].equals("auth"), word[2]);
-    }
-
-    private static boolean flag(String text) {
-        if (!text.matches("[01]")) {
-            throw new IllegalArgumentException("expected 0 or 1, got: " + text);
-        }
-        return text.equals("1");
-    }
-
-    static String[] fields(String line, int count) {
-        String[] fields = line.split("\t", -1);
-        if (fields.length != count) {
-            throw new IllegalArgumentException("%d fields instead of %d: %s".formatted(fields.length, count, line));
-        }
-        return fields;
     }
 
     static List<String> words(String text) {

@@ -2,6 +2,9 @@ package holdfast.model.accounts;
 
 import holdfast.base.text.KeyOptions;
 import holdfast.base.text.PublicKeyLine;
+import holdfast.remote.probe.DashIfEmpty;
+import holdfast.remote.probe.FieldFlag;
+import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.ScriptFile;
@@ -10,10 +13,10 @@ import holdfast.remote.probe.SourceReader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -37,6 +40,16 @@ public record KeyEntries(List<Entry> entries, Set<String> unread, Set<String> ex
      */
     public record Entry(String user, PublicKeyLine key, boolean isLimited) {}
 
+    private record KeyRow(
+            String user,
+            @FieldFlag(yes = "limited", no = "shell") boolean isLimited,
+            @DashIfEmpty @FieldSyntax(".*") String options,
+            @FieldSyntax("\\S+ AAAA.*") String key) {}
+
+    private record Gap(
+            String user,
+            @FieldFlag(yes = "external", no = "unread") boolean isExternal) {}
+
     public KeyEntries {
         entries = List.copyOf(entries);
         unread = Set.copyOf(unread);
@@ -57,30 +70,25 @@ public record KeyEntries(List<Entry> entries, Set<String> unread, Set<String> ex
     }
 
     private static KeyEntries parse(Sections sections) {
-        List<String[]> gaps = sections.rows("gaps", "[^\t]+\t(unread|external)").toList();
+        Set<String> unread = new HashSet<>();
+        Set<String> external = new HashSet<>();
+        for (Gap gap : sections.rows("gaps", Gap.class)) {
+            (gap.isExternal() ? external : unread).add(gap.user());
+        }
         return new KeyEntries(
-                sections.rows("keys", "[^\t]+\t(shell|limited)\t[^\t]+\t\\S+ AAAA[^\t]*")
+                sections.rows("keys", KeyRow.class).stream()
                         .flatMap(KeyEntries::entry)
                         .toList(),
-                users(gaps, "unread"),
-                users(gaps, "external"));
+                unread,
+                external);
     }
 
     /** A policy cannot list a key of an unknown type, so such a line is left out. */
-    private static Stream<Entry> entry(String[] row) {
-        Optional<KeyOptions> options = KeyOptions.parse(row[2].equals("-") ? "" : row[2]);
-        return PublicKeyLine.in(row[3]).stream()
+    private static Stream<Entry> entry(KeyRow row) {
+        Optional<KeyOptions> options = KeyOptions.parse(row.options());
+        return PublicKeyLine.in(row.key()).stream()
                 .map(key -> new Entry(
-                        row[0],
-                        key.with(options.orElse(KeyOptions.NONE)),
-                        options.isEmpty() || row[1].equals("limited")));
-    }
-
-    private static Set<String> users(List<String[]> gaps, String kind) {
-        return gaps.stream()
-                .filter(row -> row[1].equals(kind))
-                .map(row -> row[0])
-                .collect(Collectors.toSet());
+                        row.user(), key.with(options.orElse(KeyOptions.NONE)), options.isEmpty() || row.isLimited()));
     }
 
     /** Returns an account's lines for one key. sshd uses the first line that admits a login, and never those after it. */

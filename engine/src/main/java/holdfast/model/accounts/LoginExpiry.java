@@ -5,11 +5,10 @@ import holdfast.base.text.Shell;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.LoginUsed;
 import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.RowFormat;
 import holdfast.remote.probe.Sections;
 import java.time.LocalDate;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 
 /** The account of holdfast's own login, or its password, expires soon. PAM then refuses a login with a key too. */
 public record LoginExpiry(String user, Kind kind, LocalDate day) {
@@ -20,23 +19,18 @@ public record LoginExpiry(String user, Kind kind, LocalDate day) {
         PASSWORD
     }
 
+    private record Row(String user, Kind kind, long epochDay) {}
+
     /** Shares its command with {@link Accounts#probe}. */
     public static Probe<List<LoginExpiry>> probe(Policy policy) {
         return Probe.both(Accounts.sections(policy), new Probe.Login(), LoginExpiry::parse);
     }
 
     static List<LoginExpiry> parse(Sections sections, LoginUsed login) {
-        List<LoginExpiry> found = new ArrayList<>();
-        for (String line : sections.text("expiring").orElse("").lines().toList()) {
-            String[] field = Accounts.fields(line, 3);
-            if (field[0].equals(login.user())) {
-                found.add(new LoginExpiry(
-                        field[0],
-                        Kind.valueOf(field[1].toUpperCase(Locale.ROOT)),
-                        LocalDate.ofEpochDay(Long.parseLong(field[2]))));
-            }
-        }
-        return List.copyOf(found);
+        return RowFormat.tabs(Row.class).all(sections.text("expiring").orElse(""), "invalid expiry line: %s").stream()
+                .filter(row -> row.user().equals(login.user()))
+                .map(row -> new LoginExpiry(row.user(), row.kind(), LocalDate.ofEpochDay(row.epochDay())))
+                .toList();
     }
 
     /** Returns the note for the nodes that have this expiry. */

@@ -1,6 +1,7 @@
 package holdfast.model.accounts;
 
 import holdfast.base.text.Clean;
+import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.ScriptFile;
@@ -9,7 +10,6 @@ import holdfast.remote.probe.SourceReader;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
@@ -49,7 +49,12 @@ public record NodeKeys(
      *
      * @param accounts the accounts that use the file
      */
-    public record KeyLine(String fingerprint, String path, List<String> accounts, Kind kind, String comment) {
+    public record KeyLine(
+            @FieldSyntax("-|" + FINGERPRINT) String fingerprint,
+            @FieldSyntax("/.+") String path,
+            @FieldSyntax(".+") List<String> accounts,
+            Kind kind,
+            @FieldSyntax(".*") String comment) {
         /** The fingerprint and the comment. */
         public String describe() {
             return fingerprint + (comment.isEmpty() ? "" : " (%s)".formatted(Clean.line(comment, 60)));
@@ -57,7 +62,10 @@ public record NodeKeys(
     }
 
     /** An open SSH session, and the key with which it logged in. */
-    public record Session(int pid, String account, String fingerprint) {
+    public record Session(
+            @FieldSyntax("\\d{1,9}") int pid,
+            String account,
+            @FieldSyntax(FINGERPRINT) String fingerprint) {
         public String endCommand() {
             return "pkill -HUP -P %1$d; kill %1$d".formatted(pid);
         }
@@ -72,22 +80,12 @@ public record NodeKeys(
     }
 
     private static NodeKeys parse(Sections sections) {
-        String key = "(-|" + FINGERPRINT + ")\t/[^\t]+\t[^\t]+\t(plain|member|authority|identity|stored)\t[^\t]*";
         return new NodeKeys(
-                sections.rows("keys", key)
-                        .map(row -> new KeyLine(
-                                row[0],
-                                row[1],
-                                List.of(row[2].split(" ", -1)),
-                                Kind.valueOf(row[3].toUpperCase(Locale.ROOT)),
-                                row[4]))
-                        .toList(),
-                sections.rows("sessions", "\\d{1,9}\t[^\t]+\t" + FINGERPRINT)
-                        .map(row -> new Session(Integer.parseInt(row[0]), row[1], row[2]))
-                        .toList(),
-                sections.rows("gaps", "[^\t]+").map(row -> row[0]).toList(),
-                sections.rows("unread", "[^\t]+").map(row -> row[0]).toList(),
-                sections.rows("limits", "[^\t]+").map(row -> row[0]).toList(),
+                sections.rows("keys", KeyLine.class),
+                sections.rows("sessions", Session.class),
+                sections.lines("gaps", "[^\t]+"),
+                sections.lines("unread", "[^\t]+"),
+                sections.lines("limits", "[^\t]+"),
                 sections.text("agents").orElse("").lines().toList());
     }
 

@@ -2,8 +2,10 @@ package holdfast.model.accounts;
 
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Plural;
+import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.LoginUsed;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.RowFormat;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import java.time.Instant;
@@ -38,6 +40,19 @@ public record NodeUse(
         Optional<LocalDate> since,
         boolean hasConnections,
         boolean hasAnsible) {
+    private record SshLogin(
+            @FieldSyntax("\\S{1,64}") String user,
+            @FieldSyntax("[0-9a-f.:]+") String address,
+            @FieldSyntax("\\S{1,64}") String method,
+            @FieldSyntax("\\d{1,11}") String time) {}
+
+    private record ApiUse(
+            @FieldSyntax("\\S+") String user,
+            String address,
+            @FieldSyntax("\\S+") String day) {}
+
+    private record OpenConnection(@FieldSyntax("\\d+") String port, String address) {}
+
     public static final NodeUse UNKNOWN =
             new NodeUse(List.of(), List.of(), Optional.empty(), Optional.empty(), Optional.empty(), false, false);
     public static final String LOGINS = ScriptFile.beside(NodeUse.class, "logins.pl");
@@ -73,7 +88,7 @@ public record NodeUse(
         // A log that works has at least the login of this run.
         Optional<LocalDate> since = clients.isEmpty()
                 ? Optional.empty()
-                : rows(sections, "since", "\\d{1,11}").findFirst().flatMap(row -> day(row[0]));
+                : lines(sections, "since", "\\d{1,11}").findFirst().flatMap(NodeUse::day);
         clients.addAll(apiClients(sections));
         Optional<RecentClient> own = client(
                 sections,
@@ -86,9 +101,13 @@ public record NodeUse(
                 .map(one -> one.path().service() + one.from())
                 .collect(Collectors.toSet());
         List<RecentClient> sessions = new ArrayList<>();
-        rows(sections, "connections", "\\d+\t\\S+")
+        rows(sections, "connections", OpenConnection.class)
                 .flatMap(row ->
-                        client(sections, new AccessPath("", services.getOrDefault(row[0], ""), ""), row[1], "")
+                        client(
+                                sections,
+                                new AccessPath("", services.getOrDefault(row.port(), ""), ""),
+                                row.address(),
+                                "")
                                 .stream())
                 .forEach(open -> (known.contains(open.path().service() + open.from()) ? sessions : clients).add(open));
         return new NodeUse(
@@ -98,25 +117,26 @@ public record NodeUse(
                 Optional.empty(),
                 since,
                 sections.text("connections").isKnown() && sections.text("api").isKnown(),
-                rows(sections, "ansible", "yes").findAny().isPresent());
+                lines(sections, "ansible", "yes").findAny().isPresent());
     }
 
     /** Parses the output of {@link #ACCEPTED}. */
     public static List<RecentClient> logins(Sections sections) {
-        return rows(sections, "logins", "\\S{1,64}\t[0-9a-f.:]+\t\\S{1,64}\t\\d{1,11}")
-                .flatMap(row -> client(sections, AccessPath.login(row[0], row[2]), row[1], row[3]).stream())
+        return rows(sections, "logins", SshLogin.class)
+                .flatMap(row ->
+                        client(sections, AccessPath.login(row.user(), row.method()), row.address(), row.time())
+                                .stream())
                 .toList();
     }
 
     /** The firewall decides by address, so the users of one address are one client. */
     private static List<RecentClient> apiClients(Sections sections) {
         List<RecentClient> clients = new ArrayList<>();
-        rows(sections, "api", "\\S+\t\\S+\t\\S+")
-                .collect(Collectors.groupingBy(row -> row[1], TreeMap::new, Collectors.toList()))
+        rows(sections, "api", ApiUse.class)
+                .collect(Collectors.groupingBy(ApiUse::address, TreeMap::new, Collectors.toList()))
                 .forEach((address, uses) -> {
-                    String users = Plural.list(uses.stream().map(row -> row[0]).toList(), 10);
-                    String last =
-                            Collections.max(uses.stream().map(row -> row[2]).toList());
+                    String users = Plural.list(uses.stream().map(ApiUse::user).toList(), 10);
+                    String last = Collections.max(uses.stream().map(ApiUse::day).toList());
                     client(sections, new AccessPath(users, AccessPath.API, ""), address, last)
                             .ifPresent(clients::add);
                 });
@@ -162,16 +182,16 @@ public record NodeUse(
                         from,
                         day(time),
                         from.isLoopback()
-                                || rows(sections, "own", "\\S+")
-                                        .anyMatch(row -> Cidr.parse(row[0]).equals(Optional.of(from)))));
+                                || lines(sections, "own", "\\S+")
+                                        .anyMatch(own -> Cidr.parse(own).equals(Optional.of(from)))));
     }
 
-    private static Stream<String[]> rows(Sections sections, String name, String pattern) {
-        return sections.text(name)
-                .orElse("")
-                .lines()
-                .filter(line -> line.matches(pattern))
-                .map(line -> line.split("\t"));
+    private static <T extends Record> Stream<T> rows(Sections sections, String name, Class<T> type) {
+        return RowFormat.tabs(type).recognized(sections.text(name).orElse("")).stream();
+    }
+
+    private static Stream<String> lines(Sections sections, String name, String syntax) {
+        return sections.text(name).orElse("").lines().filter(line -> line.matches(syntax));
     }
 
     private static Optional<LocalDate> day(String time) {

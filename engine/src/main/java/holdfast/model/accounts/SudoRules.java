@@ -1,15 +1,17 @@
 package holdfast.model.accounts;
 
 import holdfast.remote.probe.CacheMode;
+import holdfast.remote.probe.DashIfEmpty;
+import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.RowFormat;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import holdfast.remote.probe.SourceReader;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -48,9 +50,14 @@ public record SudoRules(Set<String> listed, List<Rule> rules) {
      * @param passwordOf the user whose password sudo prompts for
      * @param program without its arguments, which stay on the node
      */
-    public record Rule(String user, List<String> targets, Optional<String> passwordOf, Kind kind, String program) {
+    public record Rule(
+            String user,
+            List<String> targets,
+            @DashIfEmpty Optional<String> passwordOf,
+            Kind kind,
+            @FieldSyntax(".*") String program) {
         public Rule {
-            targets = List.copyOf(targets);
+            targets = targets.stream().distinct().toList();
         }
 
         /** Whether it counts as full control of its target users. */
@@ -87,17 +94,7 @@ public record SudoRules(Set<String> listed, List<Rule> rules) {
                 .then(listed -> sections.text("rules")
                         .map(rules -> new SudoRules(
                                 Set.copyOf(Accounts.words(listed)),
-                                rules.lines().map(SudoRules::rule).toList())));
-    }
-
-    private static Rule rule(String line) {
-        String[] field = Accounts.fields(line, 5);
-        return new Rule(
-                field[0],
-                Accounts.words(field[1]),
-                Optional.of(field[2]).filter(user -> !user.equals("-")),
-                Kind.valueOf(field[3].toUpperCase(Locale.ROOT)),
-                field[4]);
+                                RowFormat.tabs(Rule.class).all(rules, "invalid sudo rule line: %s"))));
     }
 
     public List<Rule> of(String user) {

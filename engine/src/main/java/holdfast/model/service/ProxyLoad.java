@@ -5,6 +5,7 @@ import holdfast.model.netfilter.ProxyAccess;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyKeys;
 import holdfast.model.policy.PrivateService;
+import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Sections;
 import holdfast.remote.remedy.LoadAction;
 import holdfast.remote.remedy.Service;
@@ -34,6 +35,23 @@ record ProxyLoad(Sections output, List<String> changed, NextLoad.Clients clients
                     needs);
         }
     }
+
+    private enum Peer {
+        CONTROLLER(LoadFault.Kind.CONTROLLER, "this machine"),
+        MEMBER(LoadFault.Kind.CLIENT, "a cluster member"),
+        LOCAL(LoadFault.Kind.CLIENT, "a reverse proxy or tunnel on the node");
+
+        final LoadFault.Kind kind;
+        final String description;
+
+        Peer(LoadFault.Kind kind, String description) {
+            this.kind = kind;
+            this.description = description;
+        }
+    }
+
+    private record ClientRow(
+            Peer peer, String source, @FieldSyntax("\\S+") String destination) {}
 
     List<LoadFault> faults() {
         List<LoadFault> faults = new ArrayList<>();
@@ -79,16 +97,10 @@ record ProxyLoad(Sections output, List<String> changed, NextLoad.Clients clients
     private List<Client> all() {
         List<Client> all = new ArrayList<>();
         Optional<Cidr> controller = Optional.empty();
-        for (String[] row :
-                output.rows("clients", "(controller|member|local)\t\\S+\t\\S+").toList()) {
-            Cidr source = Cidr.parse(row[1]).orElseThrow();
-            if (row[0].equals("member")) {
-                all.add(new Client(LoadFault.Kind.CLIENT, "a cluster member", source, List.of(row[2])));
-            } else if (row[0].equals("local")) {
-                all.add(new Client(
-                        LoadFault.Kind.CLIENT, "a reverse proxy or tunnel on the node", source, List.of(row[2])));
-            } else {
-                all.add(new Client(LoadFault.Kind.CONTROLLER, "this machine", source, List.of(row[2])));
+        for (ClientRow row : output.rows("clients", ClientRow.class)) {
+            Cidr source = Cidr.parse(row.source()).orElseThrow();
+            all.add(new Client(row.peer().kind, row.peer().description, source, List.of(row.destination())));
+            if (row.peer() == Peer.CONTROLLER) {
                 controller = Optional.of(source);
             }
         }

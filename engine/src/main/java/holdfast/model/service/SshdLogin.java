@@ -2,6 +2,11 @@ package holdfast.model.service;
 
 import holdfast.base.text.Clean;
 import holdfast.model.accounts.AllowLists;
+import holdfast.remote.probe.DashIfEmpty;
+import holdfast.remote.probe.FieldFlag;
+import holdfast.remote.probe.FieldSyntax;
+import holdfast.remote.probe.KeywordLine;
+import holdfast.remote.probe.RowFormat;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -38,7 +43,13 @@ record SshdLogin(
      *
      * @param destinations the node's addresses that it may use
      */
-    record Client(Role role, String user, boolean usesKey, String source, String port, List<String> destinations) {}
+    record Client(
+            Role role,
+            String user,
+            @FieldFlag(yes = "key", no = "password") boolean usesKey,
+            String source,
+            String port,
+            List<String> destinations) {}
 
     /**
      * A line of a file.
@@ -58,40 +69,51 @@ record SshdLogin(
      * @param type such as {@code ssh-rsa}, or {@code authority} for a certificate authority
      * @param obstacle the keyword because of which sshd does not read or accept it
      */
-    record AuthorizedKey(String type, int bits, String fingerprint, Optional<String> obstacle) {}
+    record AuthorizedKey(
+            String type,
+            int bits,
+            String fingerprint,
+            @DashIfEmpty Optional<String> obstacle) {}
+
+    private record Setting(
+            String keyword, @FieldSyntax(".*") String value) {
+        static Setting parse(String text) {
+            return RowFormat.words(Setting.class).parse(text).orElseThrow();
+        }
+    }
+
+    private record LineRow(String file, int number, String setting) {
+        Line line() {
+            Setting parsed = Setting.parse(setting);
+            return new Line(file, number, parsed.keyword(), parsed.value());
+        }
+    }
 
     /** Parses a section of {@code sshd.pl}. Its first row is the client. */
     static SshdLogin parse(String text) {
-        List<List<String>> rows =
-                text.lines().map(row -> List.of(row.split("\t", -1))).toList();
-        List<String> first = rows.getFirst();
-        Client client = new Client(
-                Role.valueOf(first.get(1).toUpperCase(Locale.ROOT)),
-                first.get(2),
-                first.get(3).equals("key"),
-                first.get(4),
-                first.get(5),
-                first.subList(6, first.size()));
+        List<KeywordLine> rows = text.lines().map(KeywordLine::of).toList();
+        Client client = RowFormat.tabsAndRest(Client.class)
+                .parse(rows.getFirst().rest())
+                .orElseThrow();
         List<String> groups = List.of();
         boolean isLocked = false;
         Map<String, String> settings = new HashMap<>();
         List<Line> lines = new ArrayList<>();
         List<AuthorizedKey> keys = new ArrayList<>();
-        for (List<String> row : rows.subList(1, rows.size())) {
-            String[] pair = row.getLast().split(" ", 2);
-            switch (row.getFirst()) {
-                case "groups" -> groups = List.of(row.get(1).split(" "));
+        for (KeywordLine row : rows.subList(1, rows.size())) {
+            switch (row.keyword()) {
+                case "groups" -> groups = List.of(row.rest().split(" "));
                 case "locked" -> isLocked = true;
-                case "setting" ->
-                    settings.merge(pair[0].toLowerCase(Locale.ROOT), pair[1], (one, more) -> one + " " + more);
-                case "line" -> lines.add(new Line(row.get(1), Integer.parseInt(row.get(2)), pair[0], pair[1]));
-                case "key" ->
-                    keys.add(new AuthorizedKey(
-                            row.get(1),
-                            Integer.parseInt(row.get(2)),
-                            row.get(3),
-                            Optional.of(row.get(4)).filter(keyword -> !keyword.equals("-"))));
-                default -> throw new IllegalArgumentException("unrecognized row: " + row.getFirst());
+                case "setting" -> {
+                    Setting setting = Setting.parse(row.rest());
+                    settings.merge(
+                            setting.keyword().toLowerCase(Locale.ROOT),
+                            setting.value(),
+                            (one, more) -> one + " " + more);
+                }
+                case "line" -> lines.add(row.as(LineRow.class).line());
+                case "key" -> keys.add(row.as(AuthorizedKey.class));
+                default -> throw new IllegalArgumentException("unrecognized row: " + row.keyword());
             }
         }
         return new SshdLogin(client, groups, isLocked, settings, lines, keys);

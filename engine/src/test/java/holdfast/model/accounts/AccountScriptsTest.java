@@ -173,9 +173,9 @@ final class AccountScriptsTest {
         node.file("/etc/security/access.conf", "-:ops:ALL\n").file("/tally/root", "failure");
         assertThat(read("sshd: { break_glass: [root] }").pam())
                 .containsExactly(
-                        new PamModule("sshd", true, "pam_faillock"),
-                        new PamModule("sshd", false, "pam_access"),
-                        new PamModule("sudo", true, "pam_faillock"));
+                        new PamModule("sshd", Accounts.PamType.AUTH, "pam_faillock"),
+                        new PamModule("sshd", Accounts.PamType.ACCOUNT, "pam_access"),
+                        new PamModule("sudo", Accounts.PamType.AUTH, "pam_faillock"));
     }
 
     @Test
