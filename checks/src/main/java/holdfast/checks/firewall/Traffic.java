@@ -1,11 +1,12 @@
 package holdfast.checks.firewall;
 
 import holdfast.base.text.Cidr;
+import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.RowFormat;
 import holdfast.remote.probe.Sections;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -34,6 +35,16 @@ record Traffic(
      */
     record Client(int port, Cidr address) {}
 
+    private record ClientRow(
+            @FieldSyntax("\\d{1,5}") int port,
+            @FieldSyntax("\\S+") String address) {}
+
+    private record Setting(
+            @FieldSyntax("[a-z0-9_-]+(/[a-z0-9_-]+)?") String path,
+            @FieldSyntax("\\d{1,10}") String value) {}
+
+    private static final String UNRECOGNIZED = "the node's connections or kernel settings are not recognized";
+
     Traffic {
         clients = List.copyOf(clients);
     }
@@ -47,8 +58,9 @@ record Traffic(
                         .then(forwarding -> sections.text("settings").then(settings -> {
                             Set<String> found = Set.copyOf(List.of(forwarding.split("\\s+")));
                             SortedMap<String, String> values = new TreeMap<>();
-                            pairs(settings, "[a-z0-9_-]+(/[a-z0-9_-]+)? \\d{1,10}")
-                                    .forEach(pair -> values.put(pair.getKey(), pair.getValue()));
+                            RowFormat.words(Setting.class)
+                                    .all(settings, UNRECOGNIZED)
+                                    .forEach(setting -> values.put(setting.path(), setting.value()));
                             return Reading.known(new Traffic(
                                     clients(clients),
                                     found.contains("nat"),
@@ -62,23 +74,13 @@ record Traffic(
 
     private static List<Client> clients(String text) {
         List<Client> clients = new ArrayList<>();
-        for (Map.Entry<String, String> pair : pairs(text, "\\d{1,5} \\S+")) {
-            Cidr address = Cidr.enclosing(pair.getValue())
+        for (ClientRow row : RowFormat.words(ClientRow.class).all(text, UNRECOGNIZED)) {
+            Cidr address = Cidr.enclosing(row.address())
                     .orElseThrow(() -> new IllegalArgumentException("the address of a client is not recognized"));
             if (!address.isLoopback()) {
-                clients.add(new Client(Integer.parseInt(pair.getKey()), address));
+                clients.add(new Client(row.port(), address));
             }
         }
         return clients;
-    }
-
-    private static List<Map.Entry<String, String>> pairs(String text, String pattern) {
-        if (!text.lines().allMatch(line -> line.matches(pattern))) {
-            throw new IllegalArgumentException("the node's connections or kernel settings are not recognized");
-        }
-        return text.lines()
-                .map(line -> line.split(" "))
-                .map(words -> Map.entry(words[0], words[1]))
-                .toList();
     }
 }

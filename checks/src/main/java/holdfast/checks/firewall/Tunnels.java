@@ -7,6 +7,7 @@ import holdfast.checks.firewall.FirewallObstacles.Harm;
 import holdfast.checks.firewall.NetworkEnvironment.Listener;
 import holdfast.model.netfilter.AddressSet;
 import holdfast.model.netfilter.PacketFilter;
+import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
@@ -17,7 +18,6 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Keeps the tunnels through which administrators arrive. The new login of a fix cannot verify that, because the kernel
@@ -29,8 +29,28 @@ record Tunnels(RequiredAccess access, ReachModel after, Routes routes, FirewallO
 
     static final String QUERY = Perl.command(ScriptFile.beside(Tunnels.class, "tunnels.pl"));
 
-    private static final String ROW =
-            "\\S{1,50}\t(needed|possible|outward|unsaved|idle|unknown)\t(tcp|udp|50|-)\t\\d{1,5}\t[\\w.-]{1,20}\t[-0-9a-f.: ]+";
+    /** Whether a new handshake needs a port. */
+    private enum Need {
+        NEEDED,
+        POSSIBLE,
+        /** The node opens the tunnel, and the port only receives replies. */
+        OUTWARD,
+        /** The port is needed, but it may be random. */
+        UNSAVED,
+        /** The port is random, and no keepalive holds it open. */
+        IDLE,
+        /** No socket was found. */
+        UNKNOWN
+    }
+
+    /** A port of a tunnel. */
+    private record Port(
+            @FieldSyntax("\\S{1,50}") String tunnel,
+            Need need,
+            @FieldSyntax("tcp|udp|50|-") String protocol,
+            @FieldSyntax("\\d{1,5}") int number,
+            @FieldSyntax("[\\w.-]{1,20}") String program,
+            @FieldSyntax("[-0-9a-f.: ]+") List<String> peers) {}
 
     /** The sources of one address family that keep a port, and those that lose it. */
     record Sources(AddressSet kept, AddressSet lost) {}
@@ -58,33 +78,35 @@ record Tunnels(RequiredAccess access, ReachModel after, Routes routes, FirewallO
 
     /** Adds an obstacle for each port that a new handshake may need. */
     void verify(Sections sections, Function<Listener, List<Sources>> compare) throws FirewallRefusal {
-        for (String[] row : sections.rows("tunnels", ROW).toList()) {
-            Listener socket = new Listener(row[2], Integer.parseInt(row[3]), row[4]);
-            List<Cidr> peers = Stream.of(row[5].split(" "))
+        for (Port port : sections.rows("tunnels", Port.class)) {
+            String tunnel = port.tunnel();
+            Need need = port.need();
+            Listener socket = new Listener(port.protocol(), port.number(), port.program());
+            List<Cidr> peers = port.peers().stream()
                     .flatMap(peer -> Cidr.parse(peer).stream())
                     .toList();
-            Optional<String> user = user(row[0]);
-            if (row[1].equals("unsaved") && !isDecided(socket, peers, compare.apply(socket))) {
+            Optional<String> user = user(tunnel);
+            if (need == Need.UNSAVED && !isDecided(socket, peers, compare.apply(socket))) {
                 obstacles
                         .add(
                                 Harm.SERVICE,
                                 "the port of %s on %s may be random: /etc/wireguard has no file for it"
-                                        .formatted(row[0], access.node()))
+                                        .formatted(tunnel, access.node()))
                         .advising(
                                 "set the listen port %d in the configuration of %s, so that its rule still applies after a restart"
-                                        .formatted(socket.port(), row[0]));
+                                        .formatted(socket.port(), tunnel));
             }
-            if (row[1].equals("outward")) {
+            if (need == Need.OUTWARD) {
                 obstacles.withdraw(socket.protocol(), socket.port());
-            } else if (row[1].equals("idle")) {
-                requireKeepalive(user, row[0], socket, compare.apply(socket));
+            } else if (need == Need.IDLE) {
+                requireKeepalive(user, tunnel, socket, compare.apply(socket));
             } else if (user.isEmpty() && socket.program().equals("WireGuard")) {
-                decideOnOtherPeers(row[0], socket, peers, compare.apply(socket));
-            } else if (user.isPresent() && row[1].matches("needed|unsaved")) {
-                require(user.get(), row[0], socket, peers, compare.apply(socket));
-            } else if (user.isPresent() && row[1].equals("possible")) {
+                decideOnOtherPeers(tunnel, socket, peers, compare.apply(socket));
+            } else if (user.isPresent() && (need == Need.NEEDED || need == Need.UNSAVED)) {
+                require(user.get(), tunnel, socket, peers, compare.apply(socket));
+            } else if (user.isPresent() && need == Need.POSSIBLE) {
                 decide(user.get(), socket, peers, compare.apply(socket));
-            } else if (user.isPresent() && !routes.isUplink(row[0])) {
+            } else if (user.isPresent() && !routes.isUplink(tunnel)) {
                 access.environment().listeners().stream()
                         .filter(listener -> !listener.isStandard())
                         .forEach(listener -> decide(user.get(), listener, List.of(), compare.apply(listener)));
@@ -95,10 +117,10 @@ record Tunnels(RequiredAccess access, ReachModel after, Routes routes, FirewallO
     /** Whether a socket only receives the replies for a tunnel that the node opens. */
     static boolean isOutward(Sections sections, Listener socket) {
         return socket.protocol().equals("udp")
-                && sections.rows("tunnels", ROW)
-                        .anyMatch(row -> row[1].equals("outward")
-                                && row[2].equals("udp")
-                                && Integer.parseInt(row[3]) == socket.port());
+                && sections.rows("tunnels", Port.class).stream()
+                        .anyMatch(port -> port.need() == Need.OUTWARD
+                                && port.protocol().equals("udp")
+                                && port.number() == socket.port());
     }
 
     /** Says who arrives through a tunnel, if an administrator does. */

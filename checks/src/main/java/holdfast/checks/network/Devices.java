@@ -3,9 +3,11 @@ package holdfast.checks.network;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
 import holdfast.model.proxmox.ClusterFiles;
+import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.RowFormat;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import holdfast.remote.probe.SourceReader;
@@ -51,9 +53,26 @@ record Devices(List<Address> addresses, List<Bond> bonds, Reading<Map<String, Li
         }
     }
 
-    private static final String BOND =
-            "\\S+ \\d{1,4} (?:balance-(?:rr|xor|tlb|alb)|active-backup|broadcast|802\\.3ad(?:/slow)?|ovs|missing)"
-                    + "(?: [^\\s=]+=(?:up|down|unaggregated))*+";
+    private record AddressRow(
+            String address,
+            @FieldSyntax("\\d{1,6}") int mtu,
+            @FieldSyntax("\\S+(?: \\S+)*+") List<String> devices) {}
+
+    private record BondRow(
+            String name,
+            @FieldSyntax("\\d{1,4}") int configured,
+
+            @FieldSyntax("balance-(?:rr|xor|tlb|alb)|active-backup|broadcast|802\\.3ad(?:/slow)?|ovs|missing")
+            String mode,
+
+            @FieldSyntax("(?:[^\\s=]+=(?:up|down|unaggregated)(?: |$))*+")
+            List<String> members) {}
+
+    private record NetworkRow(
+            @FieldSyntax("migration|replication|ceph-public|ceph-cluster")
+            String purpose,
+
+            @FieldSyntax("\\S+") String network) {}
 
     static final Probe<Devices> PROBE = Probe.command(
             "network.devices",
@@ -66,40 +85,40 @@ record Devices(List<Address> addresses, List<Bond> bonds, Reading<Map<String, Li
     static Devices parse(String text) {
         Sections sections = Sections.parse(text).finished();
         return new Devices(
-                rows(sections.required("addresses"), "\\S+ \\d{1,6}(?: \\S+)++")
-                        .map(row -> new Address(
-                                Cidr.parse(row.get(0)).orElseThrow(() -> unrecognized(row.get(0))),
-                                Integer.parseInt(row.get(1)),
-                                row.subList(2, row.size())))
+                rows(sections.required("addresses"), AddressRow.class)
+                        .map(Devices::address)
                         .toList(),
-                rows(sections.required("bonds"), BOND).map(Devices::bond).toList(),
+                rows(sections.required("bonds"), BondRow.class)
+                        .map(Devices::bond)
+                        .toList(),
                 sections.text("networks")
-                        .map(lines -> rows(lines, "(?:migration|replication|ceph-public|ceph-cluster) \\S+")
+                        .map(lines -> rows(lines, NetworkRow.class)
                                 .collect(Collectors.groupingBy(
-                                        List::getFirst,
-                                        Collectors.mapping(
-                                                row -> Cidr.enclosing(row.get(1))
-                                                        .orElseThrow(() -> unrecognized(row.get(1))),
-                                                Collectors.toList())))));
+                                        NetworkRow::purpose,
+                                        Collectors.mapping(Devices::network, Collectors.toList())))));
     }
 
-    private static Stream<List<String>> rows(String text, String form) {
-        return text.lines().map(line -> {
-            if (!line.matches(form)) {
-                throw unrecognized(line);
-            }
-            return List.of(line.split(" "));
-        });
+    private static <T extends Record> Stream<T> rows(String text, Class<T> type) {
+        return text.lines().map(line -> RowFormat.words(type).parse(line).orElseThrow(() -> unrecognized(line)));
     }
 
     private static IllegalArgumentException unrecognized(String text) {
         return new IllegalArgumentException("'%s' is not recognized".formatted(Clean.line(text, 100)));
     }
 
-    private static Bond bond(List<String> row) {
+    private static Address address(AddressRow row) {
+        return new Address(
+                Cidr.parse(row.address()).orElseThrow(() -> unrecognized(row.address())), row.mtu(), row.devices());
+    }
+
+    private static Cidr network(NetworkRow row) {
+        return Cidr.enclosing(row.network()).orElseThrow(() -> unrecognized(row.network()));
+    }
+
+    private static Bond bond(BondRow row) {
         SortedMap<String, String> members = new TreeMap<>();
-        row.stream().skip(3).map(member -> member.split("=", 2)).forEach(member -> members.put(member[0], member[1]));
-        return new Bond(row.get(0), Integer.parseInt(row.get(1)), row.get(2), members);
+        row.members().stream().map(member -> member.split("=", 2)).forEach(member -> members.put(member[0], member[1]));
+        return new Bond(row.name(), row.configured(), row.mode(), members);
     }
 
     /** Returns the entry of one of the node's own addresses. */

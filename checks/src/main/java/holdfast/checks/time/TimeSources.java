@@ -1,5 +1,6 @@
 package holdfast.checks.time;
 
+import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.ScriptFile;
@@ -41,6 +42,14 @@ record TimeSources(
         }
     }
 
+    private record Lookup(
+            @FieldSyntax("\\S+") String server,
+            @FieldSyntax("[0-9a-f.:]+|timeout") String address) {}
+
+    private record TrialRow(@FieldSyntax("(?!none).*") Trial result) {}
+
+    private static final String SOURCE = "[\\w.:-]+";
+
     /** Reads nothing if the policy lists no servers. */
     static Probe<TimeSources> probe(List<String> servers) {
         if (servers.isEmpty()) {
@@ -56,26 +65,20 @@ record TimeSources(
     }
 
     private static TimeSources parse(Sections sections) {
-        List<String[]> lookups =
-                sections.rows("addresses", "\\S+\t(?:[0-9a-f.:]+|timeout)").toList();
+        List<Lookup> lookups = sections.rows("addresses", Lookup.class);
+        List<TrialRow> trials =
+                sections.section("trial").isPresent() ? sections.rows("trial", TrialRow.class) : List.of();
         return new TimeSources(
-                sections.rows("sources", "[\\w.:-]+").map(row -> row[0]).toList(),
-                optionalLines(sections, "silent", "[\\w.:-]+").toList(),
+                sections.lines("sources", SOURCE),
+                sections.section("silent").isPresent() ? sections.lines("silent", SOURCE) : List.of(),
                 lookups.stream()
                         .collect(Collectors.groupingBy(
-                                row -> row[0], Collectors.mapping(row -> row[1], Collectors.toList()))),
+                                Lookup::server, Collectors.mapping(Lookup::address, Collectors.toList()))),
                 lookups.stream()
-                        .filter(row -> row[1].equals("timeout"))
-                        .map(row -> row[0])
+                        .filter(lookup -> lookup.address().equals("timeout"))
+                        .map(Lookup::server)
                         .findFirst(),
-                optionalLines(sections, "trial", "agreement|disagreement|no-response|unresolved")
-                        .map(word -> Trial.valueOf(word.toUpperCase(Locale.ROOT).replace('-', '_')))
-                        .findFirst()
-                        .orElse(Trial.NONE));
-    }
-
-    private static Stream<String> optionalLines(Sections sections, String name, String pattern) {
-        return sections.section(name).isPresent() ? sections.rows(name, pattern).map(row -> row[0]) : Stream.empty();
+                trials.isEmpty() ? Trial.NONE : trials.getFirst().result());
     }
 
     boolean include(String server) {

@@ -1,6 +1,8 @@
 package holdfast.model.netfilter;
 
 import holdfast.base.text.Cidr;
+import holdfast.remote.probe.FieldSyntax;
+import holdfast.remote.probe.RowFormat;
 import holdfast.remote.probe.Sections;
 import holdfast.remote.remedy.Advice;
 import java.nio.ByteBuffer;
@@ -20,6 +22,18 @@ import java.util.stream.Stream;
  * @param programs the listening programs that have loaded libwrap
  */
 public record TcpWrappers(List<String> rules, List<String> programs) {
+
+    /**
+     * A rule of one of the files.
+     *
+     * @param option the option that decides, such as {@code allow} or {@code aclexec}, or {@code -}
+     */
+    private record Rule(
+            String file,
+            int line,
+            @FieldSyntax(".*") String daemons,
+            @FieldSyntax(".*") String clients,
+            String option) {}
 
     private static final Pattern PREFIX = Pattern.compile("((?:\\d{1,3}\\.){1,3})\\*?");
     private static final Pattern MASK = Pattern.compile("([\\d.]+)/(\\d+\\.[\\d.]+)");
@@ -61,18 +75,21 @@ public record TcpWrappers(List<String> rules, List<String> programs) {
         AddressSet unadmitted = RefusedClient.hosts(network);
         AddressSet undecided = unadmitted;
         Optional<RefusedClient> doubt = Optional.empty();
-        for (String rule : rules) {
-            String[] fields = rule.split("\t", -1);
-            if (fields.length != 5) {
+        for (String line : rules) {
+            Optional<Rule> parsed = RowFormat.tabs(Rule.class).parse(line);
+            if (parsed.isEmpty()) {
                 return Optional.of(new RefusedClient("an unrecognized rule of TCP wrappers", false, Advice.of(advice)));
             }
-            Match daemons = list(fields[2], ipv6, word -> daemon(word, daemon, ipv6));
-            Match clients = list(fields[3], ipv6, word -> client(word, ipv6));
+            Rule rule = parsed.get();
+            Match daemons = list(rule.daemons(), ipv6, word -> daemon(word, daemon, ipv6));
+            Match clients = list(rule.clients(), ipv6, word -> client(word, ipv6));
             AddressSet sure = daemons.sure.and(clients.sure);
             AddressSet possible = daemons.possible.and(clients.possible);
-            String where = "line %s of /etc/%s".formatted(fields[1], fields[0]);
-            boolean runsCommand = fields[4].equals("aclexec");
-            boolean allows = fields[4].equals("-") ? fields[0].equals("hosts.allow") : fields[4].equals("allow");
+            String where = "line %s of /etc/%s".formatted(rule.line(), rule.file());
+            boolean runsCommand = rule.option().equals("aclexec");
+            boolean allows = rule.option().equals("-")
+                    ? rule.file().equals("hosts.allow")
+                    : rule.option().equals("allow");
             if (allows || runsCommand) {
                 unadmitted = unadmitted.minus(possible);
             } else if (!unadmitted.and(sure).isEmpty()) {
