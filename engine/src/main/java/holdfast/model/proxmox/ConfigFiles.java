@@ -4,6 +4,7 @@ import holdfast.base.text.Clean;
 import holdfast.remote.cached.AccessEvent;
 import holdfast.remote.cached.ConfigSnapshot;
 import holdfast.remote.probe.CacheMode;
+import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.ScriptFile;
@@ -66,11 +67,14 @@ public record ConfigFiles(
     /** The keys in each account's {@code ~/.ssh}. */
     public static final Probe<Set<AccessEvent.Access>> KEYS = FILES.map(ConfigFiles::keys);
 
+    private record KeyRow(
+            String account, @FieldSyntax("SHA256:\\S+") String fingerprint) {}
+
     private static Set<AccessEvent.Access> keys(Sections sections) {
         return sections.section("keys").isEmpty()
                 ? Set.of()
-                : sections.rows("keys", "[^\\t]+\\tSHA256:\\S+")
-                        .map(row -> new AccessEvent.Access(AccessEvent.Type.KEY, row[0], row[1]))
+                : sections.rows("keys", KeyRow.class).stream()
+                        .map(row -> new AccessEvent.Access(AccessEvent.Type.KEY, row.account(), row.fingerprint()))
                         .collect(Collectors.toSet());
     }
 

@@ -1,17 +1,18 @@
 package holdfast.model.proxmox;
 
 import holdfast.base.text.Clean;
+import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.ProbeCommand;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.RowFormat;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import holdfast.remote.probe.SourceReader;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -53,6 +54,16 @@ public record CorosyncStart(
         CHANGED
     }
 
+    /** A key that is missing or too short has neither a digest nor an age. */
+    private record KeyRow(
+            @FieldSyntax("\\S+") String file,
+            @FieldSyntax("(\\p{XDigit}{64})?") Optional<String> digest,
+            Optional<Age> age) {}
+
+    private record NameRow(
+            @FieldSyntax("\\S+") String name,
+            @FieldSyntax("[0-9a-f.:\t]*") List<String> addresses) {}
+
     private static final String NAME = "cluster.corosync-start";
     private static final String REJECTED = "rejected ";
 
@@ -80,11 +91,7 @@ public record CorosyncStart(
                 sections.text("shared").then(CorosyncStart::error),
                 sections.file("key").orThrow().map(CorosyncStart::key),
                 sections.text("names").map(any -> names(sections)),
-                sections.required("unused-ports").isEmpty()
-                        ? List.of()
-                        : sections.rows("unused-ports", "\\d{1,5}")
-                                .map(row -> row[0])
-                                .toList(),
+                sections.required("unused-ports").isEmpty() ? List.of() : sections.lines("unused-ports", "\\d{1,5}"),
                 oneOf(sections, "transport", "udp|as reported").equals("udp"));
     }
 
@@ -106,20 +113,18 @@ public record CorosyncStart(
                 : Reading.unknown("the result of corosync -t was not recognized");
     }
 
-    private static Key key(String row) {
-        if (!row.matches("\\S+(?:\t\\p{XDigit}{64}\t(?:loaded|touched|changed))?")) {
-            throw new IllegalArgumentException("the section key has an invalid line");
-        }
-        String[] fields = row.split("\t", -1);
-        return fields.length == 1
-                ? new Key(fields[0], Optional.empty(), Age.CHANGED)
-                : new Key(fields[0], Optional.of(fields[1]), Age.valueOf(fields[2].toUpperCase(Locale.ROOT)));
+    private static Key key(String line) {
+        return RowFormat.tabs(KeyRow.class)
+                .parse(line)
+                .filter(row -> row.digest().isPresent() == row.age().isPresent())
+                .map(row -> new Key(row.file(), row.digest(), row.age().orElse(Age.CHANGED)))
+                .orElseThrow(() -> new IllegalArgumentException("the section key has an invalid line"));
     }
 
     private static Map<String, List<String>> names(Sections sections) {
         Map<String, List<String>> names = new HashMap<>();
-        sections.rows("names", "\\S+(?:\t[0-9a-f.:]+)*+")
-                .forEach(row -> names.put(row[0], List.of(row).subList(1, row.length)));
+        sections.rows("names", RowFormat.tabsAndRest(NameRow.class))
+                .forEach(row -> names.put(row.name(), row.addresses()));
         return names;
     }
 }

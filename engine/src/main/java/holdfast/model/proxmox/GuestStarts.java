@@ -1,6 +1,7 @@
 package holdfast.model.proxmox;
 
 import holdfast.base.text.Clean;
+import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.ScriptFile;
@@ -10,7 +11,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -25,7 +25,15 @@ public record GuestStarts(
         List<StartObstacle> obstacles, Map<String, String> machines, Map<String, List<String>> paths) {
     public static final GuestStarts NONE = new GuestStarts(List.of(), Map.of(), Map.of());
 
-    private static final String GUEST = "(?:vm|ct):\\d{1,9}";
+    static final String GUEST = "(?:vm|ct):\\d{1,9}";
+
+    private record MachineRow(
+            @FieldSyntax(GUEST) String guest,
+            @FieldSyntax("[\\w.+-]+") String version) {}
+
+    private record PathRow(
+            @FieldSyntax(GUEST) String guest,
+            @FieldSyntax("/.*") String path) {}
 
     /**
      * Returns a probe for these guests, which may run on any member.
@@ -56,27 +64,27 @@ public record GuestStarts(
     }
 
     private static GuestStarts parse(Sections sections) {
-        List<StartObstacle> obstacles = sections.rows("obstacles", GUEST + "(?:\t[^\t]*){6}")
-                .map(row -> new StartObstacle(
-                        row[0],
-                        StartObstacle.Mode.valueOf(constant(row[1])),
-                        StartObstacle.Certainty.valueOf(constant(row[2])),
-                        StartObstacle.Kind.valueOf(constant(row[3])),
-                        Clean.line(row[4], 40),
-                        Clean.line(row[5], 200),
-                        Clean.line(row[6], 300)))
+        List<StartObstacle> obstacles = sections.rows("obstacles", StartObstacle.class).stream()
+                .map(GuestStarts::cleaned)
                 .toList();
         Map<String, String> machines = new HashMap<>();
-        sections.rows("machines", GUEST + "\t[\\w.+-]+").forEach(row -> machines.put(row[0], row[1]));
+        sections.rows("machines", MachineRow.class).forEach(row -> machines.put(row.guest(), row.version()));
         Map<String, List<String>> paths = new HashMap<>();
-        sections.rows("paths", GUEST + "\t/[^\t]*")
-                .forEach(row -> paths.computeIfAbsent(row[0], guest -> new ArrayList<>())
-                        .add(row[1]));
+        for (PathRow row : sections.rows("paths", PathRow.class)) {
+            paths.computeIfAbsent(row.guest(), guest -> new ArrayList<>()).add(row.path());
+        }
         return new GuestStarts(obstacles, machines, paths);
     }
 
-    private static String constant(String label) {
-        return label.toUpperCase(Locale.ROOT).replace('-', '_');
+    private static StartObstacle cleaned(StartObstacle read) {
+        return new StartObstacle(
+                read.guest(),
+                read.mode(),
+                read.certainty(),
+                read.kind(),
+                Clean.line(read.option(), 40),
+                Clean.line(read.subject(), 200),
+                Clean.line(read.error(), 300));
     }
 
     public List<StartObstacle> of(String guest, StartObstacle.Mode mode) {

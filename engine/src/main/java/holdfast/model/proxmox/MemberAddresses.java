@@ -63,8 +63,8 @@ public record MemberAddresses(List<Member> read) {
     }
 
     private static List<Cidr> addresses(Sections sections, String name) {
-        return sections.rows(name, ADDRESS)
-                .map(row -> (row[0] + "/128").split("/"))
+        return sections.lines(name, ADDRESS).stream()
+                .map(address -> (address + "/128").split("/"))
                 .sorted(Comparator.comparingInt(parts -> Integer.parseInt(parts[1])))
                 .flatMap(parts -> Cidr.parse(parts[0]).stream())
                 .toList();

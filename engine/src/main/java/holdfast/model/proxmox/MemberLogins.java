@@ -137,8 +137,8 @@ public record MemberLogins(
         // The web interface stores a migration network with the address of a node, as in 10.0.0.1/24.
         List<Cidr> sources = sections.section("sources").isEmpty()
                 ? List.of()
-                : sections.rows("sources", "[0-9a-fA-F.:/]+")
-                        .flatMap(row -> Cidr.enclosing(row[0]).stream())
+                : sections.lines("sources", "[0-9a-fA-F.:/]+").stream()
+                        .flatMap(source -> Cidr.enclosing(source).stream())
                         .toList();
         return new MemberLogins(
                 name,

@@ -1,6 +1,7 @@
 package holdfast.model.proxmox;
 
 import holdfast.base.text.Cidr;
+import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Sections;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,6 +55,18 @@ public record MemberSshSettings(
         }
     }
 
+    private enum Side {
+        SERVER,
+        CLIENT
+    }
+
+    private record WrittenRow(
+            Side side,
+            @FieldSyntax("\\w+") String keyword,
+            String file,
+            @FieldSyntax("\\d{1,9}") int number,
+            @FieldSyntax(".*") String value) {}
+
     static MemberSshSettings of(Sections sections) {
         if (sections.section("written").isEmpty()) {
             return new MemberSshSettings(Map.of(), Map.of(), List.of(), List.of());
@@ -64,15 +77,15 @@ public record MemberSshSettings(
         new TreeMap<>(sections.all()).forEach((name, section) -> {
             String peer = name.substring(name.indexOf(' ') + 1);
             if (name.startsWith("server ") && section.ok()) {
-                server.put(peer, new Effective(values(section.text()), written(sections, "server")));
+                server.put(peer, new Effective(values(section.text()), written(sections, Side.SERVER)));
             } else if (name.startsWith("server ")) {
                 unread.add(peer);
             } else if (name.startsWith("client ") && section.ok()) {
-                client.put(peer, new Effective(values(section.text()), written(sections, "client")));
+                client.put(peer, new Effective(values(section.text()), written(sections, Side.CLIENT)));
             }
         });
-        List<Cidr> addresses = sections.rows("addresses", "[0-9a-fA-F.:]+")
-                .flatMap(row -> Cidr.enclosing(row[0]).stream())
+        List<Cidr> addresses = sections.lines("addresses", "[0-9a-fA-F.:]+").stream()
+                .flatMap(address -> Cidr.enclosing(address).stream())
                 .toList();
         return new MemberSshSettings(server, client, unread, addresses);
     }
@@ -89,10 +102,10 @@ public record MemberSshSettings(
         return values;
     }
 
-    private static List<Line> written(Sections sections, String side) {
-        return sections.rows("written", "(server|client)\t\\w+\t[^\t]+\t\\d{1,9}\t[^\t]*")
-                .filter(row -> row[0].equals(side))
-                .map(row -> new Line(row[1], row[2], Integer.parseInt(row[3]), row[4]))
+    private static List<Line> written(Sections sections, Side side) {
+        return sections.rows("written", WrittenRow.class).stream()
+                .filter(row -> row.side() == side)
+                .map(row -> new Line(row.keyword(), row.file(), row.number(), row.value()))
                 .toList();
     }
 }

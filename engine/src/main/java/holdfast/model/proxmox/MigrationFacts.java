@@ -1,7 +1,9 @@
 package holdfast.model.proxmox;
 
+import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.RowFormat;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import java.time.Duration;
@@ -23,6 +25,12 @@ import java.util.stream.Stream;
  */
 public record MigrationFacts(String cpu, Map<String, String> paths, Map<String, List<String>> options) {
 
+    private record PathRow(
+            String path, @FieldSyntax("[^ ]*") String mountPoint) {}
+
+    private record OptionRow(
+            String guest, String name, @FieldSyntax("[^ ]*") String value) {}
+
     /** The other flags depend on the kernel, which differs between members during a rolling upgrade. */
     private static final Pattern INSTRUCTIONS = Pattern.compile(
             "(?:s?sse|avx|amx|bmi|fma|xsave|sha|clflush|movdir|asimd|sve).*|v?aes|v?pclmulqdq|gfni|f16c|adx|abm|popcnt|movbe"
@@ -36,11 +44,12 @@ public record MigrationFacts(String cpu, Map<String, String> paths, Map<String, 
 
     private static MigrationFacts parse(Sections sections) {
         Map<String, String> paths = new HashMap<>();
-        rows(sections, "paths", 2).forEach(row -> paths.put(row[0], row[1]));
+        rows(sections, "paths", PathRow.class).forEach(row -> paths.put(row.path(), row.mountPoint()));
         Map<String, List<String>> options = new HashMap<>();
-        rows(sections, "guests", 3)
-                .forEach(row -> options.computeIfAbsent(row[0] + " " + row[1], key -> new ArrayList<>())
-                        .add(row[2]));
+        for (OptionRow row : rows(sections, "guests", OptionRow.class)) {
+            options.computeIfAbsent(row.guest() + " " + row.name(), key -> new ArrayList<>())
+                    .add(row.value());
+        }
         String model = sections.required("model").strip();
         return new MigrationFacts(
                 model.isEmpty()
@@ -53,14 +62,8 @@ public record MigrationFacts(String cpu, Map<String, String> paths, Map<String, 
                 options);
     }
 
-    private static Stream<String[]> rows(Sections sections, String name, int words) {
-        return sections.required(name).lines().filter(line -> !line.isEmpty()).map(line -> {
-            String[] row = line.split(" ", -1);
-            if (row.length != words) {
-                throw new IllegalArgumentException("unrecognized line: " + line);
-            }
-            return row;
-        });
+    private static <T extends Record> List<T> rows(Sections sections, String name, Class<T> type) {
+        return RowFormat.words(type).all(sections.required(name), "unrecognized line: %s");
     }
 
     private List<String> values(String guest, String option) {

@@ -1,6 +1,7 @@
 package holdfast.model.proxmox;
 
 import holdfast.base.text.Shell;
+import holdfast.remote.probe.FieldSyntax;
 import java.util.EnumSet;
 
 /**
@@ -11,7 +12,13 @@ import java.util.EnumSet;
  * @param subject the volume, path, bridge or version that the option names
  */
 public record StartObstacle(
-        String guest, Mode mode, Certainty certainty, Kind kind, String option, String subject, String error) {
+        @FieldSyntax(GuestStarts.GUEST) String guest,
+        Mode mode,
+        Certainty certainty,
+        Kind kind,
+        @FieldSyntax(".*") String option,
+        @FieldSyntax(".*") String subject,
+        @FieldSyntax(".*") String error) {
     /** How the guest is started. */
     public enum Mode {
         /** After a shutdown, with its pending changes. */
