@@ -32,6 +32,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -282,7 +283,7 @@ public final class Guests implements Check.OfCluster<Guests.Facts> {
     }
 
     private static List<CharSequence> steps(Guest guest, ExcludedDisk disk) {
-        if (disk.kind().equals("share")) {
+        if (disk.kind() == StoredBackups.Exclusion.SHARE) {
             String subject = guest.serviceId() + " " + disk.disk();
             return List.of(
                     "back up the data of raw mounts and virtiofs shares with another tool, or move it to a disk of the guest",
@@ -291,7 +292,7 @@ public final class Guests implements Check.OfCluster<Guests.Facts> {
                             "waive backup.guests --subject %s --until 90d --why 'needs no backup by vzdump'"
                                     .formatted(Shell.quote(subject))));
         }
-        String include = disk.kind().equals("bind")
+        String include = disk.kind() == StoredBackups.Exclusion.BIND
                 ? "back up the data of bind mounts with another tool, or move it to a volume with backup=1"
                 : "set backup=1 on these disks, and back up the guests again";
         if (disk.options().isEmpty()) {
@@ -350,7 +351,11 @@ public final class Guests implements Check.OfCluster<Guests.Facts> {
         return one.excluded().stream()
                 .filter(disk -> !disk.isAccepted())
                 .map(disk -> FaultId.of(
-                        "excluded-disk", one.guest().serviceId(), one.guest().node(), disk.disk(), disk.kind()));
+                        "excluded-disk",
+                        one.guest().serviceId(),
+                        one.guest().node(),
+                        disk.disk(),
+                        disk.kind().name().toLowerCase(Locale.ROOT)));
     }
 
     private static FaultId missingId(Coverage one) {
@@ -359,7 +364,7 @@ public final class Guests implements Check.OfCluster<Guests.Facts> {
                 one.guest().serviceId(),
                 one.guest().node(),
                 one.defects().stream()
-                        .map(defect -> FaultId.of(defect.kind(), defect.storage()))
+                        .map(defect -> FaultId.of(defect.kind().name().toLowerCase(Locale.ROOT), defect.storage()))
                         .toList());
     }
 }

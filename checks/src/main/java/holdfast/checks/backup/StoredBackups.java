@@ -3,13 +3,18 @@ package holdfast.checks.backup;
 import holdfast.model.proxmox.ClusterFiles;
 import holdfast.remote.probe.CacheMode;
 import holdfast.remote.probe.ExpectedLines;
+import holdfast.remote.probe.FieldFlag;
+import holdfast.remote.probe.FieldSyntax;
+import holdfast.remote.probe.KeywordLine;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.RowFormat;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -17,10 +22,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BinaryOperator;
-import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The guest backups that a node can see. Listing them starts pvesh and queries backup servers, so the result is cached
@@ -57,7 +60,13 @@ record StoredBackups(
      *     known
      * @param masterKey whether each backup contains the key, encrypted with a master key
      */
-    record Storage(String name, String type, boolean isRemote, String server, String key, boolean masterKey) {
+    record Storage(
+            String name,
+            String type,
+            @FieldFlag(yes = "away", no = "here") boolean isRemote,
+            String server,
+            String key,
+            boolean masterKey) {
         boolean encrypts() {
             return !key.equals("-");
         }
@@ -65,22 +74,38 @@ record StoredBackups(
 
     record Backup(String storage, int guest, Instant time, boolean encrypted) {}
 
+    /** Why a backup does not count. Fingerprints store these names. */
+    enum Flaw {
+        EMPTY("is empty or unfinished"),
+        TYPE("belongs to another type of guest"),
+        FOREIGN("belongs to another guest with the same ID"),
+        UNOPENED("could not be opened, and the storage has backups of other guests with the same IDs"),
+        FUTURE("is dated in the future"),
+        CORRUPT("failed verification");
+
+        private final String reason;
+
+        Flaw(String reason) {
+            this.reason = reason;
+        }
+    }
+
     /**
      * Backups of one kind that do not count.
      *
      * @param newest the time of the newest one, if they are foreign or unopened
      */
-    record Defect(String storage, int guest, String kind, Optional<Instant> newest) {
+    record Defect(String storage, int guest, Flaw kind, Optional<Instant> newest) {
         String reason() {
-            return DEFECTS.getOrDefault(kind, "");
+            return kind.reason;
         }
 
         boolean isForeign() {
-            return kind.equals("foreign");
+            return kind == Flaw.FOREIGN;
         }
 
         boolean isUnopened() {
-            return kind.equals("unopened");
+            return kind == Flaw.UNOPENED;
         }
 
         /** Whether one of the backups may be newer than {@code time}. */
@@ -93,38 +118,55 @@ record StoredBackups(
         }
     }
 
+    /** Why vzdump skips a disk. Fingerprints store these names. */
+    enum Exclusion {
+        /** {@code backup=0} on a VM's boot disk, or on all its disks. */
+        SYSTEM,
+        /** {@code backup=0} on another disk. */
+        DATA,
+        /** A container's mount point without the option. */
+        DEFAULT,
+        /** A writable bind or device mount point on the node's own disks. */
+        BIND,
+        /** A raw mount or virtiofs share of the node's own disks, which has no backup option. */
+        SHARE
+    }
+
     /**
      * A disk that vzdump skips.
      *
-     * @param kind {@code system} for {@code backup=0} on a VM's boot disk or on all its disks, {@code data} for
-     *     {@code backup=0} on another disk, {@code default} for a container's mount point without the option,
-     *     {@code "bind"} for a writable bind or device mount point on the node's own disks, {@code share} for a
-     *     raw mount or virtiofs share of them, which has no backup option
      * @param options a mount point's configuration without {@code backup}, or an empty string
      * @param isProtected whether the container's protection flag prevents changes to the mount point
      */
-    record ExcludedDisk(int guest, String disk, String kind, String options, boolean isProtected) {
+    record ExcludedDisk(int guest, String disk, Exclusion kind, String options, boolean isProtected) {
         String reason() {
             return switch (kind) {
-                case "default" -> "has no backup option, so vzdump skips it";
-                case "bind" -> "is a bind or device mount point, so vzdump skips it";
-                case "share" -> "is on the node's own disks, and vzdump skips it";
-                default -> "has backup=0";
+                case DEFAULT -> "has no backup option, so vzdump skips it";
+                case BIND -> "is a bind or device mount point, so vzdump skips it";
+                case SHARE -> "is on the node's own disks, and vzdump skips it";
+                case SYSTEM, DATA -> "has backup=0";
             };
         }
 
         boolean isAccepted() {
-            return kind.equals("data");
+            return kind == Exclusion.DATA;
         }
     }
 
-    private static final Map<String, String> DEFECTS = Map.of(
-            "empty", "is empty or unfinished",
-            "type", "belongs to another type of guest",
-            "foreign", "belongs to another guest with the same ID",
-            "unopened", "could not be opened, and the storage has backups of other guests with the same IDs",
-            "future", "is dated in the future",
-            "corrupt", "failed verification");
+    private record DiskRow(
+            int guest,
+            String disk,
+            Exclusion kind,
+            @FieldSyntax(".*") String options) {}
+
+    private record ShareRow(int guest, String option, String path) {}
+
+    private record StorageNote(
+            String storage, @FieldSyntax(".*") String text) {}
+
+    private record Creation(int guest, Instant time) {}
+
+    private record GuestRow(int guest) {}
 
     /** Fields are separated by tabs. */
     private static final Pattern ROW = Pattern.compile(String.join(
@@ -180,54 +222,49 @@ record StoredBackups(
     }
 
     private static StoredBackups parse(String text, Map<Integer, Instant> lastAbsent) {
-        Map<String, List<String[]>> all = text.lines()
-                .filter(ROW.asMatchPredicate())
-                .map(line -> line.split("\t", -1))
-                .collect(Collectors.groupingBy(row -> row[0]));
-        Function<String, Stream<String[]>> rows = kind -> all.getOrDefault(kind, List.of()).stream();
+        List<KeywordLine> lines =
+                text.lines().filter(ROW.asMatchPredicate()).map(KeywordLine::of).toList();
         Map<Integer, Instant> created = new HashMap<>(lastAbsent);
-        rows.apply("made")
-                .forEach(row -> created.merge(
-                        Integer.valueOf(row[1]), second(row[2]), BinaryOperator.maxBy(Comparator.naturalOrder())));
-        Set<String> protectedGuests = rows.apply("protected").map(row -> row[1]).collect(Collectors.toSet());
-        Stream<ExcludedDisk> disks = rows.apply("excluded")
-                .map(row -> new ExcludedDisk(
-                        Integer.parseInt(row[1]),
-                        row[2],
-                        row[3],
-                        row.length > 4 ? row[4] : "",
-                        protectedGuests.contains(row[1])));
-        Stream<ExcludedDisk> shares = rows.apply("shared")
-                .map(row -> new ExcludedDisk(
-                        Integer.parseInt(row[1]), row[2] + "=" + row[3], "share", "", /* isProtected= */ false));
+        for (Creation made : rows(lines, "made", Creation.class)) {
+            created.merge(made.guest(), made.time(), BinaryOperator.maxBy(Comparator.naturalOrder()));
+        }
+        Set<Integer> protectedGuests = guests(lines, "protected");
+        List<ExcludedDisk> excluded = new ArrayList<>();
+        for (DiskRow row : rows(lines, "excluded", DiskRow.class)) {
+            excluded.add(new ExcludedDisk(
+                    row.guest(), row.disk(), row.kind(), row.options(), protectedGuests.contains(row.guest())));
+        }
+        for (ShareRow row : rows(lines, "shared", ShareRow.class)) {
+            excluded.add(new ExcludedDisk(
+                    row.guest(), row.option() + "=" + row.path(), Exclusion.SHARE, "", /* isProtected= */ false));
+        }
         return new StoredBackups(
-                rows.apply("storage")
-                        .map(row ->
-                                new Storage(row[1], row[2], row[3].equals("away"), row[4], row[5], row[6].equals("1")))
-                        .toList(),
-                rows.apply("backup")
-                        .map(row -> new Backup(row[1], Integer.parseInt(row[2]), second(row[3]), row[4].equals("1")))
-                        .toList(),
-                rows.apply("defect")
-                        .map(row -> new Defect(
-                                row[1],
-                                Integer.parseInt(row[2]),
-                                row[3],
-                                row.length > 4 ? Optional.of(second(row[4])) : Optional.empty()))
-                        .toList(),
-                Stream.concat(disks, shares).toList(),
-                byStorage(rows.apply("silent")),
-                byStorage(rows.apply("host")),
-                byStorage(rows.apply("unplaced")),
+                rows(lines, "storage", Storage.class),
+                rows(lines, "backup", Backup.class),
+                rows(lines, "defect", Defect.class),
+                List.copyOf(excluded),
+                byStorage(lines, "silent"),
+                byStorage(lines, "host"),
+                byStorage(lines, "unplaced"),
                 Map.copyOf(created),
-                rows.apply("known").map(row -> Integer.valueOf(row[1])).collect(Collectors.toUnmodifiableSet()));
+                guests(lines, "known"));
     }
 
-    private static Map<String, String> byStorage(Stream<String[]> rows) {
-        return rows.collect(Collectors.toUnmodifiableMap(row -> row[1], row -> row[2], (first, last) -> last));
+    private static <T extends Record> List<T> rows(List<KeywordLine> lines, String keyword, Class<T> type) {
+        return lines.stream()
+                .filter(line -> line.keyword().equals(keyword))
+                .map(line -> RowFormat.tabsAndRest(type).parse(line.rest()).orElseThrow())
+                .toList();
     }
 
-    private static Instant second(String text) {
-        return Instant.ofEpochSecond(Long.parseLong(text));
+    private static Map<String, String> byStorage(List<KeywordLine> lines, String keyword) {
+        return rows(lines, keyword, StorageNote.class).stream()
+                .collect(Collectors.toUnmodifiableMap(StorageNote::storage, StorageNote::text, (first, last) -> last));
+    }
+
+    private static Set<Integer> guests(List<KeywordLine> lines, String keyword) {
+        return rows(lines, keyword, GuestRow.class).stream()
+                .map(GuestRow::guest)
+                .collect(Collectors.toUnmodifiableSet());
     }
 }

@@ -1,9 +1,8 @@
 package holdfast.checks.host;
 
 import holdfast.base.text.Clean;
-import holdfast.remote.probe.Sections;
+import holdfast.remote.probe.FieldSyntax;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -16,7 +15,15 @@ import java.util.stream.Collectors;
  *     {@code failed} if a ban has failed since the jail started
  * @param ports the ports and port ranges that it blocks
  */
-record BanAction(String jail, String name, Kind kind, String problem, List<String> ports) {
+record BanAction(
+        @FieldSyntax("\\S+") String jail,
+        @FieldSyntax("\\S+") String name,
+        Kind kind,
+
+        @FieldSyntax("|failed|(?:missing|chain|inactive) \\S+")
+        String problem,
+
+        @FieldSyntax("[\\w: -]*") List<String> ports) {
 
     /** How an action bans. */
     enum Kind {
@@ -29,20 +36,11 @@ record BanAction(String jail, String name, Kind kind, String problem, List<Strin
         UNKNOWN
     }
 
-    private static final String ROW =
-            "\\S+\\t\\S+\\t(?:filter|other|report|unknown)(?:\\t(?:failed|(?:missing|chain|inactive) \\S+)?(?:\\t[\\w: -]*)?)?";
-
     private static final Pattern RANGE = Pattern.compile("(\\d{1,5})(?:[:-](\\d{1,5}))?");
 
-    static List<BanAction> parse(Sections sections, String section) {
-        return sections.rows(section, ROW)
-                .map(row -> new BanAction(
-                        row[0],
-                        Clean.line(row[1], 60),
-                        Kind.valueOf(row[2].toUpperCase(Locale.ROOT)),
-                        row.length > 3 ? Clean.line(row[3], 100) : "",
-                        row.length > 4 ? List.of(row[4].split(" ")) : List.of()))
-                .toList();
+    BanAction {
+        name = Clean.line(name, 60);
+        problem = Clean.line(problem, 100);
     }
 
     /** Whether nothing is known that keeps it from blocking. */

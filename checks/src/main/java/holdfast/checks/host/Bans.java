@@ -9,6 +9,7 @@ import holdfast.model.netfilter.AddressSet;
 import holdfast.model.netfilter.PacketFilter;
 import holdfast.model.netfilter.Reachability;
 import holdfast.model.netfilter.Transport;
+import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Sections;
 import holdfast.remote.remedy.Advice;
@@ -41,14 +42,18 @@ record Bans(List<BanAction> running, List<BanAction> planned, Map<String, List<C
     private static final Map<String, String> PACKAGES =
             Map.of("iptables", "iptables", "nft", "nftables", "ipset", "ipset");
 
+    private record Ban(
+            @FieldSyntax("\\S+") String jail,
+            @FieldSyntax("[0-9a-fA-F.:]+") String address) {}
+
     static Bans parse(Sections sections) {
         Map<String, List<Cidr>> banned = new HashMap<>();
-        sections.rows("banned", "\\S+\\t[0-9a-fA-F.:]+")
-                .forEach(row ->
-                        Cidr.parse(row[1]).ifPresent(banned.computeIfAbsent(row[0], jail -> new ArrayList<>())::add));
+        for (Ban ban : sections.rows("banned", Ban.class)) {
+            Cidr.parse(ban.address()).ifPresent(banned.computeIfAbsent(ban.jail(), jail -> new ArrayList<>())::add);
+        }
         return new Bans(
-                BanAction.parse(sections, "actions"),
-                BanAction.parse(sections, "planned-actions"),
+                sections.rows("actions", BanAction.class),
+                sections.rows("planned-actions", BanAction.class),
                 banned,
                 sections.required("action-settings")
                         .lines()

@@ -1,6 +1,8 @@
 package holdfast.checks.host;
 
 import holdfast.base.text.Clean;
+import holdfast.remote.probe.FieldFlag;
+import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.ScriptFile;
@@ -8,7 +10,6 @@ import holdfast.remote.probe.Sections;
 import holdfast.remote.probe.SourceReader;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 
 /**
  * What systemd would do with the node's services at the next boot.
@@ -52,7 +53,16 @@ record BootUnits(String target, List<Unit> services, List<Fault> faults) {
      * @param unitFile its UnitFileState, such as {@code disabled}
      * @param startsAtBoot whether a boot has a job for it, or for a socket or timer that starts it
      */
-    record Unit(String name, String active, String unitFile, boolean startsAtBoot) {
+    record Unit(
+            String name,
+
+            @FieldSyntax("(?:in)?active|(?:de)?activating|reloading|refreshing|failed")
+            String active,
+
+            @FieldSyntax("(?:enabled|masked|linked)(?:-runtime)?|disabled|static|generated|alias|indirect|bad|")
+            String unitFile,
+
+            @FieldFlag(yes = "started", no = "omitted") boolean startsAtBoot) {
         boolean isActive() {
             return active.equals("active");
         }
@@ -70,7 +80,21 @@ record BootUnits(String target, List<Unit> services, List<Fault> faults) {
      * @param requiredBy the services that cannot start without the unit, which include the unit if it is one of them
      * @param pulledInBy a unit that requires or wants it
      */
-    record Fault(String unit, Kind kind, String subject, String files, List<String> requiredBy, String pulledInBy) {
+    record Fault(
+            @FieldSyntax("\\S+") String unit,
+            Kind kind,
+            @FieldSyntax(".*") String subject,
+            @FieldSyntax(".*") String files,
+            List<String> requiredBy,
+            @FieldSyntax("\\S+") String pulledInBy) {
+        Fault {
+            unit = Clean.line(unit, 200);
+            subject = Clean.line(subject, 300);
+            files = Clean.line(files, 300);
+            requiredBy = SERVICES.stream().filter(requiredBy::contains).toList();
+            pulledInBy = Clean.line(pulledInBy, 200);
+        }
+
         /** A failed unit may succeed the next time, and systemd may break a cycle at another unit. */
         boolean isCertain() {
             return kind != Kind.CYCLE && kind != Kind.FAILED;
@@ -101,9 +125,6 @@ record BootUnits(String target, List<Unit> services, List<Fault> faults) {
         CYCLE
     }
 
-    private static final String SERVICE_ROW = "\\S+\t(?:(?:in)?active|(?:de)?activating|reloading|refreshing|failed)"
-            + "\t(?:(?:enabled|masked|linked)(?:-runtime)?|disabled|static|generated|alias|indirect|bad|)\t(?:started|omitted)";
-
     static final Probe<BootUnits> PROBE = Probe.command(
             "host.units",
             Perl.command(
@@ -116,26 +137,12 @@ record BootUnits(String target, List<Unit> services, List<Fault> faults) {
 
     private static BootUnits of(Sections sections) {
         List.of("services", "faults").forEach(sections::required);
-        List<Unit> services = sections.rows("services", SERVICE_ROW)
-                .map(row -> new Unit(row[0], row[1], row[2], row[3].equals("started")))
-                .toList();
+        List<Unit> services = sections.rows("services", Unit.class);
         if (!services.stream().map(Unit::name).toList().equals(SERVICES)) {
             throw new IllegalArgumentException("systemd did not report the state of every service");
         }
-        List<Fault> faults = sections.rows("faults", "\\S+\t[a-z-]+(?:\t[^\t]*){3}\t\\S+")
-                .map(BootUnits::fault)
-                .toList();
+        List<Fault> faults = sections.rows("faults", Fault.class);
         return new BootUnits(Clean.line(sections.required("target"), 100), services, faults);
-    }
-
-    private static Fault fault(String[] row) {
-        return new Fault(
-                Clean.line(row[0], 200),
-                Kind.valueOf(row[1].toUpperCase(Locale.ROOT).replace('-', '_')),
-                Clean.line(row[2], 300),
-                Clean.line(row[3], 300),
-                SERVICES.stream().filter(List.of(row[4].split(" "))::contains).toList(),
-                Clean.line(row[5], 200));
     }
 
     /** Returns one of {@link #SERVICES}. */

@@ -2,9 +2,12 @@ package holdfast.checks.host;
 
 import holdfast.base.text.Cidr;
 import holdfast.remote.probe.ExpectedLines;
+import holdfast.remote.probe.FieldFlag;
+import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Partial;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.RowFormat;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import holdfast.remote.probe.SourceReader;
@@ -66,26 +69,33 @@ record HostSetup(
      *
      * @param isMissing whether its device is missing
      * @param isMounted whether something is mounted at its mount point
-     * @param options those of its options that keep the boot from waiting for it
+     * @param options those of its options that keep the boot from waiting for it, separated by commas
      * @param type the file system type
      * @param device the device as the line names it
      * @param mountPoint the mount point
      */
     record Mount(
-            boolean isMissing, boolean isMounted, List<String> options, String type, String device, String mountPoint) {
+            @FieldFlag(yes = "missing", no = "there") boolean isMissing,
+            @FieldFlag(yes = "mounted", no = "apart") boolean isMounted,
+            @FieldSyntax(".*") String options,
+            @FieldSyntax(".*") String type,
+            @FieldSyntax(".*") String device,
+            String mountPoint) {
 
         private static final Set<String> REMOTE =
                 Set.of("nfs", "nfs4", "cifs", "smb3", "ceph", "glusterfs", "fuse.sshfs");
-
-        Mount {
-            options = List.copyOf(options);
-        }
 
         /** Whether the boot ends in emergency mode if this mount fails (systemd.mount(5)). */
         boolean isNeeded() {
             return mountPoint.startsWith("/") && !type.equals("swap") && !REMOTE.contains(type) && options.isEmpty();
         }
     }
+
+    private record Ring(
+            @FieldSyntax("\\S+") String address,
+            @FieldSyntax("\\S+") String link) {}
+
+    static final RowFormat<Mount> MOUNT = RowFormat.tabs(Mount.class);
 
     private static final Pattern FILE_SYSTEMS = Pattern.compile(
             "ext[234]|xfs|btrfs|zfs|f2fs|jfs|bcachefs|vfat|exfat|ntfs.*|iso9660|udf|squashfs|overlay|virtiofs|9p"
@@ -98,12 +108,11 @@ record HostSetup(
     static final String SCRIPT = SourceReader.code(SourceReader.INTERFACES, SourceReader.COROSYNC_KEY)
             + ScriptFile.beside(HostSetup.class, "host-setup.pl");
 
-    /** The lines of each section, for {@link ExpectedLines}. */
+    /** The lines of the sections other than {@code fstab}, for {@link ExpectedLines}. */
     static final Map<String, String> LINES = Map.of(
             "container", "\\S+",
             "hosts", "[0-9a-fA-F.:]+",
             "own", "[0-9a-f.:]+",
-            "fstab", "(?:there|missing)\t(?:mounted|apart)(?:\t[^\t]*){4}",
             "network", "same|other",
             "corosync", "no key needed|key present|missing .+",
             "links", "\\S+ (?:bridge|bond|other)");
@@ -153,30 +162,14 @@ record HostSetup(
                 sections.required("next-name").strip(),
                 isProxmox ? sections.file("corosync").orThrow() : Optional.empty(),
                 sections.section("rings").stream()
-                        .flatMap(any -> sections.rows("rings", "\\S+\t\\S+"))
-                        .collect(Collectors.toMap(
-                                row -> row[0], row -> row[1], (one, other) -> one, LinkedHashMap::new)),
+                        .flatMap(any -> sections.rows("rings", Ring.class).stream())
+                        .collect(Collectors.toMap(Ring::address, Ring::link, (one, other) -> one, LinkedHashMap::new)),
                 is(sections, "qdevice"),
                 isProxmox
                         ? Optional.of(NetworkConfig.parse(sections.required("interfaces"), sections.required("links")))
                         : Optional.empty(),
-                sections.required("fstab")
-                        .lines()
-                        .map(line -> line.split("\t", -1))
-                        .filter(fields -> fields.length == 6)
-                        .map(HostSetup::mount)
-                        .toList(),
+                MOUNT.recognized(sections.required("fstab")),
                 is(sections, "network") && sections.required("network").equals("other"));
-    }
-
-    private static Mount mount(String[] fields) {
-        return new Mount(
-                fields[0].equals("missing"),
-                fields[1].equals("mounted"),
-                fields[2].isEmpty() ? List.of() : List.of(fields[2].split(",")),
-                fields[3],
-                fields[4],
-                fields[5]);
     }
 
     private static Set<Cidr> addresses(String text) {

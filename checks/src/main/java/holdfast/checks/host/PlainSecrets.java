@@ -13,6 +13,7 @@ import holdfast.model.proxmox.ClusterFiles;
 import holdfast.remote.probe.CacheMode;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.RowFormat;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import holdfast.remote.remedy.Advice;
@@ -47,17 +48,8 @@ public final class PlainSecrets implements Check.OfNode<PlainSecrets.Facts> {
         Sections sections = Sections.parse(output).finished();
         return new Facts(
                 Integer.parseUnsignedInt(sections.text("tokens").orThrow()),
-                sections.text("found")
-                        .orThrow()
-                        .lines()
-                        .map(line -> {
-                            String[] parts = line.split("\t", -1);
-                            if (parts.length != 2) {
-                                throw new IllegalArgumentException("unrecognized line in the list of files");
-                            }
-                            return new Leak(parts[0], parts[1]);
-                        })
-                        .toList());
+                RowFormat.tabs(Leak.class)
+                        .all(sections.text("found").orThrow(), "unrecognized line in the list of files"));
     }
 
     @Override

@@ -62,15 +62,19 @@ record Startup(
 
     static final Probe<Startup> PROBE = ExpectedLines.of(
             ExpectedLines.of(
-                    Probe.command(
+                    ExpectedLines.of(
+                            Probe.command(
+                                    "host.startup",
+                                    Perl.command(SourceReader.code(SourceReader.SSHD)
+                                            + HostSetup.SCRIPT
+                                            + ScriptFile.beside(Startup.class, "startup.pl")),
+                                    Duration.ofSeconds(20),
+                                    output -> of(Sections.parse(output.stdout()).finished())),
                             "host.startup",
-                            Perl.command(SourceReader.code(SourceReader.SSHD)
-                                    + HostSetup.SCRIPT
-                                    + ScriptFile.beside(Startup.class, "startup.pl")),
-                            Duration.ofSeconds(20),
-                            output -> of(Sections.parse(output.stdout()).finished())),
+                            HostSetup.LINES),
                     "host.startup",
-                    HostSetup.LINES),
+                    "fstab",
+                    HostSetup.MOUNT),
             "host.startup",
             Map.of("pinned", "\\S+", "boot", "\\d+ (?:vmlinuz|initrd\\.img)-.+"));
 

@@ -3,6 +3,7 @@ package holdfast.checks.logging;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.FaultMessage;
 import holdfast.base.text.Plural;
+import holdfast.remote.probe.FieldFlag;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Edit;
 import holdfast.remote.remedy.EditException;
@@ -19,21 +20,21 @@ import java.util.regex.Pattern;
  * @param maxAge the days after which old files are deleted; 0 for never
  * @param bySize whether the size can cause a rotation
  */
-record AccessLogRotation(int count, int every, int maxAge, boolean bySize) {
+record AccessLogRotation(
+        int count,
+        int every,
+        int maxAge,
+        @FieldFlag(yes = "size", no = "time") boolean bySize) {
 
     static final String FILE = "/etc/logrotate.d/pve";
 
+    private record OldFiles(long count, long oldest) {}
+
     /** Returns empty if the log is never rotated. */
     static Optional<AccessLogRotation> of(KeywordRows rows) {
-        if (rows.has("never")) {
-            return Optional.empty();
-        }
-        List<String> row = rows.all("rotate").getFirst();
-        return Optional.of(new AccessLogRotation(
-                Integer.parseInt(row.get(0)),
-                Integer.parseInt(row.get(1)),
-                Integer.parseInt(row.get(2)),
-                row.get(3).equals("size")));
+        return rows.has("never")
+                ? Optional.empty()
+                : Optional.of(rows.all("rotate", AccessLogRotation.class).getFirst());
     }
 
     /** The rule, for the evidence of a pass. */
@@ -58,9 +59,9 @@ record AccessLogRotation(int count, int every, int maxAge, boolean bySize) {
                     FaultId.of("access-log-days", kept),
                     "logrotate keeps the API access log for " + Plural.count(kept, "day")));
         }
-        return logs.all("rotated").stream()
-                .filter(row -> (bySize || every == 0) && count > 0 && Long.parseLong(row.get(0)) >= count)
-                .map(row -> now - Long.parseLong(row.get(1)))
+        return logs.all("rotated", OldFiles.class).stream()
+                .filter(files -> (bySize || every == 0) && count > 0 && files.count() >= count)
+                .map(files -> now - files.oldest())
                 // The oldest file also has the entries from before its rotation.
                 .filter(seconds -> seconds < (days - 1L) * 86_400)
                 .map(seconds -> new FaultMessage(

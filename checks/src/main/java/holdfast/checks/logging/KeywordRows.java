@@ -1,5 +1,6 @@
 package holdfast.checks.logging;
 
+import holdfast.remote.probe.RowFormat;
 import java.util.List;
 import java.util.Optional;
 
@@ -19,6 +20,11 @@ record KeywordRows(List<List<String>> lines) {
                 .filter(line -> line.getFirst().equals(keyword))
                 .map(line -> line.subList(1, line.size()))
                 .toList();
+    }
+
+    /** Returns the values of each line with this keyword as a record. */
+    <T extends Record> List<T> all(String keyword, Class<T> type) {
+        return all(keyword).stream().map(values -> RowFormat.of(type, values)).toList();
     }
 
     /** Returns the first value of each line with this keyword. */

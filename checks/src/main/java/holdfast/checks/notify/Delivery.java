@@ -18,6 +18,7 @@ import holdfast.remote.probe.ExpectedLines;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.RowFormat;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import holdfast.remote.probe.SourceReader;
@@ -188,13 +189,11 @@ public final class Delivery implements Check.OfNode<Delivery.Facts> {
     }
 
     private static Entry entry(String line) {
-        List<String> words = List.of(line.split(" "));
-        return new Entry(words.get(0), words.get(1), words.subList(2, words.size()));
+        return RowFormat.words(Entry.class).parse(line).orElseThrow();
     }
 
     private static Route route(String line) {
-        List<String> words = List.of(line.split(" ", -1));
-        return new Route(words.get(0), words.get(1), words.subList(2, words.size()));
+        return RowFormat.words(Route.class).parse(line).orElseThrow();
     }
 
     @Override

@@ -1,6 +1,7 @@
 package holdfast.checks.updates;
 
 import holdfast.remote.probe.CacheMode;
+import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Output;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Probe;
@@ -130,11 +131,14 @@ record Apt(
                 BrokenHook.of(sections));
     }
 
+    private record Publication(
+            @FieldSyntax("\\S+") String name,
+            @FieldSyntax("\\d{1,12}") Instant time) {}
+
     private static Map<String, Instant> published(Sections sections) {
         Map<String, Instant> times = new HashMap<>();
         if (sections.section("published").isPresent()) {
-            sections.rows("published", "\\S+\t\\d{1,12}")
-                    .forEach(row -> times.put(row[0], Instant.ofEpochSecond(Long.parseLong(row[1]))));
+            sections.rows("published", Publication.class).forEach(row -> times.put(row.name(), row.time()));
         }
         return times;
     }

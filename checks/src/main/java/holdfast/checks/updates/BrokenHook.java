@@ -1,5 +1,6 @@
 package holdfast.checks.updates;
 
+import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Sections;
 import java.util.List;
 import java.util.Locale;
@@ -11,15 +12,13 @@ import java.util.Locale;
  * @param file the configuration file that sets it
  * @param program the file that is missing or cannot be run, or {@code -} for a syntax error
  */
-record BrokenHook(String option, String file, String program) {
+record BrokenHook(
+        @FieldSyntax("[\\w:-]+") String option,
+        @FieldSyntax("\\S+") String file,
+        @FieldSyntax("\\S+") String program) {
 
     static List<BrokenHook> of(Sections sections) {
-        if (sections.section("hooks").isEmpty()) {
-            return List.of();
-        }
-        return sections.rows("hooks", "[\\w:-]+\t\\S+\t\\S+")
-                .map(row -> new BrokenHook(row[0], row[1], row[2]))
-                .toList();
+        return sections.section("hooks").isPresent() ? sections.rows("hooks", BrokenHook.class) : List.of();
     }
 
     /** After a later hook, apt reports an error but has done its work. */

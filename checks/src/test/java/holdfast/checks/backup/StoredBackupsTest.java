@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
@@ -260,7 +261,7 @@ final class StoredBackupsTest {
     void excludedDisksAreRead(String config, String expected) throws Exception {
         write("etc/pve/nodes/pve1/qemu-server/100.conf", config.replace('/', '\n') + "\n");
         assertThat(read().excluded())
-                .extracting(disk -> disk.disk() + " " + disk.kind())
+                .extracting(disk -> disk.disk() + " " + disk.kind().name().toLowerCase(Locale.ROOT))
                 .containsExactly(expected);
     }
 
@@ -358,7 +359,7 @@ final class StoredBackupsTest {
         assertThat(stored.backups()).isEmpty();
         assertThat(stored.defects())
                 .extracting(defect ->
-                        defect.kind() + " " + defect.newest().orElseThrow().getEpochSecond())
+                        defect.kind().name().toLowerCase(Locale.ROOT) + " " + defect.newest().orElseThrow().getEpochSecond())
                 .containsExactly("foreign 1790000000", "unopened 1789999999");
         assertThat(isCached()).isFalse();
     }
@@ -379,7 +380,7 @@ final class StoredBackupsTest {
         write("etc/pve/nodes/pve1/qemu-server/100.conf", "mp0: " + device + ",mp=/data\n");
         assertThat(read().excluded())
                 .extracting(StoredBackups.ExcludedDisk::kind)
-                .containsExactly("bind");
+                .containsExactly(StoredBackups.Exclusion.BIND);
     }
 
     @ParameterizedTest
@@ -421,7 +422,7 @@ final class StoredBackupsTest {
                 "proc/mounts",
                 "/dev/sda1 / ext4 rw 0 0\ntank /tank zfs rw 0 0\nnas:/x /mnt/nas nfs4 rw 0 0\ntmpfs /run tmpfs rw 0 0\n");
         write("etc/pve/nodes/pve1/qemu-server/100.conf", "mp0: " + mount.replace('~', '\n') + "\n");
-        assertThat(read().excluded().stream().map(disk -> (disk.kind() + " " + disk.options()).strip()))
+        assertThat(read().excluded().stream().map(disk -> (disk.kind().name().toLowerCase(Locale.ROOT) + " " + disk.options()).strip()))
                 .containsExactlyElementsOf(expected.lines().toList());
     }
 
