@@ -2,9 +2,11 @@ package holdfast.model.access;
 
 import holdfast.model.proxmox.ClusterFiles;
 import holdfast.model.proxmox.Guest;
+import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.RowFormat;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import holdfast.remote.probe.SourceReader;
@@ -148,12 +150,19 @@ public record AccessFiles(
                 digests);
     }
 
+    private record Disk(
+            @FieldSyntax("\\S+") String storage,
+            @FieldSyntax("\\d{1,9}") int guest) {}
+
+    private record StorageType(String storage, String type) {}
+
     private static Map<String, Set<Integer>> disks(Sections sections) {
         Map<String, Set<Integer>> disks = new TreeMap<>();
         if (sections.section("disks").isPresent()) {
-            sections.rows("disks", "\\S+\t\\d{1,9}")
-                    .forEach(row -> disks.computeIfAbsent(row[0], storage -> new TreeSet<>())
-                            .add(Integer.valueOf(row[1])));
+            for (Disk disk : sections.rows("disks", Disk.class)) {
+                disks.computeIfAbsent(disk.storage(), storage -> new TreeSet<>())
+                        .add(disk.guest());
+            }
         }
         return disks;
     }
@@ -192,10 +201,7 @@ public record AccessFiles(
 
     private static SortedMap<String, String> types(String text) {
         SortedMap<String, String> types = new TreeMap<>();
-        text.lines()
-                .map(line -> line.split("\t", -1))
-                .filter(fields -> fields.length == 2)
-                .forEach(fields -> types.put(fields[0], fields[1]));
+        RowFormat.tabs(StorageType.class).recognized(text).forEach(row -> types.put(row.storage(), row.type()));
         return Collections.unmodifiableSortedMap(types);
     }
 

@@ -2,6 +2,7 @@ package holdfast.model.access;
 
 import holdfast.remote.probe.CacheMode;
 import holdfast.remote.probe.ExpectedLines;
+import holdfast.remote.probe.KeywordLine;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
@@ -78,6 +79,14 @@ public record AccessLog(
         }
     }
 
+    private record UseRow(String who, String address, String day, long calls, long refused) {}
+
+    private record DeniedRow(String who, String address, String day, long calls) {}
+
+    private record LoginRow(String who, String address, String day, long times, String minutes) {}
+
+    private record BrowserRow(String who, String address, String day) {}
+
     private static final int MAX_ROWS = 4000;
 
     /** The size limit for older files. Today's and yesterday's files are always read. */
@@ -112,36 +121,26 @@ public record AccessLog(
         boolean partly = false;
         boolean truncated = false;
         boolean ended = false;
-        for (String line : text.split("\n", -1)) {
-            String[] field = line.split("\t", -1);
-            switch (field[0]) {
-                case "day" -> day(field[1]).ifPresent(days::add);
-                case "use" ->
-                    day(field[3])
+        for (KeywordLine line : KeywordLine.all(text)) {
+            switch (line.keyword()) {
+                case "day" -> day(line.rest()).ifPresent(days::add);
+                case "use" -> {
+                    UseRow row = line.as(UseRow.class);
+                    day(row.day())
                             .ifPresent(day -> uses.add(new Use(
-                                    Spelling.likely(field[1]),
-                                    field[2],
-                                    day,
-                                    Long.parseLong(field[4]),
-                                    Long.parseLong(field[5]))));
-                case "denied" ->
-                    day(field[3])
+                                    Spelling.likely(row.who()), row.address(), day, row.calls(), row.refused())));
+                }
+                case "denied" -> {
+                    DeniedRow row = line.as(DeniedRow.class);
+                    day(row.day())
                             .ifPresent(day -> denied.add(
-                                    new Use(Spelling.likely(field[1]), field[2], day, Long.parseLong(field[4]), 0)));
-                case "login" ->
-                    day(field[3])
-                            .ifPresent(day -> logins.add(new Login(
-                                    Spelling.likely(field[1]),
-                                    field[2],
-                                    day,
-                                    Long.parseLong(field[4]),
-                                    false,
-                                    Stream.of(field[5].split(","))
-                                            .map(LocalTime::parse)
-                                            .toList())));
+                                    new Use(Spelling.likely(row.who()), row.address(), day, row.calls(), 0)));
+                }
+                case "login" -> login(line.as(LoginRow.class)).ifPresent(logins::add);
                 case "browser" -> {
-                    browsers.add(List.of(Spelling.likely(field[1]), field[2]));
-                    browsers.add(List.of(Spelling.likely(field[1]), field[2], field[3]));
+                    BrowserRow row = line.as(BrowserRow.class);
+                    browsers.add(List.of(Spelling.likely(row.who()), row.address()));
+                    browsers.add(List.of(Spelling.likely(row.who()), row.address(), row.day()));
                 }
                 case "whole" -> complete = true;
                 case "partly" -> partly = true;
@@ -169,6 +168,14 @@ public record AccessLog(
                         complete,
                         truncated))
                 : Reading.unknown("the summary of /var/log/pveproxy/access.log is incomplete");
+    }
+
+    private static Optional<Login> login(LoginRow row) {
+        List<LocalTime> minutes =
+                Stream.of(row.minutes().split(",")).map(LocalTime::parse).toList();
+        return day(row.day())
+                .map(day -> new Login(
+                        Spelling.likely(row.who()), row.address(), day, row.times(), /* browser= */ false, minutes));
     }
 
     /** A gap of this many days more likely means that the clock was wrong. */

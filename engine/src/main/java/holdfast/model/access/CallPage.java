@@ -1,5 +1,6 @@
 package holdfast.model.access;
 
+import holdfast.remote.probe.KeywordLine;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
@@ -26,6 +27,12 @@ public record CallPage(
         List<String> addresses,
         boolean rotated,
         List<String> gaps) {
+
+    private record Call(long time, String who, String address, String request, String status) {
+        Activity activity() {
+            return new Activity(instant(time), "", Activity.Kind.API, who, address, request, status);
+        }
+    }
 
     private static final String SCRIPT = ScriptFile.beside(CallPage.class, "calls.pl");
 
@@ -63,18 +70,15 @@ public record CallPage(
         Optional<String> next = Optional.empty();
         Optional<Instant> begins = Optional.empty();
         boolean rotated = false;
-        for (String line : text.split("\n", -1)) {
-            String[] field = line.split("\t", -1);
-            switch (field[0]) {
-                case "call" ->
-                    calls.add(new Activity(
-                            time(field[1]), "", Activity.Kind.API, field[2], field[3], field[4], field[5]));
-                case "next" -> next = Optional.of(field[1]);
-                case "begins" -> begins = Optional.of(time(field[1]));
-                case "own" -> addresses.add(field[1]);
+        for (KeywordLine line : KeywordLine.all(text)) {
+            switch (line.keyword()) {
+                case "call" -> calls.add(line.as(Call.class).activity());
+                case "next" -> next = Optional.of(line.rest());
+                case "begins" -> begins = Optional.of(instant(Long.parseLong(line.rest())));
+                case "own" -> addresses.add(line.rest());
                 case "rotated" -> rotated = true;
                 case "lost" -> gaps.add("log rotation deleted a file during the read; run the command again");
-                case "unreadable" -> gaps.add("/var/log/pveproxy/%s is damaged or unreadable".formatted(field[1]));
+                case "unreadable" -> gaps.add("/var/log/pveproxy/%s is damaged or unreadable".formatted(line.rest()));
                 case "unparsed" -> gaps.add("some lines of the access log are not in pveproxy's format");
                 case "end" -> {
                     return Reading.known(new CallPage(calls, next, begins, addresses, rotated, gaps));
@@ -87,7 +91,7 @@ public record CallPage(
         return Reading.unknown("the output of the access log is incomplete");
     }
 
-    static Instant time(String seconds) {
-        return Instant.ofEpochSecond(Math.clamp(Long.parseLong(seconds), 0, 1L << 36));
+    static Instant instant(long seconds) {
+        return Instant.ofEpochSecond(Math.clamp(seconds, 0, 1L << 36));
     }
 }

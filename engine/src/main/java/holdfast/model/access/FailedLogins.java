@@ -3,14 +3,13 @@ package holdfast.model.access;
 import holdfast.remote.probe.ExpectedLines;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.RowFormat;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /**
  * The failed SSH and API logins on one node, counted from its journal.
@@ -94,32 +93,15 @@ public record FailedLogins(
 
     private static FailedLogins parse(Sections sections) {
         return new FailedLogins(
-                rows(sections, "failed")
-                        .map(row -> new Failure(
-                                method(row[0]),
-                                row[1],
-                                row[2],
-                                Long.parseLong(row[3]),
-                                Instant.ofEpochSecond(Long.parseLong(row[4])),
-                                Instant.ofEpochSecond(Long.parseLong(row[5]))))
-                        .toList(),
-                rows(sections, "broken")
-                        .map(row -> new Breach(
-                                row[0], row[1], Instant.ofEpochSecond(Long.parseLong(row[2])), Long.parseLong(row[3])))
-                        .toList(),
-                rows(sections, "unstopped")
-                        .map(row -> new Guesser(method(row[0]), row[1], Instant.ofEpochSecond(Long.parseLong(row[2]))))
-                        .toList(),
+                rows(sections, "failed", Failure.class),
+                rows(sections, "broken", Breach.class),
+                rows(sections, "unstopped", Guesser.class),
                 Instant.ofEpochSecond(Long.parseLong(text(sections, "since"))),
                 Integer.parseInt(text(sections, "left")));
     }
 
-    private static LoginMethod method(String word) {
-        return LoginMethod.valueOf(word.toUpperCase(Locale.ROOT));
-    }
-
-    private static Stream<String[]> rows(Sections sections, String name) {
-        return text(sections, name).lines().filter(line -> !line.isBlank()).map(line -> line.split("\t", -1));
+    private static <T extends Record> List<T> rows(Sections sections, String name, Class<T> type) {
+        return RowFormat.tabs(type).all(text(sections, name), "the failed-login data has an invalid line");
     }
 
     private static String text(Sections sections, String name) {

@@ -1,5 +1,7 @@
 package holdfast.model.access;
 
+import holdfast.remote.probe.FieldSyntax;
+import holdfast.remote.probe.KeywordLine;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -66,6 +68,18 @@ public record SecondFactors(Map<String, OfUser> users) {
         }
     }
 
+    private record LockRow(
+            String user,
+            boolean totpLocked,
+            @FieldSyntax("\\d{1,15}") long until) {}
+
+    private record FactorRow(
+            String user,
+            @FieldSyntax(".*") String type,
+            boolean enabled,
+            @FieldSyntax("\\d{1,15}") long created,
+            @FieldSyntax("\\d{1,15}") long left) {}
+
     /** The expected rows for the known factor types. */
     public static final String LINES = "lock\\t.*|factor\\t\\S+\\t(?:totp|webauthn|yubico|u2f|x|recovery)\\t.*";
 
@@ -87,28 +101,28 @@ public record SecondFactors(Map<String, OfUser> users) {
     }
 
     /**
-     * Parses the tab-separated summary from the node script: {@code lock USER TOTP UNTIL} and {@code factor USER TYPE
-     * ENABLED CREATED LEFT}.
+     * Parses the summary from the node script.
      *
      * @throws IllegalArgumentException if a line has another format
      */
     static SecondFactors parse(String summary) {
         Map<String, List<Factor>> factors = new TreeMap<>();
         Map<String, OfUser> locks = new TreeMap<>();
-        for (String line : summary.split("\n", -1)) {
-            if (line.isBlank()) {
-                continue;
-            }
-            String[] field = line.split("\t", -1);
-            if (field.length == 4 && field[0].equals("lock") && Principal.isUser(field[1])) {
-                locks.put(field[1], new OfUser(List.of(), field[2].equals("1"), number(field[3])));
-                factors.computeIfAbsent(field[1], user -> new ArrayList<>());
-            } else if (field.length == 6 && field[0].equals("factor") && Principal.isUser(field[1])) {
-                factors.computeIfAbsent(field[1], user -> new ArrayList<>())
-                        .add(new Factor(field[2], field[3].equals("1"), number(field[4]), (int)
-                                Math.min(1000, number(field[5]))));
-            } else {
-                throw new IllegalArgumentException("the summary of tfa.cfg contains an invalid line");
+        for (KeywordLine line : KeywordLine.all(summary)) {
+            if (line.keyword().equals("lock")) {
+                LockRow row = line.parse(LockRow.class)
+                        .filter(lock -> Principal.isUser(lock.user()))
+                        .orElseThrow(SecondFactors::invalid);
+                locks.put(row.user(), new OfUser(List.of(), row.totpLocked(), row.until()));
+                factors.computeIfAbsent(row.user(), user -> new ArrayList<>());
+            } else if (line.keyword().equals("factor")) {
+                FactorRow row = line.parse(FactorRow.class)
+                        .filter(factor -> Principal.isUser(factor.user()))
+                        .orElseThrow(SecondFactors::invalid);
+                factors.computeIfAbsent(row.user(), user -> new ArrayList<>())
+                        .add(new Factor(row.type(), row.enabled(), row.created(), (int) Math.min(1000, row.left())));
+            } else if (!line.keyword().isBlank() || !line.rest().isBlank()) {
+                throw invalid();
             }
         }
         Map<String, OfUser> users = new TreeMap<>();
@@ -119,10 +133,7 @@ public record SecondFactors(Map<String, OfUser> users) {
         return new SecondFactors(users);
     }
 
-    private static long number(String text) {
-        if (!text.matches("\\d{1,15}")) {
-            throw new IllegalArgumentException("the summary of tfa.cfg contains an invalid number");
-        }
-        return Long.parseLong(text);
+    private static IllegalArgumentException invalid() {
+        return new IllegalArgumentException("the summary of tfa.cfg contains an invalid line");
     }
 }

@@ -1,5 +1,6 @@
 package holdfast.model.access;
 
+import holdfast.remote.probe.KeywordLine;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
@@ -20,6 +21,8 @@ import java.util.Optional;
  */
 public record TaskLog(Map<List<String>, Activity> entries, Optional<Instant> begins, boolean hasClusterLog) {
 
+    private record Row(long time, String node, String id, String who, String action, String status) {}
+
     public static final Probe<TaskLog> PROBE = Probe.any(
             "access.tasks",
             Perl.command(ScriptFile.beside(TaskLog.class, "tasks.pl")),
@@ -30,22 +33,24 @@ public record TaskLog(Map<List<String>, Activity> entries, Optional<Instant> beg
         Map<List<String>, Activity> entries = new LinkedHashMap<>();
         Optional<Instant> begins = Optional.empty();
         boolean hasClusterLog = true;
-        for (String line : text.split("\n", -1)) {
-            String[] field = line.split("\t", -1);
-            switch (field[0]) {
-                case "task", "cluster" ->
+        for (KeywordLine line : KeywordLine.all(text)) {
+            switch (line.keyword()) {
+                case "task", "cluster" -> {
+                    Row row = line.as(Row.class);
+                    Activity.Kind kind = line.keyword().equals("task") ? Activity.Kind.TASK : Activity.Kind.CLUSTER;
                     entries.merge(
-                            List.of(field).subList(0, 4),
+                            List.of(line.keyword(), Long.toString(row.time()), row.node(), row.id()),
                             new Activity(
-                                    CallPage.time(field[1]),
-                                    field[2],
-                                    field[0].equals("task") ? Activity.Kind.TASK : Activity.Kind.CLUSTER,
-                                    field[4],
+                                    CallPage.instant(row.time()),
+                                    row.node(),
+                                    kind,
+                                    row.who(),
                                     "",
-                                    field[5],
-                                    field[6]),
+                                    row.action(),
+                                    row.status()),
                             TaskLog::withResult);
-                case "begins" -> begins = Optional.of(CallPage.time(field[1]));
+                }
+                case "begins" -> begins = Optional.of(CallPage.instant(Long.parseLong(line.rest())));
                 case "unreadable" -> hasClusterLog = false;
                 case "end" -> {
                     return Reading.known(new TaskLog(entries, begins, hasClusterLog));

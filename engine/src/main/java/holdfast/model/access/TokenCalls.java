@@ -1,6 +1,7 @@
 package holdfast.model.access;
 
 import holdfast.base.text.Shell;
+import holdfast.remote.probe.KeywordLine;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.ScriptFile;
@@ -31,7 +32,11 @@ public record TokenCalls(List<RequestSeries> calls, boolean truncated, Instant n
      * @param longest the longest interval between two requests; zero for a single request
      */
     public record RequestSeries(
-            String token, String address, String request, long times, Instant first, Instant last, Duration longest) {}
+            String token, String address, String request, long times, Instant first, Instant last, Duration longest) {
+        private RequestSeries withLikelySpelling() {
+            return new RequestSeries(Spelling.likely(token), address, request, times, first, last, longest);
+        }
+    }
 
     private static final int MAX_ROWS = 4000;
 
@@ -60,19 +65,10 @@ public record TokenCalls(List<RequestSeries> calls, boolean truncated, Instant n
         boolean truncated = false;
         boolean ended = false;
         Instant now = Instant.MIN;
-        for (String line : text.split("\n", -1)) {
-            String[] field = line.split("\t", -1);
-            switch (field[0]) {
-                case "call" ->
-                    calls.add(new RequestSeries(
-                            Spelling.likely(field[1]),
-                            field[2],
-                            field[3],
-                            Long.parseLong(field[4]),
-                            Instant.ofEpochSecond(Long.parseLong(field[5])),
-                            Instant.ofEpochSecond(Long.parseLong(field[6])),
-                            Duration.ofSeconds(Long.parseLong(field[7]))));
-                case "now" -> now = Instant.ofEpochSecond(Long.parseLong(field[1]));
+        for (KeywordLine line : KeywordLine.all(text)) {
+            switch (line.keyword()) {
+                case "call" -> calls.add(line.as(RequestSeries.class).withLikelySpelling());
+                case "now" -> now = Instant.ofEpochSecond(Long.parseLong(line.rest()));
                 case "cut" -> truncated = true;
                 case "bad" -> {
                     return Reading.unknown("part of /var/log/pveproxy/access.log could not be read");
