@@ -358,8 +358,8 @@ final class StoredBackupsTest {
         StoredBackups stored = read();
         assertThat(stored.backups()).isEmpty();
         assertThat(stored.defects())
-                .extracting(defect ->
-                        defect.kind().name().toLowerCase(Locale.ROOT) + " " + defect.newest().orElseThrow().getEpochSecond())
+                .extracting(defect -> defect.kind().name().toLowerCase(Locale.ROOT) + " "
+                        + defect.newest().orElseThrow().getEpochSecond())
                 .containsExactly("foreign 1790000000", "unopened 1789999999");
         assertThat(isCached()).isFalse();
     }
@@ -422,7 +422,8 @@ final class StoredBackupsTest {
                 "proc/mounts",
                 "/dev/sda1 / ext4 rw 0 0\ntank /tank zfs rw 0 0\nnas:/x /mnt/nas nfs4 rw 0 0\ntmpfs /run tmpfs rw 0 0\n");
         write("etc/pve/nodes/pve1/qemu-server/100.conf", "mp0: " + mount.replace('~', '\n') + "\n");
-        assertThat(read().excluded().stream().map(disk -> (disk.kind().name().toLowerCase(Locale.ROOT) + " " + disk.options()).strip()))
+        assertThat(read().excluded().stream()
+                        .map(disk -> (disk.kind().name().toLowerCase(Locale.ROOT) + " " + disk.options()).strip()))
                 .containsExactlyElementsOf(expected.lines().toList());
     }
 

@@ -1,6 +1,7 @@
 package holdfast.model.netfilter;
 
 import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.RowFormat;
 import holdfast.remote.probe.Sections;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -34,7 +35,18 @@ public final class Bridges {
      */
     public record Nic(int guest, String name, Reading<SortedSet<String>> reached) {}
 
-    private record Vlan(String name, int tag, String lower) {}
+    private record Vlan(String name, int tag, String lower) {
+        Vlan {
+            tag = Math.max(1, tag);
+        }
+    }
+
+    private record Bridge(String name, boolean filtersVlans) {}
+
+    /** A port with its bridge, or one end of a veth pair with the other. */
+    private record Attachment(String name, String to) {}
+
+    private record PluggedNic(String name, String port, String bridge) {}
 
     /** Which VLANs may pass a port of a bridge that filters them. */
     private record Vlans(BitSet allowed, BitSet untagged, Optional<Integer> own) {
@@ -89,20 +101,29 @@ public final class Bridges {
     static Reading<Bridges> of(Sections sections) {
         return sections.text("links").then(links -> {
             Bridges bridges = new Bridges();
-            List<String[]> plugged = new ArrayList<>();
+            List<PluggedNic> plugged = new ArrayList<>();
             for (String line : links.lines().toList()) {
                 if (!LINE.matcher(line).matches()) {
                     return Reading.unknown("unrecognized input: %s", line);
                 }
-                String[] words = line.split(" ", -1);
-                switch (words[0] + words.length) {
-                    case "bridge3" -> bridges.bridges.put(words[1], words[2].equals("1"));
-                    case "port3" -> bridges.ports.put(words[1], words[2]);
-                    case "peer3" -> bridges.peers.put(words[1], words[2]);
-                    case "vlan4" ->
-                        bridges.vlans.add(new Vlan(words[1], Math.max(1, Integer.parseInt(words[2])), words[3]));
-                    case "ovs2" -> bridges.switched.add(words[1]);
-                    case "nic4" -> plugged.add(words);
+                String fields = line.substring(line.indexOf(' ') + 1);
+                switch (line.substring(0, line.indexOf(' '))) {
+                    case "bridge" ->
+                        RowFormat.words(Bridge.class)
+                                .parse(fields)
+                                .ifPresent(row -> bridges.bridges.put(row.name(), row.filtersVlans()));
+                    case "port" ->
+                        RowFormat.words(Attachment.class)
+                                .parse(fields)
+                                .ifPresent(row -> bridges.ports.put(row.name(), row.to()));
+                    case "peer" ->
+                        RowFormat.words(Attachment.class)
+                                .parse(fields)
+                                .ifPresent(row -> bridges.peers.put(row.name(), row.to()));
+                    case "vlan" -> RowFormat.words(Vlan.class).parse(fields).ifPresent(bridges.vlans::add);
+                    case "ovs" -> bridges.switched.add(fields);
+                    case "nic" ->
+                        RowFormat.words(PluggedNic.class).parse(fields).ifPresent(plugged::add);
                     default -> {}
                 }
             }
@@ -152,19 +173,19 @@ public final class Bridges {
     }
 
     /** Hundreds of guests can be connected identically, so each path is traced once. */
-    private void plug(List<String[]> plugged) {
+    private void plug(List<PluggedNic> plugged) {
         Map<List<Object>, Reading<SortedSet<String>>> known = new HashMap<>();
-        for (String[] nic : plugged) {
-            Matcher name = NIC.matcher(nic[1]);
+        for (PluggedNic nic : plugged) {
+            Matcher name = NIC.matcher(nic.name());
             if (name.matches()) {
-                String port = nic[2];
-                String bridge = nic[3];
+                String port = nic.port();
+                String bridge = nic.bridge();
                 List<Object> trace =
                         List.of(bridge, bridges.containsKey(bridge) ? Optional.ofNullable(filters.get(port)) : port);
                 nics.add(new Nic(
                         Integer.parseInt(name.group(1)),
-                        nic[1],
-                        known.computeIfAbsent(trace, unused -> reached(nic[1], port, bridge))));
+                        nic.name(),
+                        known.computeIfAbsent(trace, unused -> reached(nic.name(), port, bridge))));
             }
         }
     }

@@ -2,8 +2,10 @@ package holdfast.model.record;
 
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
+import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.RowFormat;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import java.time.Duration;
@@ -52,6 +54,22 @@ public record NodeRecord(
         /** The command records no outcome on nodes. */
         NONE
     }
+
+    /** A line of {@code runs.pl}. Older records lack some of the values, and a forged one can have more. */
+    private record Row(
+            String name,
+            @FieldSyntax("\\d{1,11}") Instant since,
+            @FieldSyntax("\\d{1,11}") Instant ended,
+            @FieldSyntax(".*") String state,
+            @FieldSyntax(".*") String command,
+            @FieldSyntax(".*") String operator,
+            @FieldSyntax(".*") String controller,
+            @FieldSyntax(".*") String undoes,
+            @FieldSyntax(".*") String changes,
+            @FieldSyntax(".*") String files,
+            @FieldSyntax(".*") String lastChanged,
+            @FieldSyntax(".*") String changedLater,
+            @FieldSyntax(".*") String surplus) {}
 
     /** The prefix of an entry in {@link #changes} that names what the run did not complete, with + for a space. */
     public static final String MISSED = "missed:";
@@ -148,31 +166,33 @@ public record NodeRecord(
 
     /** Returns empty for a line that is not the record of a run. */
     static Optional<NodeRecord> parse(String line) {
-        // The last line of a section has lost its empty fields.
-        String[] fields = (line + "\t".repeat(11)).split("\t", -1);
-        Matcher name = NAME.matcher(fields[0]);
-        if (!name.matches() || !fields[1].matches("\\d{1,11}") || !fields[2].matches("\\d{1,11}")) {
+        return RowFormat.tabsAndRest(Row.class).parse(line).flatMap(NodeRecord::of);
+    }
+
+    private static Optional<NodeRecord> of(Row row) {
+        Matcher name = NAME.matcher(row.name());
+        if (!name.matches()) {
             return Optional.empty();
         }
         return Optional.of(new NodeRecord(
                 name.group(1),
                 name.group(2),
-                Instant.ofEpochSecond(Long.parseLong(fields[1])),
-                Instant.ofEpochSecond(Long.parseLong(fields[2])),
-                switch (fields[3]) {
+                row.since(),
+                row.ended(),
+                switch (row.state()) {
                     case "confirmed" -> State.CONFIRMED;
                     case "undone" -> State.ROLLED_BACK;
                     case "open" -> State.OPEN;
                     default -> State.NONE;
                 },
-                Clean.line(fields[4], 20),
-                Clean.line(fields[5], 40),
-                Clean.line(fields[6], 60),
-                Optional.of(fields[7]).filter(NodeRecord::isRunId),
-                List.of(fields[8].split(" ")),
-                List.of(fields[9].split(" ")),
-                List.of(fields[10].split(" ")),
-                List.of(fields[11].split(" "))));
+                Clean.line(row.command(), 20),
+                Clean.line(row.operator(), 40),
+                Clean.line(row.controller(), 60),
+                Optional.of(row.undoes()).filter(NodeRecord::isRunId),
+                List.of(row.changes().split(" ")),
+                List.of(row.files().split(" ")),
+                List.of(row.lastChanged().split(" ")),
+                List.of(row.changedLater().split(" "))));
     }
 
     /**

@@ -5,10 +5,12 @@ import holdfast.model.fact.Rows;
 import holdfast.model.fact.ValueOrigin;
 import holdfast.model.fact.ValueType;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.RowFormat;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -30,6 +32,41 @@ public final class AccountTables {
     private final Map<String, List<Long>> primaryGroupsByUser = new HashMap<>();
     private final Map<String, List<String>> groupsByListedMember = new HashMap<>();
 
+    /** The fields that the rows of users and groups begin with. */
+    private interface Entry {
+        String name();
+
+        long id();
+
+        String shadowed();
+
+        String password();
+
+        String algorithm();
+    }
+
+    private record User(
+            String line,
+            String name,
+            long id,
+            String shadowed,
+            String password,
+            String algorithm,
+            long gid,
+            String home,
+            String shell,
+            Optional<Long> changed,
+            Optional<Long> min,
+            Optional<Long> max,
+            Optional<Long> warn,
+            Optional<Long> inactive,
+            Optional<Long> expires)
+            implements Entry {}
+
+    private record Group(
+            String line, String name, long id, String shadowed, String password, String algorithm, String members)
+            implements Entry {}
+
     /** What the users and the groups have in common. */
     private static final class Table {
         final List<Observation> found = new ArrayList<>();
@@ -42,22 +79,21 @@ public final class AccountTables {
         }
 
         /** Counts a row, and returns its id. */
-        long add(List<String> row) {
-            long id = Long.parseLong(row.get(3));
-            append(namesById, id, row.get(2));
-            countByName.merge(row.get(2), 1, Integer::sum);
-            return id;
+        long add(Entry row) {
+            append(namesById, row.id(), row.name());
+            countByName.merge(row.name(), 1, Integer::sum);
+            return row.id();
         }
 
         @Nullable
-        Object value(List<String> row, long id, String attribute) {
+        Object value(Entry row, long id, String attribute) {
             return switch (attribute) {
-                case "name" -> row.get(2);
+                case "name" -> row.name();
                 case "system" -> id < firstId || id == NOBODY;
-                case "shadowed" -> row.get(4);
-                case "password" -> row.get(5);
-                case "password_algorithm" -> row.get(6);
-                case "duplicate_name" -> countByName.getOrDefault(row.get(2), 0) > 1;
+                case "shadowed" -> row.shadowed();
+                case "password" -> row.password();
+                case "password_algorithm" -> row.algorithm();
+                case "duplicate_name" -> countByName.getOrDefault(row.name(), 0) > 1;
                 case "duplicate_id" -> namesById.getOrDefault(id, List.of()).size() > 1;
                 default -> null;
             };
@@ -67,18 +103,14 @@ public final class AccountTables {
     /** The days of shadow(5). An empty field and a negative number both turn a limit off. */
     private record Aging(long changed, long min, long max, long warn, long inactive, long expires) {
 
-        static Aging of(List<String> row) {
+        static Aging of(User user) {
             return new Aging(
-                    Math.max(0, days(row, 10)),
-                    days(row, 11),
-                    days(row, 12),
-                    days(row, 13),
-                    days(row, 14),
-                    days(row, 15));
-        }
-
-        private static long days(List<String> row, int column) {
-            return row.get(column).isEmpty() ? -1 : Long.parseLong(row.get(column));
+                    Math.max(0, user.changed().orElse(0L)),
+                    user.min().orElse(-1L),
+                    user.max().orElse(-1L),
+                    user.warn().orElse(-1L),
+                    user.inactive().orElse(-1L),
+                    user.expires().orElse(-1L));
         }
 
         @Nullable
@@ -112,9 +144,10 @@ public final class AccountTables {
         today = Long.parseLong(rows.getFirst().get(3));
         for (List<String> row : rows) {
             if (row.getFirst().equals("user")) {
-                addUser(row, homes.get(row.get(1)));
+                User user = RowFormat.of(User.class, row.subList(1, row.size()));
+                addUser(user, homes.get(user.line()));
             } else if (row.getFirst().equals("group")) {
-                addGroup(row);
+                addGroup(RowFormat.of(Group.class, row.subList(1, row.size())));
             }
         }
         if (users.found.isEmpty() || users.found.size() + groups.found.size() + 1 != rows.size()) {
@@ -137,25 +170,25 @@ public final class AccountTables {
     }
 
     /** Without a home, the directory could not be read, and its attributes are unknown. */
-    private void addUser(List<String> row, @Nullable Home home) {
+    private void addUser(User row, @Nullable Home home) {
         long uid = users.add(row);
-        long gid = Long.parseLong(row.get(7));
-        String shell = row.get(9).isEmpty() ? "/bin/sh" : row.get(9);
+        long gid = row.gid();
+        String shell = row.shell().isEmpty() ? "/bin/sh" : row.shell();
         Aging aging = Aging.of(row);
-        append(usersByPrimaryGroup, gid, row.get(2));
-        append(primaryGroupsByUser, row.get(2), gid);
+        append(usersByPrimaryGroup, gid, row.name());
+        append(primaryGroupsByUser, row.name(), gid);
         users.found.add(new Observation(
-                "user ".concat(row.get(2)),
+                "user ".concat(row.name()),
                 "",
-                ValueOrigin.other("/etc/passwd:".concat(row.get(1))),
+                ValueOrigin.other("/etc/passwd:".concat(row.line())),
                 new ComputedValues(AccountsFact.SCHEMA, attribute -> switch (attribute) {
                     case "uid" -> uid;
                     case "gid" -> gid;
-                    case "groups" -> String.join(" ", groupsOf(row.get(2)));
+                    case "groups" -> String.join(" ", groupsOf(row.name()));
                     case "primary_group_exists" -> groups.namesById.containsKey(gid);
                     case "shell" -> shell;
                     case "login_shell" -> !NO_LOGIN.matcher(shell).matches();
-                    case "home" -> row.get(8);
+                    case "home" -> row.home();
                     case "home_exists" -> home == null ? null : home.exists();
                     case "home_owned" -> home == null ? null : home.exists() && home.owner() == uid;
                     case "home_mode" -> home == null ? null : ValueType.mode(home.mode());
@@ -166,16 +199,16 @@ public final class AccountTables {
                 })));
     }
 
-    private void addGroup(List<String> row) {
+    private void addGroup(Group row) {
         long gid = groups.add(row);
-        List<String> listed = ValueType.words(row.get(7));
+        List<String> listed = ValueType.words(row.members());
         for (String member : listed) {
-            append(groupsByListedMember, member, row.get(2));
+            append(groupsByListedMember, member, row.name());
         }
         groups.found.add(new Observation(
-                "group ".concat(row.get(2)),
+                "group ".concat(row.name()),
                 "",
-                ValueOrigin.other("/etc/group:".concat(row.get(1))),
+                ValueOrigin.other("/etc/group:".concat(row.line())),
                 new ComputedValues(AccountsFact.SCHEMA, attribute -> switch (attribute) {
                     case "gid" -> gid;
                     case "members" -> String.join(" ", members(gid, listed));

@@ -17,6 +17,7 @@ import holdfast.model.fact.ValueType;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.RowFormat;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
@@ -127,41 +128,55 @@ public final class FileFact implements Fact<Rows> {
                 if (row.size() != (withAcl ? 13 : 12) || !TYPES.contains(row.get(1))) {
                     return Reading.unknown("unrecognized output");
                 }
+                Observation file = file(RowFormat.of(Stat.class, row.subList(0, 12)));
                 files.add(
                         withAcl
-                                ? file(row)
-                                        .with(
-                                                ACL,
-                                                Reading.known(Boolean.toString(
-                                                        !row.getLast().equals("0"))))
-                                : file(row));
+                                ? file.with(
+                                        ACL,
+                                        Reading.known(
+                                                Boolean.toString(!row.getLast().equals("0"))))
+                                : file);
             }
             return Reading.known(files);
         });
     }
 
-    private static Observation file(List<String> row) {
-        long age = Long.parseLong(row.get(7));
-        String content = row.get(11);
+    private record Stat(
+            String path,
+            String type,
+            int mode,
+            String uid,
+            String gid,
+            String owner,
+            String group,
+            long age,
+            String size,
+            String linkTarget,
+            String behindLink,
+            String content) {}
+
+    private static Observation file(Stat stat) {
+        long age = stat.age();
+        String content = stat.content();
         return new Observation(
-                row.get(0),
+                stat.path(),
                 "",
                 ValueOrigin.NONE,
                 Map.ofEntries(
-                        known("path", row.get(0)),
-                        known("type", row.get(1)),
-                        known("mode", ValueType.mode(Integer.parseInt(row.get(2)))),
-                        known("uid", row.get(3)),
-                        known("gid", row.get(4)),
-                        known("owner", row.get(5)),
-                        known("group", row.get(6)),
+                        known("path", stat.path()),
+                        known("type", stat.type()),
+                        known("mode", ValueType.mode(stat.mode())),
+                        known("uid", stat.uid()),
+                        known("gid", stat.gid()),
+                        known("owner", stat.owner()),
+                        known("group", stat.group()),
                         // A file that was written during the scan can be a moment ahead.
                         age < -60
                                 ? Map.entry("age", new Reading.Unknown<>("its modification time is in the future"))
                                 : known("age", Long.toString(Math.max(0, age))),
-                        known("size", row.get(8)),
-                        known("link_target", row.get(9)),
-                        known(BEHIND_LINK, row.get(10)),
+                        known("size", stat.size()),
+                        known("link_target", stat.linkTarget()),
+                        known(BEHIND_LINK, stat.behindLink()),
                         content.startsWith("=")
                                 ? known("content", content.substring(1))
                                 : Map.entry("content", new Reading.Unknown<>(content.substring(1)))));

@@ -15,6 +15,7 @@ import holdfast.model.policy.Policy;
 import holdfast.remote.probe.CacheMode;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.RowFormat;
 import holdfast.remote.probe.ScriptFile;
 import java.time.Duration;
 import java.util.Comparator;
@@ -63,6 +64,8 @@ public final class ListeningFact implements Fact<Reading<List<ListeningFact.Sock
         }
     }
 
+    private record Row(String protocol, String port, String address, String program) {}
+
     private static Reading<List<Socket>> parse(Rows output) {
         return output.of("sockets")
                 .map(rows -> rows.stream()
@@ -71,21 +74,22 @@ public final class ListeningFact implements Fact<Reading<List<ListeningFact.Sock
                         .toList());
     }
 
-    private static Socket socket(List<String> row) {
-        String subject = row.get(0) + "/" + row.get(1);
-        String address = row.get(2);
+    private static Socket socket(List<String> fields) {
+        Row row = RowFormat.of(Row.class, fields);
+        String subject = row.protocol() + "/" + row.port();
+        String address = row.address();
         Observation found = Observation.of(
                 subject + " on " + address,
                 Map.of(
                         "protocol",
-                        row.get(0),
+                        row.protocol(),
                         "port",
-                        row.get(1),
+                        row.port(),
                         "address",
                         address.replaceFirst("%.*", ""),
                         LOOPBACK,
                         Boolean.toString(LOCAL.matcher(address).matches())));
-        return new Socket(subject, row.get(3).isEmpty() ? found : found.with(PROGRAM, Reading.known(row.get(3))));
+        return new Socket(subject, row.program().isEmpty() ? found : found.with(PROGRAM, Reading.known(row.program())));
     }
 
     @Override

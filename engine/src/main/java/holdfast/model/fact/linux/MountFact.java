@@ -13,6 +13,7 @@ import holdfast.model.fact.ValueType;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.RowFormat;
 import holdfast.remote.probe.ScriptFile;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -24,6 +25,8 @@ import java.util.regex.Pattern;
 
 /** The file system that is mounted at a path. */
 public final class MountFact implements Fact<Rows> {
+
+    private record Row(String type, String source, String mountOptions, String fileSystemOptions) {}
 
     private static final Pattern PATH = Pattern.compile("/|(/(?!\\.\\.?(/|$))[^/*?\\p{Cntrl}]{1,255}){1,32}");
 
@@ -66,15 +69,16 @@ public final class MountFact implements Fact<Rows> {
     public Reading<List<Observation>> observe(Rows state, Query query) {
         return state.of(query.subject())
                 .map(rows -> rows.stream()
+                        .map(fields -> RowFormat.of(Row.class, fields))
                         .map(row -> Observation.of(
                                 query.subject(),
-                                Map.of("type", row.get(0), "source", row.get(1), "options", options(row))))
+                                Map.of("type", row.type(), "source", row.source(), "options", options(row))))
                         .toList());
     }
 
     /** Merges the options of the mount and of its file system. Either can make it read-only. */
-    private static String options(List<String> row) {
-        Set<String> options = new LinkedHashSet<>(ValueType.words(row.get(2) + "," + row.get(3)));
+    private static String options(Row row) {
+        Set<String> options = new LinkedHashSet<>(ValueType.words(row.mountOptions() + "," + row.fileSystemOptions()));
         if (options.contains("ro")) {
             options.remove("rw");
         }

@@ -14,6 +14,7 @@ import holdfast.model.fact.ValueType;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.RowFormat;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Source;
 import holdfast.remote.remedy.AptLock;
@@ -69,16 +70,23 @@ public final class PackageFact implements Fact<Rows> {
             FactProbe.bySubject("package", ScriptFile.beside(PackageFact.class, "package.pl"), Duration.ofSeconds(20));
 
     private record Installed(
-            String name, String status, boolean held, String version, boolean essential, List<String> dependents) {
+            String name,
+            String status,
+            String selection,
+            String version,
+            String essentialMark,
+            List<String> dependents) {
 
         static Installed of(List<String> row) {
-            return new Installed(
-                    row.get(0),
-                    row.get(1),
-                    row.get(2).equals("hold"),
-                    row.get(3),
-                    !row.get(4).isEmpty(),
-                    ValueType.words(row.get(5)));
+            return RowFormat.of(Installed.class, row);
+        }
+
+        boolean held() {
+            return selection.equals("hold");
+        }
+
+        boolean essential() {
+            return !essentialMark.isEmpty();
         }
 
         Observation observation() {

@@ -12,6 +12,7 @@ import holdfast.model.fact.ValueType;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.RowFormat;
 import holdfast.remote.probe.ScriptFile;
 import java.time.Duration;
 import java.util.List;
@@ -33,6 +34,9 @@ public final class SessionFact implements Fact<Rows> {
                     new Attribute("domain", ValueType.TEXT, "The user, @group or * that a limit applies to")),
             List.of(),
             false);
+
+    /** The variable TMOUT with the flags of {@code declare}, or the limit of a domain. */
+    private record Row(String name, String value, String place, String flags) {}
 
     private static final FactProbe<Rows> PROBE =
             FactProbe.bySubject("session", ScriptFile.beside(SessionFact.class, "session.pl"), Duration.ofSeconds(15));
@@ -58,25 +62,25 @@ public final class SessionFact implements Fact<Rows> {
     public Reading<List<Observation>> observe(Rows state, Query query) {
         return state.of(query.subject())
                 .map(rows -> rows.stream()
+                        .map(fields -> RowFormat.of(Row.class, fields))
                         .map(query.subject().equals(TIMEOUT) ? SessionFact::timeout : SessionFact::core)
                         .toList());
     }
 
-    private static Observation timeout(List<String> row) {
+    private static Observation timeout(Row row) {
         return Observation.of(
                         "TMOUT in a user's login shell",
                         Map.of(
-                                "value", row.get(1),
-                                "readonly", Boolean.toString(row.get(3).contains("r")),
-                                "exported", Boolean.toString(row.get(3).contains("x"))))
-                .from("mentioned in " + row.get(2));
+                                "value", row.value(),
+                                "readonly", Boolean.toString(row.flags().contains("r")),
+                                "exported", Boolean.toString(row.flags().contains("x"))))
+                .from("mentioned in " + row.place());
     }
 
-    private static Observation core(List<String> row) {
+    private static Observation core(Row row) {
         return Observation.of(
-                        "the hard core limit of " + row.getFirst(),
-                        Map.of("value", row.get(1), "domain", row.getFirst()))
-                .from(ValueOrigin.setIn(row.get(2)));
+                        "the hard core limit of " + row.name(), Map.of("value", row.value(), "domain", row.name()))
+                .from(ValueOrigin.setIn(row.place()));
     }
 
     @Override

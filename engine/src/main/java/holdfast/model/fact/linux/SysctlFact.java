@@ -143,38 +143,39 @@ public final class SysctlFact implements Fact<SysctlFact.State> {
     public Reading<List<Observation>> observe(State state, Query query) {
         boolean mustBeSet =
                 !query.option(PERSISTENT).flatMap(ValueType.BOOLEAN::parse).equals(Optional.of("false"));
-        return state.rows.of(SysctlFiles.path(query.subject())).then(rows -> {
+        return state.rows.of(SysctlFiles.path(query.subject())).then(printed -> {
+            List<SysctlRow> rows = printed.stream().map(SysctlRow::of).toList();
             List<Observation> found = new ArrayList<>();
             // Until conf.all is 0, that is the fault to report.
             boolean showsInterfaces = coversInterfaces(query)
                     && rows.stream()
-                            .anyMatch(row -> row.getFirst().equals("key")
-                                    && SysctlFiles.normal(row.get(2)).equals("0"));
-            for (List<String> row : rows) {
-                String name = SysctlFiles.name(row.get(1));
-                switch (row.getFirst()) {
+                            .anyMatch(row -> row.role().equals("key")
+                                    && SysctlFiles.normal(row.value()).equals("0"));
+            for (SysctlRow row : rows) {
+                String name = SysctlFiles.name(row.path());
+                switch (row.role()) {
                     case "key" -> {
-                        Observation running = Observation.of(name, Map.of(VALUE, SysctlFiles.normal(row.get(2))));
+                        Observation running = Observation.of(name, Map.of(VALUE, SysctlFiles.normal(row.value())));
                         found.add(running);
-                        if (!row.get(3).equals("ro")) {
-                            atBoot(state, row.get(1), running.in(AT_BOOT), mustBeSet)
+                        if (!row.state().equals("ro")) {
+                            atBoot(state, row.path(), running.in(AT_BOOT), mustBeSet)
                                     .ifPresent(found::add);
                         }
                     }
                     case "unreadable" ->
                         found.add(Observation.of(name, Map.of())
-                                .with(VALUE, Reading.unknown("it was not read: %s", row.get(2))));
+                                .with(VALUE, Reading.unknown("it was not read: %s", row.value())));
                     case "interface" -> {
-                        if (showsInterfaces && !row.get(3).equals("overridden")) {
-                            Observation running = Observation.of(name, Map.of(VALUE, SysctlFiles.normal(row.get(2))));
+                        if (showsInterfaces && !row.state().equals("overridden")) {
+                            Observation running = Observation.of(name, Map.of(VALUE, SysctlFiles.normal(row.value())));
                             found.add(running);
-                            atBoot(state, row.get(1), running.in(AT_BOOT), false)
+                            atBoot(state, row.path(), running.in(AT_BOOT), false)
                                     .ifPresent(found::add);
                         }
                     }
                     case "related" -> {}
                     default -> {
-                        return Reading.unknown("unrecognized row '%s'", row.getFirst());
+                        return Reading.unknown("unrecognized row '%s'", row.role());
                     }
                 }
             }

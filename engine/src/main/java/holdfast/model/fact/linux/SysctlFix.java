@@ -59,15 +59,16 @@ final class SysctlFix {
     SysctlFix(SysctlFiles files, List<List<String>> nodeRows, List<List<String>> rows, boolean coversInterfaces) {
         this.files = files;
         nodeRows.forEach(row -> node.putIfAbsent(row.get(0), row.get(1)));
-        for (List<String> row : rows) {
-            if (row.getFirst().equals("interface")) {
+        for (List<String> fields : rows) {
+            SysctlRow row = SysctlRow.of(fields);
+            if (row.role().equals("interface")) {
                 if (coversInterfaces) {
-                    interfaces.put(row.get(1), SysctlFiles.normal(row.get(2)));
+                    interfaces.put(row.path(), SysctlFiles.normal(row.value()));
                 }
-            } else if (!row.getFirst().equals("unreadable")) {
-                (row.getFirst().equals("key") ? running : related).put(row.get(1), SysctlFiles.normal(row.get(2)));
-                if (row.get(3).equals("ro")) {
-                    readOnly.add(row.get(1));
+            } else if (!row.role().equals("unreadable")) {
+                (row.role().equals("key") ? running : related).put(row.path(), SysctlFiles.normal(row.value()));
+                if (row.state().equals("ro")) {
+                    readOnly.add(row.path());
                 }
             }
         }

@@ -10,8 +10,10 @@ import holdfast.model.fact.Query;
 import holdfast.model.fact.Rows;
 import holdfast.model.fact.ValueType;
 import holdfast.model.policy.Policy;
+import holdfast.remote.probe.FieldFlag;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.RowFormat;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.SourceReader;
 import holdfast.remote.remedy.Remedy;
@@ -52,16 +54,16 @@ public final class UnitFact implements Fact<Rows> {
      *
      * @param wanted whether a target wants or requires it
      */
-    record Unit(String id, String load, String activeState, String fileState, String file, boolean wanted) {
+    record Unit(
+            String id,
+            String load,
+            String activeState,
+            String fileState,
+            String file,
+            @FieldFlag(yes = "wanted", no = "") boolean wanted) {
 
         static Unit of(List<String> row) {
-            return new Unit(
-                    row.get(1),
-                    row.get(2),
-                    row.get(3),
-                    row.get(4),
-                    row.get(5),
-                    !row.get(6).isEmpty());
+            return RowFormat.of(Unit.class, row.subList(1, row.size()));
         }
 
         boolean exists() {

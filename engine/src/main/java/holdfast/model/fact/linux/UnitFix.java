@@ -3,6 +3,7 @@ package holdfast.model.fact.linux;
 import holdfast.base.text.Shell;
 import holdfast.model.fact.Deviation;
 import holdfast.model.fact.Query;
+import holdfast.remote.probe.RowFormat;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Effect;
@@ -35,6 +36,9 @@ final class UnitFix {
     private static final Pattern DISRUPTIVE = Pattern.compile(
             "(systemd-(halt|poweroff|reboot|soft-reboot|kexec|exit|suspend.*"
                     + "|hibernate|hybrid-sleep)|rescue|emergency|nftables|netfilter-persistent|ufw|firewalld)\\.service");
+
+    /** A unit that stops with this one, or conflicts with it. */
+    private record Affected(String role, String name, String state) {}
 
     private final UnitFact.Unit unit;
     private final List<List<String>> rows;
@@ -73,8 +77,8 @@ final class UnitFix {
         return Stream.of(any).anyMatch(verbs::contains);
     }
 
-    private Stream<List<String>> affected(String role) {
-        return rows.stream().filter(row -> row.getFirst().equals(role));
+    private Stream<Affected> affected(String role) {
+        return rows.stream().filter(row -> row.getFirst().equals(role)).map(row -> RowFormat.of(Affected.class, row));
     }
 
     Remedy remedy() {
@@ -85,7 +89,7 @@ final class UnitFix {
         }
         String recorded = Stream.concat(
                         does("start", "stop") ? Stream.of(id) : Stream.empty(),
-                        affected(does("stop") ? "stops" : "").map(row -> row.get(1)))
+                        affected(does("stop") ? "stops" : "").map(Affected::name))
                 .distinct()
                 .map(name -> " " + Shell.quote(name))
                 .collect(Collectors.joining());
@@ -112,8 +116,8 @@ final class UnitFix {
                     "move the clients to another server, or waive the check for this node"));
         }
         List<String> stopped = affected(does("stop") ? "stops" : "")
-                .filter(row -> row.get(2).equals(UnitFact.ACTIVE))
-                .map(row -> row.get(1))
+                .filter(row -> row.state().equals(UnitFact.ACTIVE))
+                .map(Affected::name)
                 .toList();
         return stopped.isEmpty() ? steps : steps.noting("Stopping %s also stops %s.", id, String.join(", ", stopped));
     }
@@ -157,13 +161,13 @@ final class UnitFix {
         }
         // The state is empty for a target or mount, and for a unit whose own dependents were not read.
         Optional<String> dependent = affected(does("stop", "mask") ? "stops" : "")
-                .filter(row -> isNeeded(row.get(1)) || row.get(2).isEmpty())
-                .map(row -> "is required by " + row.get(1))
+                .filter(row -> isNeeded(row.name()) || row.state().isEmpty())
+                .map(row -> "is required by " + row.name())
                 .findFirst();
         return dependent
                 .or(() -> affected(does("start") ? "conflicts" : "")
-                        .filter(row -> !List.of("inactive", "failed").contains(row.get(2)))
-                        .map(row -> "would stop %s, because they conflict".formatted(row.get(1)))
+                        .filter(row -> !List.of("inactive", "failed").contains(row.state()))
+                        .map(row -> "would stop %s, because they conflict".formatted(row.name()))
                         .findFirst())
                 .flatMap(why -> refuse(why, waive));
     }
