@@ -42,8 +42,6 @@ record LoginKeys(
     /** The host keys. */
     static final String HOST = "/";
 
-    private static final String MARKS = "((command|expired|member|authority|principals|invalid|not-from=\\S+) ?+)*+";
-
     /** Whether sshd can use a file. */
     enum State {
         READ(""),
@@ -93,7 +91,9 @@ record LoginKeys(
             @FieldSyntax("(RSA|DSA|(ECDSA|ED25519)(-SK)?)(-CERT)?")
             String type,
 
-            @FieldSyntax(MARKS) Set<String> marks,
+            @FieldSyntax("((command|expired|member|authority|principals|invalid|not-from=\\S+) ?+)*+")
+            Set<String> marks,
+
             @FieldSyntax("\\d{1,10}") long line,
             @DashIfEmpty @FieldSyntax(".*") String comment) {
         LoginKey {

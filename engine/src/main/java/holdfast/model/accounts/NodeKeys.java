@@ -30,7 +30,7 @@ public record NodeKeys(
 
     private static final String SCRIPT = SourceReader.code(SourceReader.LOGIN_AGENTS, SourceReader.SSHD)
             + ScriptFile.beside(NodeKeys.class, "node-keys.pl");
-    private static final String FINGERPRINT = "SHA256:[A-Za-z0-9+/]{43}";
+    static final String FINGERPRINT = "SHA256:[A-Za-z0-9+/]{43}";
 
     public enum Kind {
         PLAIN,
