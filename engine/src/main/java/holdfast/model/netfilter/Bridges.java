@@ -35,11 +35,7 @@ public final class Bridges {
      */
     public record Nic(int guest, String name, Reading<SortedSet<String>> reached) {}
 
-    private record Vlan(String name, int tag, String lower) {
-        Vlan {
-            tag = Math.max(1, tag);
-        }
-    }
+    private record Vlan(String name, int tag, String lower) {}
 
     private record Bridge(String name, boolean filtersVlans) {}
 
@@ -120,7 +116,11 @@ public final class Bridges {
                         RowFormat.words(Attachment.class)
                                 .parse(fields)
                                 .ifPresent(row -> bridges.peers.put(row.name(), row.to()));
-                    case "vlan" -> RowFormat.words(Vlan.class).parse(fields).ifPresent(bridges.vlans::add);
+                    case "vlan" ->
+                        RowFormat.words(Vlan.class)
+                                .parse(fields)
+                                .ifPresent(row ->
+                                        bridges.vlans.add(new Vlan(row.name(), Math.max(1, row.tag()), row.lower())));
                     case "ovs" -> bridges.switched.add(fields);
                     case "nic" ->
                         RowFormat.words(PluggedNic.class).parse(fields).ifPresent(plugged::add);
