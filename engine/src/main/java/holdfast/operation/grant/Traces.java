@@ -1,5 +1,6 @@
 package holdfast.operation.grant;
 
+import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.ScriptFile;
@@ -8,7 +9,6 @@ import holdfast.remote.probe.SourceReader;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
 
 /**
  * What a departing user has on one node.
@@ -28,7 +28,10 @@ record Traces(List<Account> accounts, List<Use> uses, List<Running> processes, L
      *
      * @param expiry the field in {@code /etc/shadow}, -1 for never, or {@code directory} if the account is not local
      */
-    record Account(String name, long uid, String expiry) {
+    record Account(
+            String name,
+            @FieldSyntax("\\d{1,10}") long uid,
+            @FieldSyntax("-?\\d{1,9}|directory") String expiry) {
         boolean isLocal() {
             return !expiry.equals("directory");
         }
@@ -44,7 +47,7 @@ record Traces(List<Account> accounts, List<Use> uses, List<Running> processes, L
     }
 
     /** A kind of object, as {@code traces.pl} names it, and its name. */
-    record Use(String kind, String name) {}
+    record Use(@FieldSyntax("target|job|crontab") String kind, String name) {}
 
     /** How a process belongs to an account. */
     enum Origin {
@@ -58,7 +61,11 @@ record Traces(List<Account> accounts, List<Use> uses, List<Running> processes, L
         STARTED
     }
 
-    record Running(String account, Origin origin, int pid, String program) {}
+    record Running(
+            String account,
+            Origin origin,
+            @FieldSyntax("\\d{1,9}") int pid,
+            @FieldSyntax(".*") String program) {}
 
     static Probe<Traces> probe(String user, Collection<String> accounts) {
         return Probe.command(
@@ -70,19 +77,9 @@ record Traces(List<Account> accounts, List<Use> uses, List<Running> processes, L
 
     private static Traces parse(Sections sections) {
         return new Traces(
-                sections.rows("accounts", "[^\t]+\t\\d{1,10}\t(-?\\d{1,9}|directory)")
-                        .map(row -> new Account(row[0], Long.parseLong(row[1]), row[2]))
-                        .toList(),
-                sections.rows("uses", "(target|job|crontab)\t[^\t]+")
-                        .map(row -> new Use(row[0], row[1]))
-                        .toList(),
-                sections.rows("processes", "[^\t]+\t(own|nested|session|started)\t\\d{1,9}\t[^\t]*")
-                        .map(row -> new Running(
-                                row[0],
-                                Origin.valueOf(row[1].toUpperCase(Locale.ROOT)),
-                                Integer.parseInt(row[2]),
-                                row[3]))
-                        .toList(),
-                sections.rows("consoles", "UPID:[^\t\0]+").map(row -> row[0]).toList());
+                sections.rows("accounts", Account.class),
+                sections.rows("uses", Use.class),
+                sections.rows("processes", Running.class),
+                sections.lines("consoles", "UPID:[^\t\0]+"));
     }
 }

@@ -1,5 +1,7 @@
 package holdfast.operation.maintenance;
 
+import holdfast.remote.probe.FieldFlag;
+import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.ScriptFile;
@@ -13,7 +15,11 @@ import java.util.List;
  * @param type such as {@code pc-i440fx-5.1}
  * @param isDeprecated according to the installed QEMU
  */
-public record MachineVersion(String guest, Use use, String type, boolean isDeprecated) {
+public record MachineVersion(
+        @FieldSyntax("vm:\\d{1,9}") String guest,
+        Use use,
+        @FieldSyntax("[\\w.-]+") String type,
+        @FieldFlag(yes = "deprecated", no = "supported") boolean isDeprecated) {
 
     /** What the VM needs the machine type for. */
     public enum Use {
@@ -30,12 +36,5 @@ public record MachineVersion(String guest, Use use, String type, boolean isDepre
             "maintenance.machine-versions",
             Perl.command(ScriptFile.beside(MachineVersion.class, "machine-versions.pl")),
             Duration.ofSeconds(90),
-            output -> parse(Sections.parse(output.stdout()).finished()));
-
-    private static List<MachineVersion> parse(Sections sections) {
-        return sections.rows("machines", "vm:\\d{1,9}\t(?:running|restart|stopped)\t[\\w.-]+\t(?:deprecated|supported)")
-                .map(row -> new MachineVersion(
-                        row[0], MaintenanceRequest.constant(Use.class, row[1]), row[2], row[3].equals("deprecated")))
-                .toList();
-    }
+            output -> Sections.parse(output.stdout()).finished().rows("machines", MachineVersion.class));
 }

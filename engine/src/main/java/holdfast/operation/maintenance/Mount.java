@@ -1,6 +1,8 @@
 package holdfast.operation.maintenance;
 
 import holdfast.model.proxmox.ClusterFiles;
+import holdfast.remote.probe.FieldFlag;
+import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.ScriptFile;
@@ -47,15 +49,21 @@ public record Mount(String point, boolean isMountedAtBoot, boolean responds, boo
                 output -> parse(Sections.parse(output.stdout()).finished()));
     }
 
+    private record Row(
+            @FieldSyntax("[\\w.-]+|/.*") String name,
+            @FieldSyntax("/.*") String point,
+            @FieldFlag(yes = "boot", no = "manual") boolean isMountedAtBoot,
+            @FieldFlag(yes = "responds", no = "hangs") boolean responds) {}
+
     private static Map<String, Mount> parse(Sections sections) {
         Map<String, Mount> mounts = new TreeMap<>();
-        sections.rows("mounts", "(?:[\\w.-]+|/[^\t]*)\t/[^\t]*\t(?:boot|manual)\t(?:responds|hangs)")
+        sections.rows("mounts", Row.class)
                 .forEach(row ->
-                        mounts.put(row[0], new Mount(row[1], row[2].equals("boot"), row[3].equals("responds"), false)));
-        sections.rows("own-exports", "/[^\t]*")
-                .forEach(row -> mounts.merge(
-                        row[0],
-                        new Mount(row[0], true, true, true),
+                        mounts.put(row.name(), new Mount(row.point(), row.isMountedAtBoot(), row.responds(), false)));
+        sections.lines("own-exports", "/[^\t]*")
+                .forEach(path -> mounts.merge(
+                        path,
+                        new Mount(path, true, true, true),
                         (known, own) -> new Mount(known.point, known.isMountedAtBoot, known.responds, true)));
         return mounts;
     }

@@ -4,7 +4,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Several small outputs in one, so that a single process on the node is enough. Each section starts with {@code #:
@@ -201,11 +200,6 @@ public record Sections(Map<String, Section> all) {
             throw new IllegalArgumentException(invalidLine(name));
         }
         return lines;
-    }
-
-    /** Returns the tab-separated fields of each line. Throws if a line does not have this syntax. */
-    public Stream<String[]> rows(String name, String syntax) {
-        return lines(name, syntax).stream().map(line -> line.split("\t", -1));
     }
 
     private String present(String name) {
