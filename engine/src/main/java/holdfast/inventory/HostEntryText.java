@@ -32,24 +32,22 @@ public final class HostEntryText {
     private final List<String> lines;
     private final int at;
     private final Layout layout;
-    private final String newline;
 
-    private HostEntryText(List<String> lines, int at, Layout layout, String newline) {
+    private HostEntryText(List<String> lines, int at, Layout layout) {
         this.lines = lines;
         this.at = at;
         this.layout = layout;
-        this.newline = newline;
     }
 
     /**
      * Finds a host's entry.
      *
+     * @param text with LF line endings
      * @param line the line of the host's name, starting at 1
      * @return empty if the layout is not supported, as with a range, an anchor or JSON
      */
     public static Optional<HostEntryText> find(String text, String host, int line) {
-        String newline = text.contains("\r\n") ? "\r\n" : "\n";
-        List<String> lines = new ArrayList<>(List.of(text.split(newline, -1)));
+        List<String> lines = new ArrayList<>(List.of(text.split("\n", -1)));
         if (line < 1 || line > lines.size()) {
             return Optional.empty();
         }
@@ -65,7 +63,7 @@ public final class HostEntryText {
         } else if (entry.matches("\\s*" + Pattern.quote(host) + "(:\\d+)?(\\s" + plain + "(#.*)?)?")) {
             layout = Optional.of(Layout.INI);
         }
-        return layout.map(found -> new HostEntryText(lines, line - 1, found, newline));
+        return layout.map(found -> new HostEntryText(lines, line - 1, found));
     }
 
     /** Returns a variable's value as written: an empty string if it is not set, and no value if it is not one word. */
@@ -136,7 +134,7 @@ public final class HostEntryText {
     }
 
     public String text() {
-        return String.join(newline, lines);
+        return String.join("\n", lines);
     }
 
     private void add(String name, String value) {

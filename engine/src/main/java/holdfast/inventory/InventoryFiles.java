@@ -5,7 +5,6 @@ import holdfast.base.problem.SourceLocation;
 import holdfast.base.process.Subprocess;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
-import holdfast.base.yaml.Confusables;
 import holdfast.base.yaml.Json;
 import holdfast.base.yaml.TextFile;
 import holdfast.base.yaml.Value;
@@ -222,17 +221,7 @@ final class InventoryFiles {
 
     private void ini(String name, String text) {
         Problems found = new Problems();
-        int number = 0;
-        for (String line : text.split("\n", -1)) {
-            SourceLocation where = new SourceLocation(name, ++number, 1);
-            if (!line.startsWith("#") && !line.startsWith(";")) {
-                Confusables.inIni(line)
-                        .ifPresent(confusable -> found.add(where.right(confusable.column()), confusable.message()));
-            }
-        }
-        if (found.isEmpty()) {
-            IniInventory.read(name, text, draft, found);
-        }
+        IniInventory.read(name, text, draft, found);
         problems.addAll(found);
     }
 

@@ -4,7 +4,6 @@ import holdfast.base.problem.Problems;
 import holdfast.base.problem.SourceLocation;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Names;
-import holdfast.base.yaml.Confusables;
 import holdfast.base.yaml.Value;
 import holdfast.base.yaml.Value.Scalar;
 import holdfast.inventory.ansible.AnsibleConfig;
@@ -305,7 +304,7 @@ final class Variables {
     private static String shown(HostVariables.Text text) {
         return text.secret()
                 ? "the configured value (hidden because it is secret)"
-                : "\"" + Clean.line(text.value(), 80) + "\"" + Confusables.remark(text.value());
+                : "\"" + Clean.line(text.value(), 80) + "\"";
     }
 
     private Optional<HostVariables.Text> evaluated(

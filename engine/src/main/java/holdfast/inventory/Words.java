@@ -1,6 +1,5 @@
 package holdfast.inventory;
 
-import holdfast.base.yaml.Confusables;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -78,11 +77,6 @@ public final class Words {
         }
         if (start >= 0) {
             words.add(new Word(word.toString(), start));
-        }
-        for (Word one : words) {
-            Confusables.leftOpen(one.text()).ifPresent(why -> {
-                throw new IllegalArgumentException(why);
-            });
         }
         return words;
     }

@@ -1,44 +1,32 @@
 package holdfast.cli.console;
 
-import static java.nio.charset.StandardCharsets.UTF_16BE;
-import static java.nio.charset.StandardCharsets.UTF_16LE;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import holdfast.base.problem.Problems;
 import holdfast.base.text.Reasons;
+import holdfast.base.yaml.DecodedText;
 import holdfast.base.yaml.TextFile;
 import java.io.IOException;
-import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 
-/**
- * A policy or an inventory that is rewritten with its original encoding, byte order mark and line endings.
- *
- * @param text the content without a byte order mark, with LF line endings
- */
-public record EditedFile(Path path, String text, Charset charset, String mark, String newline) {
-
-    private static final String MARK = "\uFEFF";
+/** A user's file that is rewritten with its original encoding, byte order mark and line endings. */
+public record EditedFile(Path path, DecodedText original) {
 
     public static EditedFile read(Path path) {
         try {
-            return of(path, Files.readAllBytes(path));
+            Problems problems = new Problems();
+            DecodedText text = TextFile.decodeForEdit(Files.readAllBytes(path), path.toString(), problems)
+                    .orElse(DecodedText.EMPTY);
+            problems.throwIfAny();
+            return new EditedFile(path, text);
         } catch (IOException e) {
             throw new UsageError("cannot read %s: %s".formatted(path, Reasons.of(e)));
         }
     }
 
-    private static EditedFile of(Path path, byte[] bytes) {
-        Problems problems = new Problems();
-        String text = TextFile.decode(bytes, path.toString(), problems).orElse("");
-        problems.throwIfAny();
-        Charset charset = new String(bytes, UTF_16LE).startsWith(MARK)
-                ? UTF_16LE
-                : new String(bytes, UTF_16BE).startsWith(MARK) ? UTF_16BE : UTF_8;
-        String raw = new String(bytes, charset);
-        return new EditedFile(
-                path, text, charset, raw.startsWith(MARK) ? MARK : "", raw.contains("\r\n") ? "\r\n" : "\n");
+    /** Returns the content as it was read, with LF line endings. */
+    public String text() {
+        return original.text();
     }
 
     public void requireWritable() {
@@ -50,10 +38,17 @@ public record EditedFile(Path path, String text, Charset charset, String mark, S
     /** Replaces the content, unless the file has changed since it was read. */
     public void write(String content) {
         requireWritable();
+        replace(text(), content);
+    }
+
+    /** Restores the original content, unless the file has changed since {@link #write}. */
+    public void restore(String written) {
+        replace(written, text());
+    }
+
+    private void replace(String before, String after) {
         new OutputFile("file", path)
                 .check(true)
-                .edit(
-                        present -> of(path, present).equals(this),
-                        (mark + content.replace("\n", newline)).getBytes(charset));
+                .edit(present -> Arrays.equals(present, original.encode(before)), original.encode(after));
     }
 }

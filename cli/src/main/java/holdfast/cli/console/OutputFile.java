@@ -124,6 +124,11 @@ public record OutputFile(String option, Path file, boolean isShared) {
         before.ifPresentOrElse(text -> edit(text, after, charset), () -> write(after.getBytes(charset), false));
     }
 
+    /** Edits a user's text file in its own encoding, or creates it in UTF-8. */
+    public void editOrCreate(Optional<EditedFile> before, String after) {
+        before.ifPresentOrElse(read -> read.write(after), () -> write(after.getBytes(StandardCharsets.UTF_8), false));
+    }
+
     private void write(Content content, boolean replace, boolean requireOwnership) {
         try {
             // Preserve a symbolic link and replace its target.

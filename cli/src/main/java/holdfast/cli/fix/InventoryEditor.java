@@ -4,7 +4,7 @@ import holdfast.base.problem.Problems;
 import holdfast.base.problem.ProblemsException;
 import holdfast.base.yaml.Value;
 import holdfast.base.yaml.Yaml;
-import holdfast.cli.console.OutputFile;
+import holdfast.cli.console.EditedFile;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.HostEntryFile;
 import holdfast.inventory.Host;
@@ -13,8 +13,6 @@ import holdfast.inventory.Inventory;
 import holdfast.inventory.LoginFile;
 import holdfast.operation.fix.login.InventoryLogins;
 import holdfast.remote.remedy.EditException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -44,7 +42,7 @@ final class InventoryEditor implements InventoryLogins {
         this.reload = reload;
     }
 
-    private record Located(Path file, String text, HostEntryText entry, Variables variables) {}
+    private record Located(EditedFile file, HostEntryText entry, Variables variables) {}
 
     @Override
     public HostEntry read(String host) throws EditException {
@@ -54,7 +52,7 @@ final class InventoryEditor implements InventoryLogins {
                 && loaded.host(host).flatMap(one -> one.access().user()).isPresent();
         Optional<String> personal = personalUser.filter(user -> !isInherited);
         return new HostEntry(
-                located.file().toString(),
+                located.file().path().toString(),
                 personal.filter(user -> own.user().isEmpty())
                         .map(user -> Variables.personal(user, own.become()))
                         .orElse(own),
@@ -82,16 +80,15 @@ final class InventoryEditor implements InventoryLogins {
             located.entry().set(BECOME, variables.become());
             located.entry().set(USER, variables.written());
             String text = located.entry().text();
-            if (isYaml(located.text()) && !isYaml(text)) {
-                throw HostEntryFile.unsupported(located.file(), host);
+            if (isYaml(located.file().text()) && !isYaml(text)) {
+                throw HostEntryFile.unsupported(located.file().path(), host);
             }
-            OutputFile file = new OutputFile("inventory", located.file());
-            file.edit(located.text(), text, StandardCharsets.UTF_8);
+            located.file().write(text);
             if (!isEffective(host, variables)) {
-                file.edit(text, located.text(), StandardCharsets.UTF_8);
+                located.file().restore(text);
                 throw new EditException(
                         "another setting overrides the login variables of %s in %s; set ansible_user to %s there",
-                        host, located.file(), variables.login());
+                        host, located.file().path(), variables.login());
             }
         } catch (UsageError e) {
             throw new EditException("%s", e.why());
@@ -135,7 +132,7 @@ final class InventoryEditor implements InventoryLogins {
         if (user.isEmpty() || become.isEmpty()) {
             throw HostEntryFile.unsupported(found.file(), name);
         }
-        return new Located(found.file(), found.text(), found.entry(), new Variables(user.get(), become.get()));
+        return new Located(found.edited(), found.entry(), new Variables(user.get(), become.get()));
     }
 
     /** Extra variables and host_vars take precedence over the host's entry. Group variables do not. */

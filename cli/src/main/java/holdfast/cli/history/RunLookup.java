@@ -3,6 +3,7 @@ package holdfast.cli.history;
 import holdfast.audit.result.Run;
 import holdfast.audit.result.Series;
 import holdfast.base.text.Clean;
+import holdfast.base.yaml.TextFile;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.RunIdentity;
@@ -16,7 +17,6 @@ import holdfast.output.store.StoreException;
 import holdfast.output.store.StoredRun;
 import java.io.IOException;
 import java.io.Reader;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -199,7 +199,7 @@ public final class RunLookup {
      * @throws UsageError if the file is not a valid report
      */
     public static Run report(Path file, JsonReader.BatchReader reports) {
-        try (Reader text = Files.newBufferedReader(file)) {
+        try (Reader text = TextFile.open(file)) {
             return reports.run(text);
         } catch (IOException e) {
             throw new UsageError("cannot read %s as a JSON report".formatted(file));

@@ -1,7 +1,6 @@
 package holdfast.cli.inventory;
 
 import holdfast.base.problem.ProblemsException;
-import holdfast.cli.console.OutputFile;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.HostEntryFile;
 import holdfast.inventory.Host;
@@ -11,7 +10,6 @@ import holdfast.inventory.Login;
 import holdfast.inventory.LoginFile;
 import holdfast.inventory.discovery.Discovered;
 import holdfast.remote.remedy.EditException;
-import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -98,16 +96,15 @@ record MemberEditor(Supplier<Inventory> reload) {
                 .orElseThrow(() -> new EditException("%s is no longer in the inventory", host.name()));
     }
 
-    private void write(HostEntryFile edited, Inventory before, String name, Predicate<Optional<Host>> isWanted)
+    private void write(HostEntryFile file, Inventory before, String name, Predicate<Optional<Host>> isWanted)
             throws EditException {
-        OutputFile file = new OutputFile("inventory", edited.file());
         try {
-            file.edit(edited.text(), edited.entry().text(), StandardCharsets.UTF_8);
+            file.edited().write(file.entry().text());
             if (!hasOnly(before, name, isWanted)) {
-                file.edit(edited.entry().text(), edited.text(), StandardCharsets.UTF_8);
+                file.edited().restore(file.entry().text());
                 throw new EditException(
                         "the hosts or their groups are defined in more than one place, so one edit of %s is not enough",
-                        edited.file());
+                        file.file());
             }
         } catch (UsageError e) {
             throw new EditException("%s", e.why());

@@ -1,6 +1,8 @@
 package holdfast.cli.options;
 
 import holdfast.base.text.Reasons;
+import holdfast.cli.console.EditedFile;
+import holdfast.cli.console.UsageError;
 import holdfast.inventory.Host;
 import holdfast.inventory.HostEntryText;
 import holdfast.inventory.InventoryPlugins;
@@ -9,12 +11,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/**
- * The entry of a host in an inventory file that holdfast may edit.
- *
- * @param text the content of the file before any edit
- */
-public record HostEntryFile(Path file, String text, HostEntryText entry) {
+/** The entry of a host in an inventory file that holdfast may edit. */
+public record HostEntryFile(EditedFile edited, HostEntryText entry) {
+
+    public Path file() {
+        return edited.path();
+    }
 
     /**
      * Reads the file in which a host first appears.
@@ -37,17 +39,18 @@ public record HostEntryFile(Path file, String text, HostEntryText entry) {
                     || !Files.getOwner(real).getName().equals(System.getProperty("user.name"))) {
                 throw new EditException("%s is read-only or belongs to another user", file);
             }
-            String text = Files.readString(real);
-            if (text.startsWith("$ANSIBLE_VAULT")) {
+            EditedFile edited = EditedFile.read(file);
+            if (edited.text().startsWith("$ANSIBLE_VAULT")) {
                 throw new EditException("%s is encrypted", file);
             }
             return new HostEntryFile(
-                    file,
-                    text,
-                    HostEntryText.find(text, host.name(), host.where().line())
+                    edited,
+                    HostEntryText.find(edited.text(), host.name(), host.where().line())
                             .orElseThrow(() -> unsupported(file, host.name())));
         } catch (IOException e) {
             throw new EditException("%s cannot be read: %s", file, Reasons.of(e));
+        } catch (UsageError e) {
+            throw new EditException("%s", e.why());
         }
     }
 

@@ -1,9 +1,9 @@
 package holdfast.cli.settings;
 
 import holdfast.base.yaml.YamlWriter;
+import holdfast.cli.console.EditedFile;
 import holdfast.cli.console.OutputFile;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -20,14 +20,14 @@ public record PersonalFile(Path file) {
 
     /** Sets these keys, and keeps the other lines. */
     public void set(Map<SettingKey, String> settings) throws IOException {
-        Optional<String> before = Files.exists(file) ? Optional.of(Files.readString(file)) : Optional.empty();
-        String text = before.orElse(HEADER);
+        Optional<EditedFile> before = Files.exists(file) ? Optional.of(EditedFile.read(file)) : Optional.empty();
+        String text = before.map(EditedFile::text).orElse(HEADER);
         for (Map.Entry<SettingKey, String> setting : settings.entrySet()) {
             String label = setting.getKey().label();
-            text = text.replaceAll("(?m)(?<=^\\uFEFF?)['\"]?%s['\"]?[ \\t]*:.*\\R?".formatted(label), "");
+            text = text.replaceAll("(?m)^['\"]?%s['\"]?[ \\t]*:.*\\R?".formatted(label), "");
             text += (text.isEmpty() || text.endsWith("\n") ? "" : "\n")
                     + "%s: %s\n".formatted(label, YamlWriter.line(setting.getValue()));
         }
-        new OutputFile("personal settings", file).editOrCreate(before, text, StandardCharsets.UTF_8);
+        new OutputFile("personal settings", file).editOrCreate(before, text);
     }
 }

@@ -4,11 +4,11 @@ import holdfast.base.problem.Problems;
 import holdfast.base.yaml.Value;
 import holdfast.base.yaml.Yaml;
 import holdfast.base.yaml.YamlWriter;
+import holdfast.cli.console.EditedFile;
 import holdfast.cli.console.OutputFile;
 import holdfast.cli.console.UsageError;
 import holdfast.remote.node.local.ThisMachine;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -66,14 +66,14 @@ public final class Trust {
                 .userFile()
                 .orElseThrow(
                         () -> new UsageError("cannot trust %s: there is no settings file; set HOME".formatted(entry)));
-        Optional<String> before = Files.exists(file) ? Optional.of(Files.readString(file)) : Optional.empty();
-        String text = added(before.orElse(""), entry.toString())
+        Optional<EditedFile> before = Files.exists(file) ? Optional.of(EditedFile.read(file)) : Optional.empty();
+        String text = added(before.map(EditedFile::text).orElse(""), entry.toString())
                 .orElseThrow(() -> new UsageError(
                         "cannot edit %s safely; add %s to its trust setting manually".formatted(file, entry)));
         Files.createDirectories(
                 file.toAbsolutePath().getParent(),
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-        new OutputFile("--trust", file).editOrCreate(before, text, StandardCharsets.UTF_8);
+        new OutputFile("--trust", file).editOrCreate(before, text);
         if (!covers(project)) {
             throw new UsageError(
                     "%s is ignored because other users can write to it or its directory; run chmod go-w on both"

@@ -8,6 +8,6 @@ public record Problem(SourceLocation where, String message) {
     /** Returns {@code file:line:column: message}, safe to print. */
     @Override
     public String toString() {
-        return where + ": " + Clean.line(message, 1000);
+        return where + ": " + Clean.unambiguousLine(message, 1000);
     }
 }

@@ -37,6 +37,27 @@ public final class Clean {
         return cleaned.substring(0, between ? end - 1 : end) + "…";
     }
 
+    /** Like {@link #line(String, int)}, and also escapes the spaces and quotes that only look like the ASCII ones. */
+    public static String unambiguousLine(String text, int limit) {
+        StringBuilder out = new StringBuilder();
+        for (int point : line(text, limit).codePoints().toArray()) {
+            out.append(isLookAlike(point) ? escape(point) : Character.toString(point));
+        }
+        return out.toString();
+    }
+
+    private static boolean isLookAlike(int point) {
+        return switch (Character.getType(point)) {
+            case Character.SPACE_SEPARATOR -> point != ' ';
+            case Character.INITIAL_QUOTE_PUNCTUATION, Character.FINAL_QUOTE_PUNCTUATION -> true;
+            default -> false;
+        };
+    }
+
+    private static String escape(int point) {
+        return point < 0x100 ? "\\x%02x".formatted(point) : "\\u{%x}".formatted(point);
+    }
+
     private static String clean(String text, boolean severalLines) {
         if (isPrintableAscii(text)) {
             return text;
@@ -48,10 +69,8 @@ public final class Clean {
             next = at + Character.charCount(point);
             if ((severalLines && (point == '\n' || point == '\t')) || isHarmless(point) || isSpelling(text, at)) {
                 out.appendCodePoint(point);
-            } else if (point < 0x100) {
-                out.append("\\x%02x".formatted(point));
             } else {
-                out.append("\\u{%x}".formatted(point));
+                out.append(escape(point));
             }
         }
         return out.toString();

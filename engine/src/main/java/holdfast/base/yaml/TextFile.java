@@ -2,8 +2,12 @@ package holdfast.base.yaml;
 
 import holdfast.base.problem.Problems;
 import holdfast.base.problem.SourceLocation;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.Reader;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.Charset;
@@ -15,16 +19,18 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import org.apache.commons.io.ByteOrderMark;
+import org.apache.commons.io.input.BOMInputStream;
 
 /**
- * Reads a user-supplied text file of limited size, never a device. The encoding is UTF-8, or UTF-16 if there is a byte
- * order mark. The mark is removed and line endings are normalized to LF.
+ * The one place where a user's file becomes text. The encoding is UTF-8, or UTF-16 if there is a byte order mark. The
+ * mark is removed, and invalid bytes are an error.
  */
 public final class TextFile {
 
     private TextFile() {}
 
-    /** Returns the file's text, or empty after adding a problem. */
+    /** Returns the text of a small regular file with LF line endings, or empty after adding a problem. */
     public static Optional<String> read(Path file, Problems problems) {
         SourceLocation where = SourceLocation.in(file.toString());
         try {
@@ -53,29 +59,56 @@ public final class TextFile {
 
     /** Decodes bytes as {@link #read} does. */
     public static Optional<String> decode(byte[] bytes, String file, Problems problems) {
-        int first = bytes.length < 2 ? 0 : (bytes[0] & 0xff) << 8 | (bytes[1] & 0xff);
-        Charset charset = first == 0xfffe || first == 0xfeff ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
-        ByteBuffer in = ByteBuffer.wrap(bytes);
-        CharBuffer out = CharBuffer.allocate(bytes.length + 1);
-        CoderResult result = charset.newDecoder().decode(in, out, true);
-        String text = out.flip().toString().replace("\r\n", "\n").replace('\r', '\n');
-        int nul = text.indexOf('\0');
-        if (nul >= 0) {
-            problems.add(
-                    end(file, text.substring(0, nul)),
-                    "unexpected NUL byte (a binary file, or UTF-16 without a byte order mark); save the file as UTF-8");
-            return Optional.empty();
+        return decodeForEdit(bytes, file, problems).map(DecodedText::text);
+    }
+
+    /** Like {@link #decode}, but remembers the encoding, the byte order mark and the line endings. */
+    public static Optional<DecodedText> decodeForEdit(byte[] bytes, String file, Problems problems) {
+        try (BOMInputStream content = withoutMark(new ByteArrayInputStream(bytes))) {
+            Charset charset = charset(content);
+            int start = content.hasBOM() ? content.getBOM().length() : 0;
+            ByteBuffer in = ByteBuffer.wrap(bytes, start, bytes.length - start);
+            CharBuffer out = CharBuffer.allocate(bytes.length);
+            CoderResult result = charset.newDecoder().decode(in, out, true);
+            DecodedText decoded = new DecodedText(out.flip().toString(), charset, content.hasBOM());
+            if (decoded.stored().indexOf('\0') >= 0) {
+                problems.add(
+                        end(file, decoded.text().substring(0, decoded.text().indexOf('\0'))),
+                        "unexpected NUL byte (a binary file, or UTF-16 without a byte order mark); save the file as UTF-8");
+                return Optional.empty();
+            }
+            if (result.isError()) {
+                problems.add(
+                        end(file, decoded.text()),
+                        "invalid %s at byte value %02x; save the file as UTF-8".formatted(charset, in.get()));
+                return Optional.empty();
+            }
+            return Optional.of(decoded);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
-        if (result.isError()) {
-            problems.add(
-                    end(file, text),
-                    charset.equals(StandardCharsets.UTF_8)
-                            ? "invalid UTF-8 at byte value %02x (Latin-1 or Windows-1252?); save the file as UTF-8"
-                                    .formatted(in.get(in.position()))
-                            : "invalid UTF-16, or a binary file; save the file as UTF-8");
-            return Optional.empty();
+    }
+
+    /** Opens a file that may be too large for {@link #read}. The reader throws at an invalid byte. */
+    public static Reader open(Path file) throws IOException {
+        BOMInputStream content = withoutMark(Files.newInputStream(file));
+        try {
+            return new InputStreamReader(content, charset(content).newDecoder());
+        } catch (IOException e) {
+            content.close();
+            throw e;
         }
-        return Optional.of(text.startsWith("\uFEFF") ? text.substring(1) : text);
+    }
+
+    private static BOMInputStream withoutMark(InputStream in) throws IOException {
+        return BOMInputStream.builder()
+                .setInputStream(in)
+                .setByteOrderMarks(ByteOrderMark.UTF_8, ByteOrderMark.UTF_16LE, ByteOrderMark.UTF_16BE)
+                .get();
+    }
+
+    private static Charset charset(BOMInputStream content) throws IOException {
+        return content.hasBOM() ? Charset.forName(content.getBOMCharsetName()) : StandardCharsets.UTF_8;
     }
 
     /** Returns the location just after the given start of a file. */

@@ -48,9 +48,6 @@ public final class Yaml {
     private final BiConsumer<SourceLocation, String> repeated;
     private final Set<Node> open = Collections.newSetFromMap(new IdentityHashMap<>());
     private int values;
-    private String body = "";
-    /** The lines of the body, split lazily for error messages. */
-    private List<String> lines = List.of();
 
     private Yaml(SourceLocation start, Problems problems, BiConsumer<SourceLocation, String> repeated) {
         this.start = start;
@@ -89,13 +86,12 @@ public final class Yaml {
         options.setCodePointLimit(MAX_LENGTH);
         // The limit on values below protects against alias bombs.
         options.setMaxAliasesForCollections(Integer.MAX_VALUE);
-        body = text.startsWith("\uFEFF") ? text.substring(1) : text;
         @Nullable Node root;
         try {
-            root = new org.yaml.snakeyaml.Yaml(new SafeConstructor(options)).compose(new StringReader(body));
+            root = new org.yaml.snakeyaml.Yaml(new SafeConstructor(options)).compose(new StringReader(text));
         } catch (MarkedYAMLException e) {
             Mark mark = e.getProblemMark() == null ? e.getContextMark() : e.getProblemMark();
-            int conflict = body.lines()
+            int conflict = text.lines()
                     .map(line -> line.startsWith("<<<<<<< "))
                     .toList()
                     .indexOf(true);
@@ -103,13 +99,13 @@ public final class Yaml {
                 problems.add(
                         where(conflict, 0),
                         "unresolved merge conflict: keep the correct lines, and remove the markers <<<<<<<, ======= and >>>>>>>");
-            } else if (mark == null || !reportConfusable(e.getContextMark(), mark)) {
-                problems.add(mark == null ? SourceLocation.in(start.file()) : where(mark), explain(e, body, mark));
+            } else {
+                problems.add(mark == null ? SourceLocation.in(start.file()) : where(mark), explain(e, text, mark));
             }
             return Optional.empty();
         } catch (ReaderException e) {
-            int at = Math.min(Math.max(0, e.getPosition()), body.length());
-            String before = body.substring(0, at);
+            int at = Math.min(Math.max(0, e.getPosition()), text.length());
+            String before = text.substring(0, at);
             int line = (int) before.chars().filter(c -> c == '\n').count();
             problems.add(
                     where(line, at - (before.lastIndexOf('\n') + 1)),
@@ -136,26 +132,6 @@ public final class Yaml {
             problems.add(SourceLocation.in(start.file()), ALIAS_LIMIT_MESSAGE);
             return Optional.empty();
         }
-    }
-
-    /** Reports a look-alike space or quote that explains the parse error, and returns whether there is one. */
-    private boolean reportConfusable(@Nullable Mark from, Mark to) {
-        // A line without a real separator continues on the next line, where the parser then fails.
-        int first = Math.min(from == null ? to.getLine() : from.getLine(), to.getLine() - 1);
-        for (int line = Math.max(Math.max(first, to.getLine() - 3), 0); line <= to.getLine(); line++) {
-            String text = line(line);
-            Optional<Confusables.Found> found = Confusables.inYaml(text).or(() -> Confusables.quote(text));
-            if (found.isPresent()) {
-                problems.add(where(line, found.get().column()), found.get().message());
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private String line(int number) {
-        lines = lines.isEmpty() ? body.lines().toList() : lines;
-        return number < lines.size() ? lines.get(number) : "";
     }
 
     private static String explain(MarkedYAMLException e, String text, @Nullable Mark mark) {
@@ -199,7 +175,7 @@ public final class Yaml {
         }
         SourceLocation where = where(node.getStartMark());
         if (node instanceof ScalarNode scalar) {
-            return new Scalar(where, text(scalar), kind(scalar, where));
+            return new Scalar(where, scalar.getValue(), kind(scalar, where));
         }
         if (!open.add(node)) {
             problems.add(where, "recursive aliases are not allowed");
@@ -218,19 +194,6 @@ public final class Yaml {
         }
     }
 
-    /**
-     * Returns a scalar's text. In an unquoted scalar, a look-alike space is neither a separator nor part of the value.
-     */
-    private String text(ScalarNode node) {
-        String text = node.getValue();
-        if (!node.isPlain() || !Confusables.hasBlank(text)) {
-            return text;
-        }
-        int line = node.getStartMark().getLine();
-        Confusables.inYaml(line(line)).ifPresent(found -> problems.add(where(line, found.column()), found.message()));
-        return Confusables.strip(text);
-    }
-
     private Mapping mapping(MappingNode node, SourceLocation where) {
         Map<String, Entry> entries = new LinkedHashMap<>();
         List<Mapping> inherited = new ArrayList<>();
@@ -246,7 +209,7 @@ public final class Yaml {
                 continue;
             }
             kind(key, keyWhere);
-            String name = text(key);
+            String name = key.getValue();
             Entry earlier = entries.get(name);
             if (earlier != null) {
                 repeated.accept(

@@ -3,7 +3,6 @@ package holdfast.model.policy;
 import holdfast.base.problem.Problems;
 import holdfast.base.problem.SourceLocation;
 import holdfast.base.text.Clean;
-import holdfast.base.yaml.Confusables;
 import holdfast.base.yaml.Value;
 import holdfast.base.yaml.Value.Entry;
 import holdfast.base.yaml.Value.Kind;
@@ -211,7 +210,7 @@ final class PolicyReader {
 
     private static String shown(Value value) {
         return value instanceof Scalar scalar && scalar.kind() != Kind.VAULT && !scalar.isNull()
-                ? "\"" + Clean.line(scalar.text(), 80) + "\"" + Confusables.remark(scalar.text())
+                ? "\"" + Clean.line(scalar.text(), 80) + "\""
                 : value.what();
     }
 

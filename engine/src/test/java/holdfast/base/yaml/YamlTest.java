@@ -95,7 +95,7 @@ final class YamlTest {
         Path binary = Files.write(dir.resolve("binary"), new byte[] {(byte) 0xff, (byte) 0xfe, 0});
 
         assertThat(file(large)).endsWith("large: larger than 1048576 bytes: split the file");
-        assertThat(file(binary)).endsWith("binary:1:1: invalid UTF-16, or a binary file; save the file as UTF-8");
+        assertThat(file(binary)).endsWith("binary:1:1: invalid UTF-16LE at byte value 00; save the file as UTF-8");
         assertThat(file(dir.resolve("missing"))).endsWith("missing: no such file");
         assertThat(file(dir)).endsWith(": not a regular file");
         assertThat(file(Path.of("/dev/zero"))).isEqualTo("/dev/zero: not a regular file");

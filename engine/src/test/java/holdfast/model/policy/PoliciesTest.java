@@ -144,7 +144,7 @@ final class PoliciesTest {
         assertThat(problems.list())
                 .singleElement()
                 .asString()
-                .endsWith("not \"“no”\": the typographic quote “ is part of the value; use \" or '");
+                .endsWith("not \"\\u{201c}no\\u{201d}\"");
     }
 
     @Test
