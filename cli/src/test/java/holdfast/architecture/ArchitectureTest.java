@@ -215,6 +215,30 @@ final class ArchitectureTest {
             .resideInAPackage("freemarker..");
 
     @ArchTest
+    static final ArchRule only_notify_uses_the_mail_library = noClasses()
+            .that()
+            .resideOutsideOfPackage("holdfast.output.notify")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("jakarta.mail..", "org.eclipse.angus..");
+
+    @ArchTest
+    static final ArchRule only_report_uses_csv_and_markdown = noClasses()
+            .that()
+            .resideOutsideOfPackage("holdfast.output.report")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("org.apache.commons.csv..", "org.commonmark..");
+
+    @ArchTest
+    static final ArchRule only_problem_uses_commons_text = noClasses()
+            .that()
+            .resideOutsideOfPackage("holdfast.base.problem")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("org.apache.commons.text..");
+
+    @ArchTest
     static final ArchRule only_backup_and_token_use_archives = noClasses()
             .that()
             .resideOutsideOfPackages("holdfast.output.backup", "holdfast.operation.token")

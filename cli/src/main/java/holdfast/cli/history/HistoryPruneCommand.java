@@ -2,6 +2,7 @@ package holdfast.cli.history;
 
 import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
+import holdfast.base.text.Durations;
 import holdfast.base.text.Plural;
 import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
@@ -13,14 +14,10 @@ import holdfast.output.store.Retention;
 import holdfast.output.store.Store;
 import holdfast.output.store.StoreException;
 import holdfast.output.store.StoredRun;
-import java.time.DateTimeException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -42,7 +39,7 @@ import picocli.CommandLine.Option;
         })
 final class HistoryPruneCommand implements Callable<Integer> {
 
-    private static final Pattern DAYS = Pattern.compile("([1-9][0-9]{0,5})d");
+    private static final int MAX_DAYS = 999_999;
 
     @Option(names = "--keep", paramLabel = "DAYSd", description = "Retain runs up to this age, such as 365d")
     @NotRepeated
@@ -133,14 +130,11 @@ final class HistoryPruneCommand implements Callable<Integer> {
             }
             return new Retention.Last(keepLast);
         }
-        Matcher days = DAYS.matcher(String.valueOf(keep));
-        try {
-            if (days.matches()) {
-                return new Retention.Since(now.minus(Duration.ofDays(Integer.parseInt(days.group(1)))));
-            }
-        } catch (DateTimeException e) {
-            // Reported below.
-        }
-        throw new UsageError("--keep expects a number of days, such as 365d, not '%s'".formatted(keep));
+        // A number without the unit could be meant as a number of runs.
+        String age = String.valueOf(keep);
+        return Durations.parseDays(age, MAX_DAYS)
+                .filter(days -> age.endsWith("d"))
+                .map(days -> new Retention.Since(now.minus(days)))
+                .orElseThrow(() -> new UsageError("--keep expects a number of days, such as 365d, not '%s'".formatted(age)));
     }
 }

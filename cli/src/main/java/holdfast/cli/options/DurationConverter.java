@@ -1,29 +1,22 @@
 package holdfast.cli.options;
 
+import holdfast.base.text.Durations;
 import holdfast.cli.console.InvalidOptionValueException;
 import java.time.Duration;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.time.temporal.ChronoUnit;
 import picocli.CommandLine.ITypeConverter;
 
 /** Parses a duration: a number of seconds, or a number followed by s, m, h or d. */
 public class DurationConverter implements ITypeConverter<Duration> {
 
-    private static final Pattern TIME = Pattern.compile("(\\d{1,7})(s|m|min|h|d)?");
+    /** Keeps calculations with dates from overflowing. */
+    private static final long MAX_DAYS = 9_999_999;
 
     @Override
     public Duration convert(String value) {
-        Matcher matcher = TIME.matcher(value);
-        if (!matcher.matches()) {
-            throw new InvalidOptionValueException("a duration such as 90s, 30m or 2h", value, "");
-        }
-        long number = Long.parseLong(matcher.group(1));
-        return switch (String.valueOf(matcher.group(2))) {
-            case "m", "min" -> Duration.ofMinutes(number);
-            case "h" -> Duration.ofHours(number);
-            case "d" -> Duration.ofDays(number);
-            default -> Duration.ofSeconds(number);
-        };
+        return Durations.parse(value, ChronoUnit.SECONDS)
+                .filter(time -> time.toDays() <= MAX_DAYS)
+                .orElseThrow(() -> new InvalidOptionValueException("a duration such as 90s, 30m or 2h", value, ""));
     }
 
     /** A duration to wait, of at most 24 hours. */

@@ -1,6 +1,7 @@
 package holdfast.cli.token;
 
 import holdfast.base.problem.ExitCode;
+import holdfast.base.text.Durations;
 import holdfast.base.text.Plural;
 import holdfast.cli.access.AccessOptions;
 import holdfast.cli.console.Environment;
@@ -13,8 +14,7 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeParseException;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -23,7 +23,7 @@ import picocli.CommandLine.Spec;
 /** The options of the {@code token} subcommands for selecting and connecting to clusters. */
 final class TokenOptions {
 
-    private static final Pattern DAYS = Pattern.compile("([1-9]\\d{0,3})d?");
+    private static final int MAX_DAYS = 9999;
 
     @Mixin
     AccessOptions access;
@@ -55,9 +55,9 @@ final class TokenOptions {
         if (text.equals("never")) {
             return ExitCode.OK;
         }
-        Matcher days = DAYS.matcher(text);
-        if (days.matches()) {
-            return now.plus(Duration.ofDays(Integer.parseInt(days.group(1)))).getEpochSecond();
+        Optional<Duration> days = Durations.parseDays(text, MAX_DAYS);
+        if (days.isPresent()) {
+            return now.plus(days.get()).getEpochSecond();
         }
         try {
             long end = LocalDate.parse(text)

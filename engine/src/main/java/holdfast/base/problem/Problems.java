@@ -1,12 +1,12 @@
 package holdfast.base.problem;
 
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import org.apache.commons.text.similarity.DamerauLevenshteinDistance;
 
 /** Collects distinct errors so that they can be reported together. */
 public final class Problems {
@@ -65,7 +65,7 @@ public final class Problems {
             if (Math.abs(candidate.length() - word.length()) > allowed) {
                 continue;
             }
-            int distance = distance(wanted, candidate.toLowerCase(Locale.ROOT));
+            int distance = new DamerauLevenshteinDistance().apply(wanted, candidate.toLowerCase(Locale.ROOT));
             if (distance <= allowed && (best.isEmpty() || distance < allowed)) {
                 best = Optional.of(candidate);
                 allowed = distance;
@@ -79,29 +79,5 @@ public final class Problems {
         return didYouMean(word, candidates)
                 .map(near -> "; did you mean \"" + near + "\"?")
                 .orElse("");
-    }
-
-    /**
-     * Returns the optimal string alignment distance: insertions, deletions, substitutions and adjacent transpositions.
-     */
-    private static int distance(String a, String b) {
-        List<int[]> rows = new ArrayList<>();
-        for (int i = 0; i <= a.length(); i++) {
-            int[] row = new int[b.length() + 1];
-            rows.add(row);
-            for (int j = 0; j <= b.length(); j++) {
-                if (i == 0 || j == 0) {
-                    row[j] = i + j;
-                    continue;
-                }
-                int[] above = rows.get(i - 1);
-                int replaced = above[j - 1] + (a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1);
-                row[j] = Math.min(replaced, Math.min(above[j], row[j - 1]) + 1);
-                if (i > 1 && j > 1 && a.charAt(i - 1) == b.charAt(j - 2) && a.charAt(i - 2) == b.charAt(j - 1)) {
-                    row[j] = Math.min(row[j], rows.get(i - 2)[j - 2] + 1);
-                }
-            }
-        }
-        return rows.getLast()[b.length()];
     }
 }

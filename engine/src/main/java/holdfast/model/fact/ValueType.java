@@ -1,8 +1,10 @@
 package holdfast.model.fact;
 
+import holdfast.base.text.Durations;
 import holdfast.base.text.PackageVersion;
 import java.math.BigDecimal;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -34,7 +36,6 @@ public enum ValueType {
 
     private static final Pattern DECIMAL = Pattern.compile("[+-]?\\d{1,40}(\\.\\d{1,40})?");
     private static final Pattern OCTAL = Pattern.compile("(?:0o|0)?([0-7]{3,4}|0)");
-    private static final Pattern TIME = Pattern.compile("(\\d{1,12})([smhd]?)");
     private static final Pattern DEBIAN = Pattern.compile("(\\d{1,9}:)?\\d[A-Za-z0-9.+~:-]{0,200}");
     private static final String SEPARATORS = ", \t\n\u000b\f\r";
 
@@ -81,12 +82,7 @@ public enum ValueType {
                 Matcher octal = OCTAL.matcher(text);
                 yield octal.matches() ? Optional.of(mode(Integer.parseInt(octal.group(1), 8))) : Optional.empty();
             }
-            case DURATION -> {
-                Matcher time = TIME.matcher(text);
-                yield time.matches()
-                        ? Optional.of(Long.toString(Long.parseLong(time.group(1)) * seconds(time.group(2))))
-                        : Optional.empty();
-            }
+            case DURATION -> Durations.parse(text, ChronoUnit.SECONDS).map(time -> Long.toString(time.toSeconds()));
         };
     }
 
@@ -158,14 +154,5 @@ public enum ValueType {
             }
         }
         return !text.isEmpty() && text.length() < 19;
-    }
-
-    private static long seconds(String unit) {
-        return switch (unit) {
-            case "m" -> 60;
-            case "h" -> 3600;
-            case "d" -> 86_400;
-            default -> 1;
-        };
     }
 }

@@ -2,7 +2,6 @@ package holdfast.output.notify;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * Sends email through the local {@code sendmail}, which every Unix mail system provides.
@@ -28,7 +27,7 @@ public record MailChannel(String sendmail, String address, Duration limit) imple
         // a header.
         DeliveryProcess.run(
                 List.of(sendmail, "-i", "--", address),
-                MailMessage.of(notice, Optional.empty(), address),
+                MailMessage.forSendmail(notice, address),
                 limit,
                 name());
     }

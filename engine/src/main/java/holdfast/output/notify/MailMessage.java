@@ -1,14 +1,19 @@
 package holdfast.output.notify;
 
 import holdfast.base.text.Clean;
+import jakarta.mail.MessagingException;
+import jakarta.mail.Session;
+import jakarta.mail.internet.MimeMessage;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.util.Base64;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.regex.Pattern;
 
-/** Formats a notice as an RFC 5322 message with LF line endings. */
+/** Turns a notice into an email. Only validated addresses and a sanitized subject reach its headers. */
 final class MailMessage {
 
     /**
@@ -37,32 +42,39 @@ final class MailMessage {
     }
 
     /**
-     * Formats the message.
+     * Creates the message.
      *
      * @param from the sender; empty to let the mail system set it
      */
-    static String of(Notice notice, Optional<String> from, String to) {
-        String body = Base64.getMimeEncoder(76, new byte[] {'\n'})
-                .encodeToString(notice.text().getBytes(StandardCharsets.UTF_8));
-        return from.map("From: holdfast <%s>\n"::formatted).orElse("")
-                + """
-                To: %s
-                Subject: %s
-                Date: %s
-                Message-ID: <%s@%s>
-                Auto-Submitted: auto-generated
-                MIME-Version: 1.0
-                Content-Type: text/plain; charset=utf-8
-                Content-Transfer-Encoding: base64
+    static MimeMessage of(Notice notice, Optional<String> from, String to) throws MessagingException {
+        MimeMessage message = new MimeMessage(Session.getInstance(new Properties())) {
+            /** The library's own ID would need a DNS lookup, and would differ when a notice is sent again. */
+            @Override
+            protected void updateMessageID() throws MessagingException {
+                setHeader("Message-ID", "<%s@%s>".formatted(notice.id(), host(notice.controller())));
+            }
+        };
+        if (from.isPresent()) {
+            message.setHeader("From", "holdfast <%s>".formatted(checked(from.get())));
+        }
+        message.setHeader("To", checked(to));
+        message.setSubject(Clean.line(notice.headline(), 200), "utf-8");
+        message.setHeader("Date", DateTimeFormatter.RFC_1123_DATE_TIME.format(notice.at().atOffset(ZoneOffset.UTC)));
+        message.setHeader("Auto-Submitted", "auto-generated");
+        message.setText(notice.text(), "utf-8");
+        message.setHeader("Content-Transfer-Encoding", "base64");
+        return message;
+    }
 
-                %s
-                """.formatted(
-                        to,
-                        encoded(notice.headline()),
-                        DateTimeFormatter.RFC_1123_DATE_TIME.format(notice.at().atOffset(ZoneOffset.UTC)),
-                        notice.id(),
-                        host(notice.controller()),
-                        body);
+    /** Returns the message as {@code sendmail} reads it: with LF line endings, and without a sender. */
+    static String forSendmail(Notice notice, String to) {
+        ByteArrayOutputStream text = new ByteArrayOutputStream();
+        try {
+            of(notice, Optional.empty(), to).writeTo(text);
+        } catch (IOException | MessagingException e) {
+            throw new IllegalStateException("cannot format an email", e);
+        }
+        return text.toString(StandardCharsets.US_ASCII).replace("\r\n", "\n").stripTrailing() + "\n";
     }
 
     /** Makes a host name safe for a header or an SMTP greeting. */
@@ -70,28 +82,5 @@ final class MailMessage {
         return Optional.of(name.replaceAll("[^A-Za-z0-9.-]", ""))
                 .filter(host -> !host.isEmpty())
                 .orElse("localhost");
-    }
-
-    /** Encodes a header per RFC 2047: ASCII only, and at most 75 characters per encoded word. */
-    private static String encoded(String text) {
-        String cut = Clean.line(text, 200);
-        if (cut.chars().allMatch(point -> point >= 0x20 && point < 0x7f)) {
-            return cut;
-        }
-        StringBuilder words = new StringBuilder();
-        StringBuilder part = new StringBuilder();
-        for (int point : cut.codePoints().toArray()) {
-            part.appendCodePoint(point);
-            if (part.toString().getBytes(StandardCharsets.UTF_8).length > 36) {
-                words.append(word(part)).append("\n ");
-                part.setLength(0);
-            }
-        }
-        return words.append(word(part)).toString();
-    }
-
-    private static String word(CharSequence part) {
-        return "=?utf-8?B?" + Base64.getEncoder().encodeToString(part.toString().getBytes(StandardCharsets.UTF_8))
-                + "?=";
     }
 }

@@ -2,7 +2,8 @@ package holdfast.output.report;
 
 import holdfast.base.text.Clean;
 import java.util.List;
-import java.util.stream.Collectors;
+import org.apache.commons.csv.CSVFormat;
+import org.apache.commons.csv.QuoteMode;
 
 /**
  * Writes comma-separated values (RFC 4180). A cell that starts like a spreadsheet formula is prefixed with an
@@ -15,6 +16,9 @@ public final class Csv {
 
     private static final int MAX_CELL_LENGTH = 4000;
 
+    private static final CSVFormat FORMAT =
+            CSVFormat.RFC4180.builder().setQuoteMode(QuoteMode.ALL).get();
+
     private final StringBuilder text = new StringBuilder();
 
     /** Adds a line, quoting and sanitizing every cell. */
@@ -25,14 +29,14 @@ public final class Csv {
 
     /** Returns one line with its line break. */
     public static String text(List<String> cells) {
-        return cells.stream().map(Csv::cell).collect(Collectors.joining(",", "", "\r\n"));
+        return FORMAT.format(cells.stream().map(Csv::inert).toArray()) + FORMAT.getRecordSeparator();
     }
 
-    private static String cell(String value) {
+    private static String inert(String value) {
         String clean = Clean.line(value, MAX_CELL_LENGTH);
         String bare = clean.strip();
         boolean formula = !bare.isEmpty() && FORMULA.indexOf(bare.charAt(0)) >= 0;
-        return '"' + (formula ? "'" : "") + clean.replace("\"", "\"\"") + '"';
+        return formula ? "'" + clean : clean;
     }
 
     @Override
