@@ -21,6 +21,15 @@ public final class Clean {
         return clean(text, true);
     }
 
+    /** Like {@link #block(String)}, for the first {@code limit} characters and an ellipsis. */
+    public static String block(String text, int limit) {
+        if (text.length() <= limit) {
+            return block(text);
+        }
+        boolean between = limit > 0 && Character.isHighSurrogate(text.charAt(limit - 1));
+        return block(text.substring(0, between ? limit - 1 : limit)) + "…";
+    }
+
     /** Like {@link #line}, but preserves tabs, which only move the cursor forward. */
     public static String tabbedLine(String text) {
         return block(text).replace("\n", "\\x0a");

@@ -5,8 +5,6 @@ import holdfast.audit.result.Finding;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.model.policy.Waiver;
-import holdfast.output.report.Html;
-import holdfast.output.report.HtmlReport;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.temporal.ChronoUnit;
@@ -22,43 +20,26 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The archive's first page: what is open at the end of the period, who accepted it, and what is not known. */
-record Conclusion(Html page, Evidence evidence, Export export) {
+public final class Conclusion {
 
     private static final int NAMES = 6;
     private static final int RANGES = 4;
 
-    void write() {
-        if (evidence.fleet.scans.isEmpty()) {
-            page.raw("<p class=\"verdict unsure\">No scan of this period could be read</p>\n");
-            evidence.omissions.forEach(
-                    omission -> page.raw("<p>").text(omission).raw("</p>\n"));
-            return;
-        }
-        List<Episode> open = unresolved(AuditResult.FAILED)
+    private final Evidence evidence;
+    private final Export export;
+    private final List<Episode> open;
+
+    /** The open failures of a check that differ only in their node. The last three are cells, as in a {@link Table}. */
+    public record OpenFailure(Finding finding, String anchor, String message, String where, String since, String acceptedBy) {}
+
+    Conclusion(Evidence evidence, Export export) {
+        this.evidence = evidence;
+        this.export = export;
+        this.open = unresolved(AuditResult.FAILED)
                 .sorted(Comparator.comparing((Episode one) -> one.latest.severity())
                         .reversed()
                         .thenComparing(one -> one.first))
                 .toList();
-        verdict(open);
-        if (!open.isEmpty()) {
-            page.raw("<h3>Open failures</h3>\n");
-            failures(open);
-        }
-        page.raw("<h3>Active waivers</h3>\n");
-        waivers().write(page);
-        List<String> exemptions = unresolved(AuditResult.EXEMPTED)
-                .map(one -> "%s (%s)"
-                        .formatted(one.latest.check(), one.latest.exemption().orElse("")))
-                .distinct()
-                .toList();
-        if (!exemptions.isEmpty()) {
-            page.raw("<p>Exempted by the policy, without an owner or an end date: ")
-                    .text(Plural.list(exemptions, NAMES))
-                    .raw(".</p>\n");
-        }
-        page.raw("<h3>Gaps</h3>\n<ul>");
-        gaps().forEach(gap -> page.raw("<li>").text(gap).raw("</li>"));
-        page.raw("</ul>\n");
     }
 
     private Stream<Episode> unresolved(AuditResult result) {
@@ -67,75 +48,65 @@ record Conclusion(Html page, Evidence evidence, Export export) {
                 .filter(episode -> episode.result == result && episode.end.isEmpty());
     }
 
-    private void verdict(List<Episode> open) {
-        long waived = open.stream()
-                .filter(one -> one.isAcceptedOn(evidence.period.to()))
-                .count();
-        long unknown = evidence.fleet.checks.values().stream()
-                .filter(check -> check.state().kind() == EndState.Kind.UNKNOWN)
-                .count();
-        String style = open.size() > waived ? "bad" : waived + unknown > 0 ? "unsure" : "good";
-        page.raw("<p class=\"verdict " + style + "\">")
-                .text("%s open at the last scan, on %s%s%s"
-                        .formatted(
-                                open.isEmpty()
-                                        ? "No failure was"
-                                        : Plural.count(open.size(), "failure was", "failures were"),
-                                evidence.fleet.lastDay(),
-                                open.isEmpty()
-                                        ? ""
-                                        : ": %d not accepted, %d waived".formatted(open.size() - waived, waived),
-                                unknown == 0 ? "" : "; " + Plural.count(unknown, "check") + " unknown"))
-                .raw("</p>\n<p>");
-        for (Severity severity : List.of(Severity.values()).reversed()) {
-            long count = open.stream()
-                    .filter(one -> one.latest.severity() == severity)
-                    .count();
-            if (count > 0) {
-                page.raw("<strong>" + count + "</strong> ");
-                HtmlReport.severity(page, severity);
-            }
-        }
-        long fixed = evidence.fleet.failures().filter(Episode::isFixed).count();
-        long dropped = evidence.fleet.failures().count() - fixed - open.size();
-        page.text("In the period, %s fixed%s. One failure is one check on one node or cluster."
-                        .formatted(
-                                Plural.count(fixed, "failure was", "failures were"),
-                                dropped == 0
-                                        ? ""
-                                        : ", and %d ended with a change of the policy or were no longer checked"
-                                                .formatted(dropped)))
-                .raw("</p>\n");
+    /** Returns the day of the last scan; empty if no scan could be read. */
+    public Optional<LocalDate> lastDay() {
+        return evidence.fleet.scans.isEmpty() ? Optional.empty() : Optional.of(evidence.fleet.lastDay());
     }
 
-    private void failures(List<Episode> open) {
+    public List<String> omissions() {
+        return evidence.omissions;
+    }
+
+    public List<Severity> openSeverities() {
+        return open.stream().map(one -> one.latest.severity()).toList();
+    }
+
+    public long waived() {
+        return open.stream().filter(one -> one.isAcceptedOn(evidence.period.to())).count();
+    }
+
+    public long unknownChecks() {
+        return evidence.fleet.checks.values().stream()
+                .filter(check -> check.state().kind() == EndState.Kind.UNKNOWN)
+                .count();
+    }
+
+    public long fixed() {
+        return evidence.fleet.failures().filter(Episode::isFixed).count();
+    }
+
+    /** Counts the failures that ended without a fix. */
+    public long dropped() {
+        return evidence.fleet.failures().count() - fixed() - open.size();
+    }
+
+    public List<String> exemptions() {
+        return unresolved(AuditResult.EXEMPTED)
+                .map(one -> "%s (%s)".formatted(one.latest.check(), one.latest.exemption().orElse("")))
+                .distinct()
+                .toList();
+    }
+
+    public List<OpenFailure> failures() {
         Map<List<Object>, List<Episode>> same = open.stream()
                 .collect(Collectors.groupingBy(
                         one -> List.of(one.latest.check(), one.latest.severity(), since(one), accepted(one)),
                         LinkedHashMap::new,
                         Collectors.toList()));
-        Table.start(page, "open failures", List.of("Severity", "Failure", "Where", "Open since", "Accepted by"));
-        for (List<Episode> group : same.values()) {
-            Episode first = group.getFirst();
-            Finding finding = first.latest;
-            page.raw("<tr><td>");
-            HtmlReport.severity(page, finding.severity());
-            boolean differs =
-                    group.stream().anyMatch(one -> !one.latest.message().equals(finding.message()));
-            page.raw("</td><td><a href=\"#" + evidence.fleet.anchor(finding.check()) + "\">")
-                    .text(finding.check())
-                    .raw("</a>: ")
-                    .text((differs ? "on " + first.subject + ", " : "") + finding.message(), 130)
-                    .raw("</td>");
-            Table.cell(
-                    page,
-                    "Where",
-                    Plural.list(group.stream().map(one -> one.subject).toList(), NAMES));
-            Table.cell(page, "Open since", since(first));
-            Table.cell(page, "Accepted by", accepted(first));
-            page.raw("</tr>\n");
-        }
-        Table.end(page);
+        return same.values().stream().map(this::failure).toList();
+    }
+
+    private OpenFailure failure(List<Episode> group) {
+        Episode first = group.getFirst();
+        Finding finding = first.latest;
+        boolean differs = group.stream().anyMatch(one -> !one.latest.message().equals(finding.message()));
+        return new OpenFailure(
+                finding,
+                evidence.fleet.anchor(finding.check()),
+                (differs ? "on " + first.subject + ", " : "") + finding.message(),
+                Plural.list(group.stream().map(one -> one.subject).toList(), NAMES),
+                since(first),
+                accepted(first));
     }
 
     private String since(Episode episode) {
@@ -169,7 +140,7 @@ record Conclusion(Html page, Evidence evidence, Export export) {
         return Table.items(lines.stream().distinct());
     }
 
-    private Table waivers() {
+    public Table waivers() {
         LocalDate end = evidence.period.to();
         return Table.of(
                 "active waivers",
@@ -188,7 +159,7 @@ record Conclusion(Html page, Evidence evidence, Export export) {
                                 waiver.expires())));
     }
 
-    private List<String> gaps() {
+    public List<String> gaps() {
         List<String> gaps = new ArrayList<>();
         if (evidence.firstDay > 0) {
             gaps.add("The first scan was on %s, so nothing is known about the %s before it."

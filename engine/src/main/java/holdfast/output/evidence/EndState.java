@@ -4,12 +4,11 @@ import holdfast.audit.check.SkipReason;
 import holdfast.audit.framework.Control;
 import holdfast.audit.result.ControlStatus;
 import holdfast.audit.result.Finding;
-import holdfast.output.report.Html;
 import java.util.Collections;
 import java.util.List;
 
 /** The state of a check or a control at the end of a period. */
-record EndState(Kind kind, String label) implements Comparable<EndState> {
+public record EndState(Kind kind, String label) implements Comparable<EndState> {
 
     /** Worst first. Only a fixed or passed check is evidence. */
     enum Kind {
@@ -67,10 +66,13 @@ record EndState(Kind kind, String label) implements Comparable<EndState> {
         return kind == Kind.PASSED || kind == Kind.FIXED;
     }
 
-    void write(Html page) {
-        page.raw("<span class=\"mark " + kind.style + "\"><span aria-hidden=\"true\">" + kind.sign + "</span> ")
-                .text(label)
-                .raw("</span> ");
+    /** Returns the CSS class. */
+    public String style() {
+        return kind.style;
+    }
+
+    public String sign() {
+        return kind.sign;
     }
 
     @Override

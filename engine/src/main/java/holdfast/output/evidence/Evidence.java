@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 public final class Evidence {
 
     /** How much of the fleet the history has for a day, best first. */
-    enum Day {
+    public enum Day {
         COMPLETE("complete scan"),
         PARTIAL("incomplete scan"),
         LOST("run pruned or corrupt"),
@@ -40,6 +40,10 @@ public final class Evidence {
 
         Day(String label) {
             this.label = label;
+        }
+
+        public String label() {
+            return label;
         }
     }
 

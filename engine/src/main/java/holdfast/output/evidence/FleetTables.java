@@ -5,7 +5,6 @@ import holdfast.audit.result.Finding;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.model.policy.Waiver;
-import holdfast.output.report.Html;
 import java.time.Duration;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -13,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -153,7 +153,7 @@ record FleetTables(Evidence evidence) {
     }
 
     static String inDays(Duration time) {
-        return Html.format("%.1f", time.toMinutes() / 1440.0);
+        return String.format(Locale.ROOT, "%.1f", time.toMinutes() / 1440.0);
     }
 
     Table waivers() {

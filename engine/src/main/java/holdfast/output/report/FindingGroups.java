@@ -9,6 +9,7 @@ import holdfast.model.policy.Waiver;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,14 +34,22 @@ record FindingGroups(List<CheckFindings> checks, IdentityHashMap<Finding, Intege
      * @param title the check's title, taken from its findings
      * @param groups findings that differ only in their measurements
      */
-    record CheckFindings(String id, String title, List<Group> groups) {
+    public record CheckFindings(String id, String title, List<Group> groups) {
 
         /** Returns the number of nodes and clusters with this status. */
-        int count(Finding.Status status) {
+        public int count(Finding.Status status) {
             return groups.stream()
                     .filter(group -> group.finding().status() == status)
                     .mapToInt(Group::size)
                     .sum();
+        }
+
+        public boolean isPassedOrSkipped() {
+            return groups.stream().allMatch(Group::isPassedOrSkipped);
+        }
+
+        public String area() {
+            return FindingGroups.area(id);
         }
     }
 
@@ -49,10 +58,22 @@ record FindingGroups(List<CheckFindings> checks, IdentityHashMap<Finding, Intege
      *
      * @param finding the first finding
      */
-    record Group(Finding finding, List<Case> cases) {
+    public record Group(Finding finding, List<Case> cases) {
 
         int size() {
             return cases.stream().mapToInt(one -> one.places().size()).sum();
+        }
+
+        public List<Location> places() {
+            return cases.stream().flatMap(one -> one.places().stream()).toList();
+        }
+
+        public boolean isPassedOrSkipped() {
+            return finding.status() == Finding.Status.PASS || finding.status() == Finding.Status.SKIP;
+        }
+
+        public ResultMark mark() {
+            return ResultMark.of(finding);
         }
     }
 
@@ -64,10 +85,15 @@ record FindingGroups(List<CheckFindings> checks, IdentityHashMap<Finding, Intege
      * @param places the affected nodes and clusters
      * @param approximate whether the findings are only similar, as in the remainder that is too large to list individually
      */
-    record Case(int number, Finding finding, List<Location> places, boolean approximate) {}
+    public record Case(int number, Finding finding, List<Location> places, boolean approximate) {}
 
     /** A node by its inventory name, or a cluster by its name. */
-    record Location(String name, boolean cluster) {}
+    public record Location(String name, boolean cluster) {
+
+        public String label() {
+            return cluster ? "cluster " + name : name;
+        }
+    }
 
     private record GroupKey(Finding.Status status, Severity severity, String key, Optional<Waiver> waiver) {}
 
@@ -123,6 +149,19 @@ record FindingGroups(List<CheckFindings> checks, IdentityHashMap<Finding, Intege
                         .map(group -> group(group.values(), numbers, next))
                         .toList())));
         return new FindingGroups(List.copyOf(grouped), numbers);
+    }
+
+    /** Returns the part of a check id before the dot. */
+    static String area(String check) {
+        int dot = check.indexOf('.');
+        return dot < 0 ? check : check.substring(0, dot);
+    }
+
+    /** Returns the index of each check in {@link #checks}, from which a page makes the target of a link. */
+    Map<String, Integer> anchors() {
+        Map<String, Integer> anchors = new HashMap<>();
+        checks.forEach(check -> anchors.put(check.id(), anchors.size()));
+        return anchors;
     }
 
     /** Worst first. */

@@ -1,134 +1,99 @@
 package holdfast.output.report;
 
-import com.google.errorprone.annotations.FormatMethod;
+import holdfast.audit.check.Severity;
+import holdfast.audit.result.Finding;
+import holdfast.base.template.HtmlTemplates;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Digests;
+import holdfast.base.text.Plural;
+import holdfast.remote.probe.ScriptFile;
 import java.io.IOException;
-import java.io.InputStream;
+import java.io.StringWriter;
 import java.io.UncheckedIOException;
+import java.io.Writer;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.stream.Collectors;
+import org.apache.commons.io.output.ProxyWriter;
 
 /**
- * Builds a self-contained HTML page. All text goes through {@link #text}, which sanitizes and escapes it. The content
- * security policy allows only the page's own script and style sheet, by digest, so node output cannot run even if the
- * escaping fails.
+ * A self-contained HTML page, which {@code layout.ftlh} frames. Its content security policy allows only the page's own
+ * script and style sheet, by digest, so node output cannot run even if the escaping fails.
  *
- * <p>FreeMarker is reserved for files written to nodes; a table does not need it.
+ * @param template the path below {@code holdfast/output/}
+ * @param styles resources in this package
+ * @param scripts resources in this package
  */
-public final class Html {
+public record Html(String template, List<String> styles, List<String> scripts) {
 
-    /** The default maximum length of a text. */
-    static final int MAX_TEXT_LENGTH = 4000;
-
-    private final StringBuilder page = new StringBuilder();
-
-    /** Starts a page. The style sheets and the script, which may be empty, are resources in this package. */
-    public Html(String title, List<String> styles, String script) {
-        String css = styles.stream().map(Html::resource).collect(Collectors.joining());
-        String javascript = script.isEmpty() ? "" : resource(script);
-        raw("<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n");
-        raw("<meta http-equiv=\"Content-Security-Policy\" content=\"default-src 'none'; style-src 'sha256-"
-                + digest(css) + "'; script-src 'sha256-" + digest(javascript)
-                + "'; base-uri 'none'; form-action 'none'\">\n");
-        raw("<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n");
-        raw("<meta name=\"color-scheme\" content=\"light dark\">\n<meta name=\"referrer\" content=\"no-referrer\">\n");
-        raw("<title>").text(title).raw("</title>\n<style>").raw(css).raw("</style>\n</head>\n<body>\n");
-        this.script = javascript;
+    /** Streams the page. The template knows its content as {@code page}. */
+    public void write(Object page, Writer out) throws IOException {
+        Progress progress = new Progress(out);
+        Map<String, Object> values = Map.of(
+                "page", page,
+                "style", Embedded.of(styles),
+                "script", Embedded.of(scripts),
+                "progress", progress,
+                "Clean", Clean.class,
+                "Html", Html.class,
+"Plural", Plural.class,
+                "ResultMark", ResultMark.class,
+                "Severity", Severity.class,
+                "Status", Finding.Status.class);
+        HtmlTemplates.write("output/" + template, values, progress);
     }
 
-    private final String script;
-
-    /** Appends trusted markup. Never pass text from a node, an inventory or a user. */
-    public Html raw(String markup) {
-        page.append(markup);
-        return this;
-    }
-
-    /** Appends untrusted text to an element or a double-quoted attribute. */
-    public Html text(String text) {
-        return text(text, MAX_TEXT_LENGTH);
-    }
-
-    /** Like {@link #text(String)}, truncated to {@code limit} characters. */
-    public Html text(String text, int limit) {
-        return escaped(Clean.line(text, limit));
-    }
-
-    /**
-     * Appends up to {@code limit} characters of multi-line text, preserving newlines and tabs. Write a newline after
-     * {@code
-     *
-     * <pre>} first, because parsers drop the first one.
-     */
-    Html block(String text, int limit) {
-        // Truncate before sanitizing, because the text may be large.
-        boolean cut = text.length() > limit;
-        boolean between = cut && limit > 0 && Character.isHighSurrogate(text.charAt(limit - 1));
-        String some = cut ? text.substring(0, between ? limit - 1 : limit) : text;
-        return escaped(Clean.block(some) + (cut ? "…" : ""));
-    }
-
-    /** Opens a section. The caller closes it. */
-    public void section(String id, String title) {
-        raw("<section id=\"" + id + "\" aria-labelledby=\"" + id + "-h\">\n<h2 id=\"" + id + "-h\" tabindex=\"-1\">")
-                .text(title)
-                .raw("</h2>\n");
-    }
-
-    /** Opens a table in its own keyboard-scrollable box. */
-    public void table(String name) {
-        raw("<div class=\"scroll\" role=\"region\" tabindex=\"0\" aria-label=\"")
-                .text(name, 200)
-                .raw("\"><table>\n");
-    }
-
-    /** Like {@link String#format}, but independent of the locale. */
-    @FormatMethod
-    public static String format(String format, Object... args) {
-        return String.format(Locale.ROOT, format, args);
-    }
-
-    /** Returns the current length of the page. */
-    int length() {
-        return page.length();
-    }
-
-    private Html escaped(String clean) {
-        for (int i = 0; i < clean.length(); i++) {
-            char c = clean.charAt(i);
-            switch (c) {
-                case '&' -> page.append("&amp;");
-                case '<' -> page.append("&lt;");
-                case '>' -> page.append("&gt;");
-                case '"' -> page.append("&quot;");
-                case '\'' -> page.append("&#39;");
-                default -> page.append(c);
-            }
-        }
-        return this;
-    }
-
-    /** Returns the complete page. */
-    public String finished() {
-        return page + (script.isEmpty() ? "" : "<script>" + script + "</script>\n") + "</body>\n</html>\n";
-    }
-
-    private static String resource(String name) {
-        try (InputStream in = Html.class.getResourceAsStream(name)) {
-            if (in == null) {
-                throw new IllegalStateException(name + " is missing from the class path");
-            }
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+    public String render(Object page) {
+        StringWriter text = new StringWriter();
+        try {
+            write(page, text);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+        return text.toString();
     }
 
-    private static String digest(String text) {
-        return Base64.getEncoder().encodeToString(Digests.newSha256().digest(text.getBytes(StandardCharsets.UTF_8)));
+    /** Formats a time for a template. */
+    public static String utc(Instant at, String pattern) {
+        return DateTimeFormatter.ofPattern(pattern, Locale.ENGLISH).format(at.atOffset(ZoneOffset.UTC));
+    }
+
+    /** A style sheet or a script. */
+    public record Embedded(String text) {
+
+        static Embedded of(List<String> resources) {
+            return new Embedded(resources.stream()
+                    .map(name -> ScriptFile.beside(Html.class, name))
+                    .collect(Collectors.joining()));
+        }
+
+        public String digest() {
+            return Base64.getEncoder().encodeToString(Digests.newSha256().digest(text.getBytes(StandardCharsets.UTF_8)));
+        }
+    }
+
+    /** Lets a template omit details once the page has become large. */
+    public static final class Progress extends ProxyWriter {
+
+        private long characters;
+
+        Progress(Writer out) {
+            super(out);
+        }
+
+        @Override
+        protected void afterWrite(int count) {
+            characters += count;
+        }
+
+        public long characters() {
+            return characters;
+        }
     }
 }

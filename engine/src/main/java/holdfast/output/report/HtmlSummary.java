@@ -1,6 +1,6 @@
 package holdfast.output.report;
 
-import holdfast.audit.result.Assessment;
+import holdfast.audit.check.SkipReason;
 import holdfast.audit.result.Causes;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.Headlines;
@@ -8,9 +8,6 @@ import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Resolution;
 import holdfast.audit.result.Run;
 import holdfast.audit.result.TrendPoint;
-import holdfast.base.text.Plural;
-import java.time.LocalDate;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
@@ -19,66 +16,46 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** The opening of the HTML report, for readers who are not operators: the next actions, the state and the trend. */
-final class HtmlSummary {
+public final class HtmlSummary {
 
-    private static final int ACTIONS = 8;
-
-    private final Html page;
     private final ReportModel report;
     private final Run run;
-    private final List<String> anchors;
 
     /** The failures of one check, with the nodes and clusters that have them. */
-    private record Action(Finding worst, List<String> subjects, Set<Resolution> resolutions) {}
+    public record Action(Finding worst, List<String> subjects, Set<Resolution> resolutions) {}
 
-    HtmlSummary(Html page, ReportModel report, FindingGroups cases) {
-        this.anchors =
-                cases.checks().stream().map(FindingGroups.CheckFindings::id).toList();
-        this.page = page;
+    HtmlSummary(ReportModel report) {
         this.report = report;
         this.run = report.run();
     }
 
-    void write(List<Assessment> assessments) {
-        page.raw("<div class=\"summary\">\n");
-        actions();
-        page.raw("<p><strong>State.</strong> ")
-                .text(state())
-                .raw("</p>\n<p><strong>Trend.</strong> ")
-                .text(trend())
-                .raw("</p>\n");
-        assessments.forEach(assessment -> ComplianceTables.score(page, assessment, 3));
-        page.raw("</div>\n");
+    public long failingNodes() {
+        return run.nodes().stream().filter(node -> fails(node.findings())).count();
     }
 
-    private String state() {
-        long compliant = run.nodes().stream()
+    public long failingClusters() {
+        return run.clusters().stream().filter(cluster -> fails(cluster.findings())).count();
+    }
+
+    private static boolean fails(List<Finding> findings) {
+        return findings.stream().anyMatch(finding -> finding.status() == Finding.Status.FAIL);
+    }
+
+    public long uncheckedNodes() {
+        return run.nodes().stream().filter(node -> node.state() != NodeResult.State.OK).count();
+    }
+
+    public long compliantNodes() {
+        return run.nodes().stream()
                 .filter(node -> node.state() == NodeResult.State.OK && hasNoOpenResult(node.findings()))
                 .filter(node -> run.clusters().stream()
                         .noneMatch(cluster ->
                                 cluster.members().contains(node.name()) && !hasNoOpenResult(cluster.findings())))
                 .count();
-        int waived = run.counts().of(Finding.Status.WAIVED);
-        int unknown = run.counts().of(Finding.Status.UNKNOWN);
-        int exempted = ExemptedCheck.of(run).size();
-        return Html.format(
-                        "%,d of %s %s with the policy.",
-                        compliant, Plural.count(run.nodes().size(), "node"), Plural.of(compliant, "complies", "comply"))
-                + (unknown == 0
-                        ? ""
-                        : " %s, so there may be further failures."
-                                .formatted(Plural.count(unknown, "result is unknown", "results are unknown")))
-                + (waived == 0
-                        ? ""
-                        : " %s accepted for a limited time."
-                                .formatted(Plural.count(waived, "finding is", "findings are")))
-                + (exempted == 0
-                        ? ""
-                        : " %s on an exemption in the policy."
-                                .formatted(Plural.count(exempted, "check depends", "checks depend")));
     }
 
     private static boolean hasNoOpenResult(List<Finding> findings) {
@@ -87,65 +64,28 @@ final class HtmlSummary {
                         finding.status() == Finding.Status.FAIL || finding.status() == Finding.Status.UNKNOWN);
     }
 
-    private String trend() {
-        List<TrendPoint> earlier = report.trend().stream()
+    public int exemptedChecks() {
+        return ExemptedCheck.of(run).size();
+    }
+
+    /** Returns the number of skipped results for each reason. */
+    public Map<String, Long> skips() {
+        return run.findings()
+                .filter(finding -> finding.status() == Finding.Status.SKIP)
+                .map(finding -> finding.reason().map(SkipReason::label).orElse(finding.status().label()))
+                .collect(Collectors.groupingBy(reason -> reason, TreeMap::new, Collectors.counting()));
+    }
+
+    /** Returns the scans before this one, oldest first. */
+    public List<TrendPoint> earlierScans() {
+        return report.trend().stream()
                 .filter(point -> point.at().isBefore(run.startedAt()))
+                .sorted(Comparator.comparing(TrendPoint::at))
                 .toList();
-        if (earlier.isEmpty()) {
-            return "There is no earlier scan of these nodes.";
-        }
-        TrendPoint first =
-                earlier.stream().min(Comparator.comparing(TrendPoint::at)).orElseThrow();
-        TrendPoint last =
-                earlier.stream().max(Comparator.comparing(TrendPoint::at)).orElseThrow();
-        int now = run.counts().of(Finding.Status.FAIL);
-        int before = last.counts().of(Finding.Status.FAIL);
-        int unknown = run.counts().of(Finding.Status.UNKNOWN);
-        int unknownBefore = last.counts().of(Finding.Status.UNKNOWN);
-        return Html.format(
-                "%s, %s the previous scan%s.%s",
-                Plural.count(now, "open failure"),
-                now == before ? "the same as in" : Html.format("%s from %,d in", now < before ? "down" : "up", before),
-                earlier.size() == 1
-                        ? ""
-                        : Html.format(
-                                " (%,d on %s)",
-                                first.counts().of(Finding.Status.FAIL),
-                                LocalDate.ofInstant(first.at(), ZoneOffset.UTC)),
-                unknown + unknownBefore == 0
-                        ? ""
-                        : Html.format(
-                                " Unknown results: %,d now, and %,d in the previous scan.", unknown, unknownBefore));
     }
 
-    /** Unreadable nodes come first, then failures by severity and by the number of affected nodes. */
-    private void actions() {
-        List<Action> failures = failures();
-        List<String> steps = new ArrayList<>();
-        int unknown = run.counts().of(Finding.Status.UNKNOWN);
-        if (!run.missing().isEmpty()) {
-            steps.add("Restore access to %s, which could not be checked.".formatted(Plural.list(run.missing(), 3)));
-        } else if (unknown > 0) {
-            steps.add("Investigate %s.".formatted(Plural.count(unknown, "unknown result")));
-        }
-        if (failures.size() > ACTIONS) {
-            steps.add("Resolve %d problems, these %d first:".formatted(failures.size(), ACTIONS));
-        } else if (!failures.isEmpty()) {
-            steps.add("Resolve %s:".formatted(Plural.count(failures.size(), "problem")));
-        }
-        page.raw("<p><strong>What to do.</strong> ")
-                .text(steps.isEmpty() ? "Nothing." : String.join(" ", steps))
-                .raw("</p>\n");
-        if (!failures.isEmpty()) {
-            page.raw(
-                    "<table class=\"cards actions\"><thead><tr><th scope=\"col\">Severity</th><th scope=\"col\">Problem</th>"
-                            + "<th scope=\"col\">Where</th><th scope=\"col\">Resolution</th></tr></thead>\n<tbody>");
-            failures.stream().limit(ACTIONS).forEach(this::row);
-            page.raw("</tbody></table>\n");
-        }
-    }
-
-    private List<Action> failures() {
+    /** Returns the failures by severity, and then by the number of affected nodes. */
+    public List<Action> actions() {
         Map<String, Action> byCheck = new LinkedHashMap<>();
         for (Scope subject : Scope.of(run)) {
             for (Finding finding : subject.findings()) {
@@ -170,9 +110,9 @@ final class HtmlSummary {
                 .toList();
     }
 
-    private void row(Action action) {
+    public String problem(Action action) {
         Finding worst = action.worst();
-        String problem = Optional.ofNullable(report.checks().get(worst.check()))
+        return Optional.ofNullable(report.checks().get(worst.check()))
                 .map(about -> Headlines.of(
                         run.findings()
                                 .filter(finding -> finding.status() == Finding.Status.FAIL
@@ -180,14 +120,5 @@ final class HtmlSummary {
                                 .toList(),
                         about.problem()))
                 .orElse("Requirement not met: " + worst.title());
-        page.raw("<tr><td>");
-        HtmlReport.severity(page, worst.severity());
-        page.raw("</td><td><a href=\"#c" + anchors.indexOf(worst.check()) + "\">")
-                .text(problem, 300)
-                .raw("</a></td><td>")
-                .text(Plural.list(action.subjects(), 3), 300)
-                .raw("</td><td>")
-                .text(action.resolutions().stream().map(Resolution::displayName).collect(Collectors.joining(", ")))
-                .raw("</td></tr>\n");
     }
 }

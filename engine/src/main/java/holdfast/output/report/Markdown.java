@@ -1,120 +1,68 @@
 package holdfast.output.report;
 
-import java.util.ArrayList;
-import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import holdfast.base.text.Clean;
+import java.util.Set;
+import org.commonmark.node.AbstractVisitor;
+import org.commonmark.node.FencedCodeBlock;
+import org.commonmark.node.Heading;
+import org.commonmark.node.Image;
+import org.commonmark.node.Link;
+import org.commonmark.node.ListBlock;
+import org.commonmark.node.Node;
+import org.commonmark.node.Text;
+import org.commonmark.parser.Parser;
+import org.commonmark.renderer.html.HtmlRenderer;
 
-/**
- * Converts the Markdown subset used in check pages to HTML: paragraphs, headings, flat lists, fenced code blocks,
- * inline code and bold text. Everything else, including links and HTML, is shown as plain text.
- */
+/** Converts a check's page to HTML. The text is untrusted, so its links, images and HTML are shown as plain text. */
 final class Markdown {
 
-    private static final Pattern HEADING = Pattern.compile("#{1,6} +(.*?)(?: +#+)?");
-    private static final Pattern BULLET = Pattern.compile("[-*+] +(.*)");
-    private static final Pattern STEP = Pattern.compile("\\d{1,9}[.)] +(.*)");
-    private static final Pattern INLINE = Pattern.compile("`([^`]+)`|\\*\\*([^*]+)\\*\\*");
-    private static final int LINES = 2000;
+    private static final int MAX_LENGTH = 50_000;
 
-    private final Html page;
-    private final String heading;
-    private final List<String> paragraph = new ArrayList<>();
+    private static final Parser PARSER = Parser.builder()
+            .enabledBlockTypes(Set.of(Heading.class, FencedCodeBlock.class, ListBlock.class))
+            .maxOpenBlockParsers(20)
+            .build();
 
-    /** The currently open list: {@code ul}, {@code ol} or empty. */
-    private String list = "";
+    private static final HtmlRenderer RENDERER = HtmlRenderer.builder().escapeHtml(true).build();
 
-    private Markdown(Html page, int level) {
-        this.page = page;
-        this.heading = "h" + level;
-    }
+    private Markdown() {}
 
     /**
-     * Appends the converted text to a page.
+     * Converts the text.
      *
      * @param level the level for all headings, 1 to 6, regardless of their level in the text
      */
-    static void write(Html page, String text, int level) {
-        Markdown markdown = new Markdown(page, level);
-        List<String> lines = text.lines().limit(LINES).toList();
-        for (int i = 0; i < lines.size(); i++) {
-            if (lines.get(i).startsWith("```")) {
-                int end = i + 1;
-                while (end < lines.size() && !lines.get(end).startsWith("```")) {
-                    end++;
-                }
-                markdown.close();
-                page.raw("<pre>\n")
-                        .block(String.join("\n", lines.subList(Math.min(i + 1, end), end)), Html.MAX_TEXT_LENGTH)
-                        .raw("</pre>\n");
-                i = end;
-            } else {
-                markdown.line(lines.get(i));
+    static String html(String text, int level) {
+        Node document = PARSER.parse(Clean.block(text, MAX_LENGTH));
+        document.accept(new AbstractVisitor() {
+            @Override
+            public void visit(Heading heading) {
+                heading.setLevel(level);
+                visitChildren(heading);
             }
-        }
-        markdown.close();
+
+            @Override
+            public void visit(Link link) {
+                visitChildren(link);
+                replaceWithText(link, "[", link.getDestination());
+            }
+
+            @Override
+            public void visit(Image image) {
+                visitChildren(image);
+                replaceWithText(image, "![", image.getDestination());
+            }
+        });
+        // An entity such as &#x202e; becomes a control character only now.
+        return Clean.block(RENDERER.render(document));
     }
 
-    private void line(String line) {
-        String bare = line.strip();
-        Matcher title = HEADING.matcher(bare);
-        Matcher bullet = BULLET.matcher(line);
-        Matcher step = STEP.matcher(line);
-        if (bare.isEmpty()) {
-            close();
-        } else if (title.matches()) {
-            close();
-            page.raw("<" + heading + ">");
-            inline(title.group(1));
-            page.raw("</" + heading + ">\n");
-        } else if (bullet.matches()) {
-            item("ul", bullet.group(1));
-        } else if (step.matches()) {
-            item("ol", step.group(1));
-        } else {
-            paragraph.add(bare);
+    private static void replaceWithText(Node link, String start, String destination) {
+        link.insertBefore(new Text(start));
+        while (link.getFirstChild() != null) {
+            link.insertBefore(link.getFirstChild());
         }
-    }
-
-    private void item(String kind, String text) {
-        if (list.equals(kind)) {
-            flush("li");
-        } else {
-            close();
-            page.raw("<" + kind + ">");
-            list = kind;
-        }
-        paragraph.add(text);
-    }
-
-    private void close() {
-        flush(list.isEmpty() ? "p" : "li");
-        if (!list.isEmpty()) {
-            page.raw("</" + list + ">\n");
-            list = "";
-        }
-    }
-
-    private void flush(String element) {
-        if (!paragraph.isEmpty()) {
-            page.raw("<" + element + ">");
-            inline(String.join(" ", paragraph));
-            page.raw("</" + element + ">\n");
-            paragraph.clear();
-        }
-    }
-
-    private void inline(String text) {
-        Matcher mark = INLINE.matcher(text);
-        int from = 0;
-        while (mark.find()) {
-            page.text(text.substring(from, mark.start()));
-            boolean code = mark.group(1) != null;
-            page.raw(code ? "<code>" : "<strong>")
-                    .text(code ? mark.group(1) : mark.group(2))
-                    .raw(code ? "</code>" : "</strong>");
-            from = mark.end();
-        }
-        page.text(text.substring(from));
+        link.insertBefore(new Text("](" + destination + ")"));
+        link.unlink();
     }
 }

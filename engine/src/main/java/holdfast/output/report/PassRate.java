@@ -1,5 +1,7 @@
 package holdfast.output.report;
 
+import java.util.Locale;
+
 /** Formats the share of passed checks. */
 public final class PassRate {
 
@@ -7,6 +9,6 @@ public final class PassRate {
 
     /** Rounds down, so that it never shows a false 100%. */
     public static String text(double share) {
-        return Html.format("%.1f%%", Math.floor(share * 1000) / 10);
+        return String.format(Locale.ROOT, "%.1f%%", Math.floor(share * 1000) / 10);
     }
 }

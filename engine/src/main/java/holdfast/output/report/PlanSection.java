@@ -9,10 +9,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** The plan of a dry run in the Markdown and HTML reports. Each line appears once, with all targets that have it. */
-final class PlanSection {
+public final class PlanSection {
 
     /** The labels of the rows that are shown. Changes of access come first, because a long plan is cut at its end. */
     private static final List<String> ORDER = List.of(
@@ -31,7 +30,7 @@ final class PlanSection {
 
     private static final int MAX_TEXT = 8_000;
 
-    private record Row(String label, String text) {}
+    public record Row(String label, String text) {}
 
     private final Map<Row, Set<String>> rows = new LinkedHashMap<>();
     private final Map<String, Set<String>> diffs = new LinkedHashMap<>();
@@ -65,17 +64,32 @@ final class PlanSection {
         all.computeIfAbsent(key, first -> new LinkedHashSet<>()).add(target);
     }
 
-    private Stream<Map.Entry<Row, Set<String>>> sorted() {
-        return ORDER.stream()
-                .flatMap(label -> rows.entrySet().stream()
-                        .filter(row -> row.getKey().label().equals(label)));
+    public boolean isEmpty() {
+        return isEmpty;
+    }
+
+    /** Returns the rows that are shown, with their targets. */
+    public Map<Row, Set<String>> rows() {
+        Map<Row, Set<String>> sorted = new LinkedHashMap<>();
+        for (String label : ORDER) {
+            rows.forEach((row, targets) -> {
+                if (row.label().equals(label)) {
+                    sorted.put(row, targets);
+                }
+            });
+        }
+        return sorted;
+    }
+
+    public Map<Row, Set<String>> blocks() {
+        return blocks;
     }
 
     /** Returns the section, and says so if it does not fit into this many characters. */
     String markdown(int maxLength) {
         StringBuilder body = new StringBuilder(rows.isEmpty() ? "" : "| | what | where |\n| --- | --- | --- |\n");
         List<String> parts = new ArrayList<>();
-        for (Map.Entry<Row, Set<String>> entry : sorted().toList()) {
+        for (Map.Entry<Row, Set<String>> entry : rows().entrySet()) {
             Row row = entry.getKey();
             parts.add("| %s | %s | %s |\n"
                     .formatted(row.label(), MarkdownText.inline(row.text(), MAX_TEXT), names(entry.getValue())));
@@ -102,32 +116,5 @@ final class PlanSection {
 
     private static String names(Set<String> targets) {
         return MarkdownText.code(Plural.list(targets, 30), MAX_TEXT);
-    }
-
-    /** The diffs and built-in commands are in the report's list of actions. */
-    void write(Html page) {
-        page.section("plan", "Plan");
-        page.raw(isEmpty ? "<p>Nothing to change.</p>\n" : "");
-        if (!rows.isEmpty()) {
-            page.table("Planned changes");
-            page.raw(
-                    "<thead><tr><th scope=\"col\">Kind</th><th scope=\"col\">What</th><th scope=\"col\">Where</th></tr></thead>\n<tbody>");
-            sorted().forEach(row -> page.raw("<tr><th scope=\"row\">")
-                    .text(row.getKey().label())
-                    .raw("</th><td>")
-                    .text(row.getKey().text(), MAX_TEXT)
-                    .raw("</td><td>")
-                    .text(Plural.list(row.getValue(), 100), MAX_TEXT)
-                    .raw("</td></tr>\n"));
-            page.raw("</tbody></table></div>\n");
-        }
-        blocks.forEach((block, targets) -> {
-            page.raw("<p>")
-                    .text("On %s, %s:".formatted(Plural.list(targets, 100), block.label()), MAX_TEXT)
-                    .raw("</p><pre tabindex=\"0\">");
-            block.text().lines().forEach(line -> page.text(line, MAX_TEXT).raw("\n"));
-            page.raw("</pre>\n");
-        });
-        page.raw("</section>\n");
     }
 }

@@ -52,7 +52,7 @@ public enum ReportFormat {
         try {
             switch (this) {
                 case JSON -> JsonReport.write(reported.run(), reported.drift(), reported.plan(), out);
-                case HTML -> out.write(HtmlReport.render(reported));
+                case HTML -> HtmlReport.write(reported, out);
                 case JUNIT -> JunitReport.write(reported, out);
                 case SARIF -> SarifReport.write(reported, out);
                 case CSV -> CsvReport.write(reported, out);

@@ -107,7 +107,7 @@ class HtmlReportTest {
                     .isNotEmpty()
                     .allMatch(Clean.line(evil, 300)::equals);
             assertThat(page.select(".silent span:last-child").stream().map(Element::wholeText))
-                    .containsExactly(Clean.line(evil, Html.MAX_TEXT_LENGTH));
+                    .containsExactly(Clean.line(evil, 4000));
         });
     }
 

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.testkit.Gen;
 import holdfast.testkit.Property;
-import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jsoup.Jsoup;
@@ -14,11 +13,7 @@ import org.junit.jupiter.api.Test;
 class MarkdownTest {
 
     private static Element body(String markdown) {
-        Html page = new Html("t", List.of("page.css"), "report.js");
-        Markdown.write(page, markdown, 4);
-        Element body = Jsoup.parse(page.finished()).body();
-        body.select("script").remove();
-        return body;
+        return Jsoup.parse(Markdown.html(markdown, 4)).body();
     }
 
     @Test
@@ -46,14 +41,19 @@ class MarkdownTest {
         assertThat(body.select("p strong").eachText()).containsExactly("strong");
         assertThat(body.select("ul li").eachText()).containsExactly("a", "b goes on");
         assertThat(body.select("ol li").eachText()).containsExactly("one", "two");
-        assertThat(body.selectFirst("pre").wholeText()).isEqualTo("if (a < b) **no** `marks`");
+        assertThat(body.selectFirst("pre").wholeText()).isEqualTo("if (a < b) **no** `marks`\n");
     }
 
     @Test
     void otherSyntaxStaysText() {
-        Element body = body("<b>x</b> [a](javascript:1) ![i](http://x) a_b_c *d* ` alone, ** alone");
+        Element body = body("<b>x</b> [a](javascript:1) ![i](http://x) a_b_c ` alone, ** alone");
         assertThat(body.select("p").text())
-                .isEqualTo("<b>x</b> [a](javascript:1) ![i](http://x) a_b_c *d* ` alone, ** alone");
+                .isEqualTo("<b>x</b> [a](javascript:1) ![i](http://x) a_b_c ` alone, ** alone");
+    }
+
+    @Test
+    void entityCannotHideControlCharacter() {
+        assertThat(body("a&#x202e;b&#27;").text()).isEqualTo("a\\u{202e}b\\x1b");
     }
 
     @Test
@@ -68,7 +68,7 @@ class MarkdownTest {
             Set<String> names = body(text + "\n- " + text + "\n\n```\n" + text).getAllElements().stream()
                     .map(Element::tagName)
                     .collect(Collectors.toSet());
-            assertThat(names).isSubsetOf("body", "p", "h4", "ul", "ol", "li", "code", "strong", "pre");
+            assertThat(names).isSubsetOf("body", "p", "h4", "ul", "ol", "li", "code", "strong", "em", "br", "pre");
         });
     }
 }

@@ -15,6 +15,8 @@ import org.junit.jupiter.api.Test;
 /** CSV cells and HTML pages treat any input as plain text. */
 final class TablesTest {
 
+    private static final Html TITLE_ONLY = new Html("report/title-only.ftlh", List.of("page.css", "access.css"), List.of("access.js"));
+
     @Test
     void cellIsNeverFormulaAndNeverEscapesQuotes() {
         Property.tries(1000).forAll(Gen.text(), Gen.text(), (one, two) -> {
@@ -38,11 +40,9 @@ final class TablesTest {
     @Test
     void noTextBecomesMarkup() {
         Property.tries(1000).forAll(Gen.text(), text -> {
-            Html page = new Html("t", List.of("page.css", "access.css"), "access.js");
-            String before = page.finished();
-            page.raw("<p title=\"").text(text).raw("\">");
-            String added = page.finished().substring(before.indexOf("<script>", before.indexOf("<body>")));
-            String inside = added.substring("<p title=\"".length(), added.indexOf("\"><script>"));
+            String page = TITLE_ONLY.render(text);
+            String inside = page.substring(page.indexOf("<title>") + "<title>".length(), page.indexOf("</title>"));
+            assertThat(inside.chars()).noneMatch(Character::isISOControl);
             assertThat(inside).doesNotContain("<", ">", "\"", "'");
             assertThat(inside.replaceAll("&(amp|lt|gt|quot|#39);", "")).doesNotContain("&");
         });
@@ -51,7 +51,7 @@ final class TablesTest {
     /** The browser only runs the script and applies the style if these digests match. */
     @Test
     void pageAllowsOnlyItsOwnScriptAndStyle() throws Exception {
-        String page = new Html("a < b", List.of("page.css", "access.css"), "access.js").finished();
+        String page = TITLE_ONLY.render("a < b");
         for (String kind : List.of("style", "script")) {
             Matcher body =
                     Pattern.compile("(?s)<%s>(.*?)</%s>".formatted(kind, kind)).matcher(page);

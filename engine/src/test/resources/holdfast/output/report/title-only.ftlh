@@ -1,0 +1,2 @@
+<#include "layout.ftlh">
+<@document page/>
