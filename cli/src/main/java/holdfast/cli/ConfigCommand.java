@@ -15,23 +15,21 @@ import holdfast.cli.settings.Setting;
 import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
 import holdfast.cli.settings.Trust;
+import holdfast.output.report.json.JsonOutput;
 import holdfast.output.store.StoreAddress;
 import holdfast.output.store.StoreException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.ObjectNode;
 
 /** Shows the settings that apply when no option overrides them, and their sources. */
 @Command(
@@ -88,7 +86,7 @@ final class ConfigCommand implements Callable<Integer> {
             return ExitCode.OK;
         }
         if (format.json()) {
-            terminal.out().println(json(settings));
+            terminal.out().print(json(settings));
             return ExitCode.OK;
         }
         List<Row> rows = new ArrayList<>();
@@ -208,18 +206,16 @@ final class ConfigCommand implements Callable<Integer> {
         }
     }
 
+    private record Document(String schema, List<SettingJson> settings, Collection<String> ignored) {}
+
+    private record SettingJson(String key, String source, List<String> values) {}
+
     private static String json(Settings settings) {
-        JsonMapper mapper = JsonMapper.shared();
-        ObjectNode root = mapper.createObjectNode().put("schema", "holdfast.config/1");
-        ArrayNode all = root.putArray("settings");
+        List<SettingJson> all = new ArrayList<>();
         for (SettingKey key : SettingKey.values()) {
-            Optional<Setting> setting = settings.get(key);
-            setting.ifPresent(found -> {
-                ObjectNode node = all.addObject().put("key", key.label()).put("source", found.source());
-                displayValues(found).forEach(node.putArray("values")::add);
-            });
+            settings.get(key)
+                    .ifPresent(found -> all.add(new SettingJson(key.label(), found.source(), displayValues(found))));
         }
-        settings.ignored().forEach(root.putArray("ignored")::add);
-        return mapper.writerWithDefaultPrettyPrinter().writeValueAsString(root);
+        return JsonOutput.render(new Document("holdfast.config/1", all, settings.ignored()));
     }
 }

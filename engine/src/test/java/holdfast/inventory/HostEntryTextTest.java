@@ -24,16 +24,16 @@ final class HostEntryTextTest {
                 "`pve1:22 ansible_user=root  # c` | `pve1:22 ansible_user=ops ansible_become=true  # c`"
             })
     void editKeepsTheLayoutAndCanBeReversed(String before, String after) {
-            String text = ("# top/" + before).replace("/", "\n");
-            HostEntryText entry = HostEntryText.find(text, "pve1", 2).orElseThrow();
-            String user = entry.get("ansible_user").orElseThrow();
-            entry.set("ansible_become", "true");
-            entry.set("ansible_user", "ops");
-            assertThat(entry.text()).isEqualTo(("# top/" + after).replace("/", "\n"));
+        String text = ("# top/" + before).replace("/", "\n");
+        HostEntryText entry = HostEntryText.find(text, "pve1", 2).orElseThrow();
+        String user = entry.get("ansible_user").orElseThrow();
+        entry.set("ansible_become", "true");
+        entry.set("ansible_user", "ops");
+        assertThat(entry.text()).isEqualTo(("# top/" + after).replace("/", "\n"));
 
-            entry.set("ansible_become", "");
-            entry.set("ansible_user", user);
-            assertThat(entry.text()).isEqualTo(text);
+        entry.set("ansible_become", "");
+        entry.set("ansible_user", user);
+        assertThat(entry.text()).isEqualTo(text);
     }
 
     @ParameterizedTest

@@ -15,9 +15,12 @@ import holdfast.model.access.TemporaryRole;
 import holdfast.model.access.UserConfig;
 import holdfast.operation.grant.RecordedGrant;
 import holdfast.operation.journal.JournalException;
+import holdfast.output.report.json.JsonOutput;
 import holdfast.remote.probe.Reading;
 import java.io.PrintStream;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,9 +28,6 @@ import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.ObjectNode;
 
 /** Lists the temporary grants that are in effect, by any operator. */
 @Command(
@@ -78,7 +78,7 @@ public final class AccessGrantsCommand implements Callable<Integer> {
         }
         PrintStream out = environment.terminal().out();
         if (format.json()) {
-            out.println(json(rows, unread.isEmpty()));
+            out.print(json(rows, unread.isEmpty()));
         } else if (!rows.isEmpty()) {
             table(rows).forEach(out::println);
             out.println("to end one early: %s access revoke GRANT".formatted(ProgramName.asTyped()));
@@ -138,21 +138,26 @@ public final class AccessGrantsCommand implements Callable<Integer> {
         return reasons;
     }
 
+    private record Document(String schema, boolean complete, List<GrantJson> grants) {}
+
+    private record GrantJson(
+            String id,
+            String cluster,
+            String role,
+            Instant endsAt,
+            Collection<String> users,
+            Collection<String> paths) {}
+
     private static String json(List<Row> rows, boolean isComplete) {
-        ObjectNode root = JsonMapper.shared()
-                .createObjectNode()
-                .put("schema", "holdfast.grants/1")
-                .put("complete", isComplete);
-        ArrayNode grants = root.putArray("grants");
-        for (Row row : rows) {
-            ObjectNode one = grants.addObject()
-                    .put("id", row.role().id())
-                    .put("cluster", row.cluster())
-                    .put("role", row.role().name())
-                    .put("endsAt", row.role().end().toString());
-            row.users().forEach(one.putArray("users")::add);
-            row.paths().forEach(one.putArray("paths")::add);
-        }
-        return root.toPrettyString();
+        List<GrantJson> grants = rows.stream()
+                .map(row -> new GrantJson(
+                        row.role().id(),
+                        row.cluster(),
+                        row.role().name(),
+                        row.role().end(),
+                        row.users(),
+                        row.paths()))
+                .toList();
+        return JsonOutput.render(new Document("holdfast.grants/1", isComplete, grants));
     }
 }

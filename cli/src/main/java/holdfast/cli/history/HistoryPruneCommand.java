@@ -135,6 +135,7 @@ final class HistoryPruneCommand implements Callable<Integer> {
         return Durations.parseDays(age, MAX_DAYS)
                 .filter(days -> age.endsWith("d"))
                 .map(days -> new Retention.Since(now.minus(days)))
-                .orElseThrow(() -> new UsageError("--keep expects a number of days, such as 365d, not '%s'".formatted(age)));
+                .orElseThrow(
+                        () -> new UsageError("--keep expects a number of days, such as 365d, not '%s'".formatted(age)));
     }
 }

@@ -109,7 +109,7 @@ public final class StatusCommand implements Callable<Integer> {
         }
         Optional<String> next = next(status);
         if (format.json()) {
-            environment.terminal().out().println(StatusJson.of(status, next));
+            environment.terminal().out().print(StatusJson.of(status, next));
         } else {
             new StatusView(environment.terminal(), status).show(next);
         }

@@ -1,129 +1,158 @@
 package holdfast.cli.status;
 
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_ABSENT;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
 import holdfast.audit.result.Finding;
 import holdfast.cli.console.ProgramName;
+import holdfast.output.report.json.JsonOutput;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiConsumer;
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.ObjectNode;
+import java.util.function.Function;
 
 /** A status as {@code holdfast.status/1}. */
 final class StatusJson {
 
     private StatusJson() {}
 
+    private record Document(
+            String schema,
+            String series,
+            Optional<LastScan> lastScan,
+            List<ChangingRunJson> changedSince,
+            Optional<NewerScan> newerScan,
+            List<GroupJson> groups,
+            List<TrendJson> trend,
+            List<PinnedKernel> pinnedKernels,
+            List<WaiverJson> waivers,
+            List<ConfigurationJson> configuration,
+            List<GrantJson> grants,
+            List<UnfinishedJson> unfinished,
+            List<TimerJson> timers,
+            @JsonInclude(NON_ABSENT) Optional<String> limit,
+            Collection<String> policyErrors,
+            Optional<String> next) {}
+
+    private record LastScan(String run, String command, Instant finishedAt, long ageSeconds, boolean outdated) {}
+
+    private record ChangingRunJson(String run, String command, Collection<String> nodes) {}
+
+    private record NewerScan(String run, String series) {}
+
+    private record GroupJson(
+            String name,
+            boolean cluster,
+            int nodes,
+            int failures,
+            int unknown,
+            Collection<String> failedChecks,
+            Collection<String> unknownChecks,
+            Collection<String> unreadNodes) {}
+
+    private record TrendJson(String run, Instant at, int failures, int unknown) {}
+
+    private record PinnedKernel(String running, String newer, Collection<String> nodes) {}
+
+    private record WaiverJson(String check, String owner, LocalDate expires, List<String> nodes) {}
+
+    private record ConfigurationJson(String name, boolean partialBaseline, Collection<String> routineChanges) {}
+
+    private record GrantJson(String id, String description, String reason, String role, Instant endsAt) {}
+
+    private record UnfinishedJson(String run, String command, String state, String next, Collection<String> nodes) {}
+
+    private record TimerJson(
+            String name,
+            boolean userUnit,
+            boolean active,
+            boolean failed,
+            String nextRun,
+            String lastRun,
+            Optional<String> oldLimit,
+            Optional<String> reason) {}
+
     static String of(Status status, Optional<String> next) {
-        ObjectNode root = JsonMapper.shared()
-                .createObjectNode()
-                .put("schema", "holdfast.status/1")
-                .put("series", status.series().text());
-        root.putNull("lastScan");
-        status.run()
-                .ifPresent(run -> root.putObject("lastScan")
-                        .put("run", run.id())
-                        .put("command", run.command())
-                        .put("finishedAt", run.finishedAt().toString())
-                        .put("ageSeconds", status.age().orElseThrow().toSeconds())
-                        .put("outdated", status.isStale()));
-        list(
-                root,
-                "changedSince",
-                status.changedSince(),
-                (json, run) -> run.changedNodes()
-                        .forEach(json.put("run", run.id())
-                                .put("command", run.started().command())
-                                .putArray("nodes")::add));
-        root.putNull("newerScan");
-        status.newer()
-                .ifPresent(run -> root.putObject("newerScan")
-                        .put("run", run.id())
-                        .put("series", run.series().text()));
-        list(root, "groups", status.groups(), (json, group) -> {
-            json.put("name", group.name())
-                    .put("cluster", group.isCluster())
-                    .put("nodes", group.nodes())
-                    .put("failures", group.failures())
-                    .put("unknown", group.unknownResults());
-            group.failed().forEach(json.putArray("failedChecks")::add);
-            group.unknown().forEach(json.putArray("unknownChecks")::add);
-            group.unread().forEach(json.putArray("unreadNodes")::add);
-        });
-        list(
-                root,
-                "trend",
-                status.trend(),
-                (json, point) -> json.put("run", point.run())
-                        .put("at", point.at().toString())
-                        .put("failures", point.counts().of(Finding.Status.FAIL))
-                        .put("unknown", point.counts().of(Finding.Status.UNKNOWN)));
-        list(
-                root,
-                "pinnedKernels",
-                List.copyOf(status.pinnedKernels().entrySet()),
-                (json, pin) -> pin.getValue()
-                        .forEach(json.put("running", pin.getKey().running())
-                                .put("newer", pin.getKey().newer())
-                                .putArray("nodes")::add));
-        list(
-                root,
-                "waivers",
-                status.endingWaivers(),
-                (json, waiver) -> waiver.nodes()
-                        .forEach(json.put("check", waiver.check())
-                                .put("owner", waiver.owner())
-                                .put("expires", waiver.expires().toString())
-                                .putArray("nodes")::add));
-        list(
-                root,
-                "configuration",
-                List.copyOf(status.configNotes().entrySet()),
-                (json, notes) -> notes.getValue()
-                        .accepted()
-                        .forEach(json.put("name", notes.getKey())
-                                .put("partialBaseline", notes.getValue().isPartial())
-                                .putArray("routineChanges")::add));
-        list(
-                root,
-                "grants",
-                status.work().grants(),
-                (json, grant) -> json.put("id", grant.role().id())
-                        .put("description", grant.description())
-                        .put("reason", grant.reason())
-                        .put("role", grant.role().name())
-                        .put("endsAt", grant.role().end().toString()));
-        list(
-                root,
-                "unfinished",
-                status.work().unfinished(),
-                (json, run) -> run.nodes()
-                        .forEach(json.put("run", run.run())
-                                .put("command", run.command())
-                                .put("state", run.state().label())
-                                .put("next", ProgramName.asTyped() + " " + run.next())
-                                .putArray("nodes")::add));
-        list(
-                root,
-                "timers",
-                status.timers(),
-                (json, timer) -> json.put("name", timer.name())
-                        .put("userUnit", timer.isUserUnit())
-                        .put("active", timer.isActive())
-                        .put("failed", timer.hasFailed())
-                        .put("nextRun", timer.nextRun())
-                        .put("lastRun", timer.lastRun())
-                        .put(
-                                "oldLimit",
-                                timer.oldLimit().map(old -> old.pattern()).orElse(null))
-                        .put("reason", timer.reason().orElse(null)));
-        status.limit().ifPresent(limit -> root.put("limit", limit));
-        status.policyErrors().forEach(root.putArray("policyErrors")::add);
-        return root.put("next", next.orElse(null)).toPrettyString();
+        return JsonOutput.render(new Document(
+                "holdfast.status/1",
+                status.series().text(),
+                status.run()
+                        .map(run -> new LastScan(
+                                run.id(),
+                                run.command(),
+                                run.finishedAt(),
+                                status.age().orElseThrow().toSeconds(),
+                                status.isStale())),
+                each(
+                        status.changedSince(),
+                        run -> new ChangingRunJson(run.id(), run.started().command(), run.changedNodes())),
+                status.newer().map(run -> new NewerScan(run.id(), run.series().text())),
+                each(
+                        status.groups(),
+                        group -> new GroupJson(
+                                group.name(),
+                                group.isCluster(),
+                                group.nodes(),
+                                group.failures(),
+                                group.unknownResults(),
+                                group.failed(),
+                                group.unknown(),
+                                group.unread())),
+                each(
+                        status.trend(),
+                        point -> new TrendJson(
+                                point.run(),
+                                point.at(),
+                                point.counts().of(Finding.Status.FAIL),
+                                point.counts().of(Finding.Status.UNKNOWN))),
+                each(
+                        status.pinnedKernels().entrySet(),
+                        pin -> new PinnedKernel(
+                                pin.getKey().running(), pin.getKey().newer(), pin.getValue())),
+                each(
+                        status.endingWaivers(),
+                        waiver -> new WaiverJson(waiver.check(), waiver.owner(), waiver.expires(), waiver.nodes())),
+                each(
+                        status.configNotes().entrySet(),
+                        notes -> new ConfigurationJson(
+                                notes.getKey(),
+                                notes.getValue().isPartial(),
+                                notes.getValue().accepted())),
+                each(
+                        status.work().grants(),
+                        grant -> new GrantJson(
+                                grant.role().id(),
+                                grant.description(),
+                                grant.reason(),
+                                grant.role().name(),
+                                grant.role().end())),
+                each(
+                        status.work().unfinished(),
+                        run -> new UnfinishedJson(
+                                run.run(),
+                                run.command(),
+                                run.state().label(),
+                                ProgramName.asTyped() + " " + run.next(),
+                                run.nodes())),
+                each(
+                        status.timers(),
+                        timer -> new TimerJson(
+                                timer.name(),
+                                timer.isUserUnit(),
+                                timer.isActive(),
+                                timer.hasFailed(),
+                                timer.nextRun(),
+                                timer.lastRun(),
+                                timer.oldLimit().map(old -> old.pattern()),
+                                timer.reason())),
+                status.limit(),
+                status.policyErrors(),
+                next));
     }
 
-    private static <T> void list(ObjectNode root, String name, List<T> items, BiConsumer<ObjectNode, T> writer) {
-        ArrayNode array = root.putArray(name);
-        items.forEach(item -> writer.accept(array.addObject(), item));
+    private static <T, R> List<R> each(Collection<T> items, Function<T, R> mapper) {
+        return items.stream().map(mapper).toList();
     }
 }

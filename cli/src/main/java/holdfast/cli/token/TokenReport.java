@@ -1,20 +1,25 @@
 package holdfast.cli.token;
 
+import static holdfast.output.report.json.JsonOutput.line;
+import static holdfast.output.report.json.JsonOutput.lines;
+
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import holdfast.audit.query.AccessPoll;
 import holdfast.base.text.Clean;
 import holdfast.model.access.Principal;
 import holdfast.operation.token.Diagnosis;
 import holdfast.operation.token.TokenRow;
+import holdfast.output.report.json.JsonOutput;
 import holdfast.remote.probe.Reading;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.ObjectNode;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Renders the output of {@code holdfast token} as {@code holdfast.token/1}. Fields may be added but are never renamed.
@@ -40,145 +45,146 @@ final class TokenReport {
      */
     public record TraceEvent(Instant at, String node, String address, String what, String status) {}
 
+    private record ListDocument(
+            String schema,
+            String command,
+            Instant askedAt,
+            List<Unanswered> unanswered,
+            List<ClusterTokens> clusters) {}
+
+    private record TraceDocument(
+            String schema,
+            String command,
+            Optional<String> truncated,
+            String subject,
+            List<Unanswered> unanswered,
+            List<EventJson> events) {}
+
+    private record DiagnosisDocument(
+            String schema, String command, String token, ClusterJson cluster, List<StepJson> steps) {}
+
+    private record Unanswered(String node, String error) {}
+
+    private record ClusterJson(String name, Optional<String> id, boolean standalone, List<String> members) {}
+
+    private record ClusterTokens(
+            @JsonUnwrapped ClusterJson cluster, @Nullable String error, List<TokenJson> tokens) {}
+
+    private record TokenJson(
+            String id,
+            Optional<String> owner,
+            Optional<String> purpose,
+            List<GrantJson> scope,
+            boolean privilegeSeparation,
+            @Nullable Instant expires,
+            boolean expired,
+            boolean userActive,
+            @Nullable Boolean hasSecret,
+            Optional<LocalDate> secretSince,
+            Optional<LocalDate> lastUse,
+            boolean lastUseKnown,
+            Collection<String> addresses,
+            boolean inUse) {}
+
+    private record GrantJson(String path, String role, boolean propagate, String subject, int line) {}
+
+    private record EventJson(
+            Instant at, String node, @Nullable String address, String what, String status) {}
+
+    private record StepJson(String step, String state, String because, List<String> evidence, List<String> next) {}
+
     /** Renders the tokens of all clusters. */
     public static String list(AccessPoll.Result polled, Map<AccessPoll.OfCluster, List<TokenRow>> rows, Instant now) {
-        ObjectNode root = root("list");
-        root.put("askedAt", now.truncatedTo(ChronoUnit.MILLIS).toString());
-        unplaced(root, polled.unplaced());
-        ArrayNode clusters = root.putArray("clusters");
+        List<ClusterTokens> clusters = new ArrayList<>();
         for (AccessPoll.OfCluster cluster : polled.clusters()) {
-            ObjectNode json = cluster(clusters.addObject(), cluster);
-            json.put("error", cluster.access() instanceof Reading.Unknown<?>(var why) ? Clean.line(why, 1000) : null);
-            ArrayNode tokens = json.putArray("tokens");
-            rows.getOrDefault(cluster, List.of()).forEach(row -> row(tokens.addObject(), row));
+            clusters.add(new ClusterTokens(
+                    cluster(cluster),
+                    cluster.access() instanceof Reading.Unknown<?>(var why) ? line(why) : null,
+                    rows.getOrDefault(cluster, List.of()).stream()
+                            .map(TokenReport::token)
+                            .toList()));
         }
-        return rendered(root);
+        return JsonOutput.render(new ListDocument(
+                SCHEMA, "list", now.truncatedTo(ChronoUnit.MILLIS), unanswered(polled.unplaced()), clusters));
     }
 
-    private static void row(ObjectNode json, TokenRow row) {
-        json.put("id", Clean.line(row.token().id(), 300));
-        text(json, "owner", row.owner());
-        text(json, "purpose", row.purpose());
-        ArrayNode scope = json.putArray("scope");
-        row.scope().forEach(grant -> {
-            ObjectNode entry = scope.addObject();
-            entry.put("path", grant.path());
-            entry.put("role", Clean.line(grant.role(), 200));
-            entry.put("propagate", grant.propagate());
-            entry.put("subject", Clean.line(grant.subject().toString(), 300));
-            entry.put("line", grant.line());
-        });
-        json.put("privilegeSeparation", row.token().separated());
-        json.put(
-                "expires",
+    private static TokenJson token(TokenRow row) {
+        List<GrantJson> scope = row.scope().stream()
+                .map(grant -> new GrantJson(
+                        grant.path(),
+                        Clean.line(grant.role(), 200),
+                        grant.propagate(),
+                        Clean.line(grant.subject().toString(), 300),
+                        grant.line()))
+                .toList();
+        return new TokenJson(
+                Clean.line(row.token().id(), 300),
+                text(row.owner()),
+                text(row.purpose()),
+                scope,
+                row.token().separated(),
                 row.token().expires() == 0
                         ? null
-                        : Instant.ofEpochSecond(row.token().expires()).toString());
-        json.put("expired", row.expired());
-        json.put("userActive", row.active());
-        if (row.hasSecret() instanceof Reading.Known<Boolean>(var has)) {
-            json.put("hasSecret", has);
-        } else {
-            json.putNull("hasSecret");
-        }
-        json.put("secretSince", row.secretSince().map(LocalDate::toString).orElse(null));
-        if (row.lastUse() instanceof Reading.Known<Optional<LocalDate>>(var last)) {
-            json.put("lastUse", last.map(LocalDate::toString).orElse(null));
-            json.put("lastUseKnown", true);
-        } else {
-            json.putNull("lastUse");
-            json.put("lastUseKnown", false);
-        }
-        ArrayNode addresses = json.putArray("addresses");
-        row.addresses().forEach(addresses::add);
-        json.put("inUse", row.inUse());
+                        : Instant.ofEpochSecond(row.token().expires()),
+                row.expired(),
+                row.active(),
+                row.hasSecret() instanceof Reading.Known<Boolean>(var has) ? has : null,
+                row.secretSince(),
+                row.lastUse() instanceof Reading.Known<Optional<LocalDate>>(var last) ? last : Optional.empty(),
+                row.lastUse() instanceof Reading.Known,
+                row.addresses(),
+                row.inUse());
     }
 
     /** Renders the activity of a token. */
     public static String trace(
             Principal principal, List<TraceEvent> rows, Map<String, String> unread, Optional<String> limit) {
-        ObjectNode root = root("trace");
-        text(root, "truncated", limit);
-        root.put("subject", Clean.line(principal.id(), 300));
-        unplaced(root, unread);
-        ArrayNode all = root.putArray("events");
-        rows.forEach(row -> {
-            ObjectNode json = all.addObject();
-            json.put("at", row.at().toString());
-            json.put("node", row.node());
-            json.put("address", row.address().isEmpty() ? null : row.address());
-            json.put("what", Clean.line(row.what(), 1000));
-            json.put("status", Clean.line(row.status(), 300));
-        });
-        return rendered(root);
+        List<EventJson> events = rows.stream().map(TokenReport::event).toList();
+        return JsonOutput.render(new TraceDocument(
+                SCHEMA, "trace", text(limit), Clean.line(principal.id(), 300), unanswered(unread), events));
+    }
+
+    private static EventJson event(TraceEvent row) {
+        return new EventJson(
+                row.at(),
+                row.node(),
+                row.address().isEmpty() ? null : row.address(),
+                line(row.what()),
+                Clean.line(row.status(), 300));
     }
 
     /** Renders the diagnosis of a token. */
     public static String diagnosis(Principal token, AccessPoll.OfCluster cluster, List<Diagnosis.Step> steps) {
-        ObjectNode root = root("diagnose");
-        root.put("token", Clean.line(token.id(), 300));
-        cluster(root.putObject("cluster"), cluster);
-        return withSteps(root, steps);
+        return diagnosis(token, cluster(cluster), steps);
     }
 
     /** Renders the diagnosis of one address, whose cluster is not known. */
     public static String diagnosis(Principal token, String host, List<Diagnosis.Step> steps) {
-        ObjectNode root = root("diagnose");
-        root.put("token", Clean.line(token.id(), 300));
-        root.putObject("cluster")
-                .put("name", Clean.line(host, 100))
-                .putNull("id")
-                .put("standalone", false)
-                .putArray("members");
-        return withSteps(root, steps);
+        return diagnosis(token, new ClusterJson(Clean.line(host, 100), Optional.empty(), false, List.of()), steps);
     }
 
-    private static String withSteps(ObjectNode root, List<Diagnosis.Step> steps) {
-        ArrayNode all = root.putArray("steps");
-        steps.forEach(step -> {
-            ObjectNode json = all.addObject();
-            json.put("step", step.name());
-            json.put("state", step.state().label());
-            json.put("because", Clean.line(step.because(), 1000));
-            strings(json.putArray("evidence"), step.evidence());
-            strings(json.putArray("next"), step.next());
-        });
-        return rendered(root);
+    private static String diagnosis(Principal token, ClusterJson cluster, List<Diagnosis.Step> steps) {
+        List<StepJson> all = steps.stream().map(TokenReport::step).toList();
+        return JsonOutput.render(new DiagnosisDocument(SCHEMA, "diagnose", Clean.line(token.id(), 300), cluster, all));
     }
 
-    private static ObjectNode root(String command) {
-        ObjectNode root = JsonMapper.shared().createObjectNode();
-        root.put("schema", SCHEMA);
-        root.put("command", command);
-        return root;
+    private static StepJson step(Diagnosis.Step step) {
+        return new StepJson(
+                step.name(), step.state().label(), line(step.because()), lines(step.evidence()), lines(step.next()));
     }
 
-    private static void unplaced(ObjectNode root, Map<String, String> why) {
-        ArrayNode unreachable = root.putArray("unanswered");
-        why.forEach((node, reason) -> {
-            ObjectNode json = unreachable.addObject();
-            json.put("node", node);
-            json.put("error", Clean.line(reason, 1000));
-        });
+    private static List<Unanswered> unanswered(Map<String, String> reasons) {
+        return reasons.entrySet().stream()
+                .map(node -> new Unanswered(node.getKey(), line(node.getValue())))
+                .toList();
     }
 
-    private static ObjectNode cluster(ObjectNode json, AccessPoll.OfCluster cluster) {
-        json.put("name", Clean.line(cluster.name(), 100));
-        json.put("id", cluster.id().orElse(null));
-        json.put("standalone", cluster.standalone());
-        strings(json.putArray("members"), cluster.members());
-        return json;
+    private static ClusterJson cluster(AccessPoll.OfCluster cluster) {
+        return new ClusterJson(
+                Clean.line(cluster.name(), 100), cluster.id(), cluster.standalone(), lines(cluster.members()));
     }
 
-    private static void text(ObjectNode json, String name, Optional<String> value) {
-        json.put(name, value.map(known -> Clean.line(known, 500)).orElse(null));
-    }
-
-    private static void strings(ArrayNode array, List<String> texts) {
-        texts.forEach(text -> array.add(Clean.line(text, 1000)));
-    }
-
-    private static String rendered(ObjectNode root) {
-        return JsonMapper.shared().writerWithDefaultPrettyPrinter().writeValueAsString(root) + "\n";
+    private static Optional<String> text(Optional<String> value) {
+        return value.map(known -> Clean.line(known, 500));
     }
 }

@@ -1,47 +1,68 @@
 package holdfast.cli.vulnerabilities;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import holdfast.model.vulnerability.VulnerableVersion;
+import holdfast.output.report.json.JsonOutput;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.ObjectNode;
 
 /** The results as {@code holdfast.vulnerabilities/1}. */
 final class ExposureJson {
 
     private ExposureJson() {}
 
+    private record Document(
+            String schema,
+            Map<String, String> data,
+            List<PackageJson> packages,
+            List<ResultJson> results,
+            List<Gap> unknown,
+            Collection<String> notCovered,
+            Collection<String> notes) {}
+
+    private record PackageJson(
+            @JsonProperty("package") String name,
+            String version,
+            Optional<String> fixed,
+            boolean onlyLoaded,
+            Collection<String> ids,
+            Collection<String> nodes) {}
+
+    private record ResultJson(String id, String node, String state, String reason) {}
+
+    private record Gap(String reason, Collection<String> nodes) {}
+
     static String of(FleetExposure fleet) {
-        ObjectNode root = JsonMapper.shared().createObjectNode().put("schema", "holdfast.vulnerabilities/1");
-        ObjectNode data = root.putObject("data");
+        Map<String, String> data = new LinkedHashMap<>();
         fleet.dataTimes().forEach((release, time) -> data.put(release, time.toString()));
-        ArrayNode packages = root.putArray("packages");
+        List<PackageJson> packages = new ArrayList<>();
         for (Map.Entry<FleetExposure.Version, Set<String>> same : fleet.sortedVersions()) {
             VulnerableVersion latest = same.getKey().latest();
-            ObjectNode json = packages.addObject()
-                    .put("package", latest.name())
-                    .put("version", latest.version())
-                    .put("fixed", latest.fixed().orElse(null))
-                    .put("onlyLoaded", latest.isOnlyLoaded());
-            same.getKey().ids().forEach(json.putArray("ids")::add);
-            same.getValue().forEach(json.putArray("nodes")::add);
+            packages.add(new PackageJson(
+                    latest.name(),
+                    latest.version(),
+                    latest.fixed(),
+                    latest.isOnlyLoaded(),
+                    same.getKey().ids(),
+                    same.getValue()));
         }
-        ArrayNode results = root.putArray("results");
+        List<ResultJson> results = new ArrayList<>();
         for (String id : fleet.ids) {
-            fleet.answersFor(id)
-                    .forEach(same -> same.getValue()
-                            .forEach(node -> results.addObject()
-                                    .put("id", id)
-                                    .put("node", node)
-                                    .put("state", same.getKey().answer().state().label())
-                                    .put("reason", same.getKey().answer().reason())));
+            for (var same : fleet.answersFor(id)) {
+                var answer = same.getKey().answer();
+                same.getValue()
+                        .forEach(node -> results.add(
+                                new ResultJson(id, node, answer.state().label(), answer.reason())));
+            }
         }
-        ArrayNode unknown = root.putArray("unknown");
-        fleet.gaps.forEach((why, nodes) ->
-                nodes.forEach(unknown.addObject().put("reason", why).putArray("nodes")::add));
-        fleet.notCovered.forEach(root.putArray("notCovered")::add);
-        fleet.notes.forEach(root.putArray("notes")::add);
-        return root.toPrettyString();
+        List<Gap> unknown = new ArrayList<>();
+        fleet.gaps.forEach((why, nodes) -> unknown.add(new Gap(why, nodes)));
+        return JsonOutput.render(new Document(
+                "holdfast.vulnerabilities/1", data, packages, results, unknown, fleet.notCovered, fleet.notes));
     }
 }

@@ -100,7 +100,8 @@ public final class HtmlTemplates {
         @Override
         public Reader getReader(Object source, String encoding) throws IOException {
             try (BufferedReader text = new BufferedReader(super.getReader(source, encoding))) {
-                return new StringReader(text.lines().map(String::stripLeading).collect(Collectors.joining("\n", "", "\n")));
+                return new StringReader(
+                        text.lines().map(String::stripLeading).collect(Collectors.joining("\n", "", "\n")));
             }
         }
     }

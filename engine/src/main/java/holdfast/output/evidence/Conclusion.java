@@ -30,7 +30,8 @@ public final class Conclusion {
     private final List<Episode> open;
 
     /** The open failures of a check that differ only in their node. The last three are cells, as in a {@link Table}. */
-    public record OpenFailure(Finding finding, String anchor, String message, String where, String since, String acceptedBy) {}
+    public record OpenFailure(
+            Finding finding, String anchor, String message, String where, String since, String acceptedBy) {}
 
     Conclusion(Evidence evidence, Export export) {
         this.evidence = evidence;
@@ -62,7 +63,9 @@ public final class Conclusion {
     }
 
     public long waived() {
-        return open.stream().filter(one -> one.isAcceptedOn(evidence.period.to())).count();
+        return open.stream()
+                .filter(one -> one.isAcceptedOn(evidence.period.to()))
+                .count();
     }
 
     public long unknownChecks() {
@@ -82,7 +85,8 @@ public final class Conclusion {
 
     public List<String> exemptions() {
         return unresolved(AuditResult.EXEMPTED)
-                .map(one -> "%s (%s)".formatted(one.latest.check(), one.latest.exemption().orElse("")))
+                .map(one -> "%s (%s)"
+                        .formatted(one.latest.check(), one.latest.exemption().orElse("")))
                 .distinct()
                 .toList();
     }

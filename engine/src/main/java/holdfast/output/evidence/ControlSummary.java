@@ -42,15 +42,16 @@ public record ControlSummary(Evidence evidence) {
     }
 
     private ControlState state(Control control, boolean hasScore) {
-            Map<EndState, List<String>> checks = control.checks().stream()
-                    .collect(Collectors.groupingBy(evidence.fleet::state, TreeMap::new, Collectors.toList()));
-            String counts = checks.entrySet().stream()
-                    .map(same -> same.getValue().size() + " " + same.getKey().label()
-                            + (same.getKey().kind().compareTo(EndState.Kind.UNCHECKED) < 0
-                                    ? " (%s)".formatted(Plural.list(same.getValue(), 3))
-                                    : ""))
-                    .collect(Collectors.joining(", "));
-        return new ControlState(control, EndState.of(control, hasScore, List.copyOf(checks.keySet())), counts + age(control));
+        Map<EndState, List<String>> checks = control.checks().stream()
+                .collect(Collectors.groupingBy(evidence.fleet::state, TreeMap::new, Collectors.toList()));
+        String counts = checks.entrySet().stream()
+                .map(same -> same.getValue().size() + " " + same.getKey().label()
+                        + (same.getKey().kind().compareTo(EndState.Kind.UNCHECKED) < 0
+                                ? " (%s)".formatted(Plural.list(same.getValue(), 3))
+                                : ""))
+                .collect(Collectors.joining(", "));
+        return new ControlState(
+                control, EndState.of(control, hasScore, List.copyOf(checks.keySet())), counts + age(control));
     }
 
     /** A framework's checks can run less often than the others. */

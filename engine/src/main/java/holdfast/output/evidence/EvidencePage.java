@@ -14,7 +14,8 @@ import java.util.stream.Stream;
  */
 public final class EvidencePage {
 
-    private static final Html PAGE = new Html("evidence/evidence.ftlh", List.of("page.css", "report.css", "evidence.css"), List.of());
+    private static final Html PAGE =
+            new Html("evidence/evidence.ftlh", List.of("page.css", "report.css", "evidence.css"), List.of());
 
     private static final int PASSES = 4;
     private static final int ROUTINE_CHANGES = 50;
@@ -24,7 +25,15 @@ public final class EvidencePage {
     private final CheckTables checks;
 
     /** The tables that concern the entire fleet. */
-    public record Tables(Table gaps, Table timeToFix, Table ended, Table waivers, Table approvals, Table changes, Table policies, Table nodes) {}
+    public record Tables(
+            Table gaps,
+            Table timeToFix,
+            Table ended,
+            Table waivers,
+            Table approvals,
+            Table changes,
+            Table policies,
+            Table nodes) {}
 
     /** A check that ran in the period. */
     public record CheckHeading(String title, String anchor, List<Charts.Stretch> strip) {}
@@ -34,7 +43,12 @@ public final class EvidencePage {
      *
      * @param morePasses the number of rows that only the CSV file has
      */
-    public record CheckDetails(Optional<Table> failures, Optional<Table> passes, int morePasses, int routineChangeCount, Table routineChanges) {}
+    public record CheckDetails(
+            Optional<Table> failures,
+            Optional<Table> passes,
+            int morePasses,
+            int routineChangeCount,
+            Table routineChanges) {}
 
     EvidencePage(Evidence evidence, Export export, CheckTables checks) {
         this.evidence = evidence;
@@ -84,7 +98,15 @@ public final class EvidencePage {
 
     public Tables tables() {
         FleetTables fleet = new FleetTables(evidence);
-        return new Tables(fleet.gaps(evidence.firstDay), fleet.timeToFix(), checks.ended(), fleet.waivers(), fleet.approvals(), fleet.changes(), evidence.policies.table(), fleet.nodes());
+        return new Tables(
+                fleet.gaps(evidence.firstDay),
+                fleet.timeToFix(),
+                checks.ended(),
+                fleet.waivers(),
+                fleet.approvals(),
+                fleet.changes(),
+                evidence.policies.table(),
+                fleet.nodes());
     }
 
     public List<String> policyFiles() {

@@ -26,10 +26,7 @@ public record MailChannel(String sendmail, String address, Duration limit) imple
         // With -i, a line with a single dot does not end the message. The recipient follows --, and is never read from
         // a header.
         DeliveryProcess.run(
-                List.of(sendmail, "-i", "--", address),
-                MailMessage.forSendmail(notice, address),
-                limit,
-                name());
+                List.of(sendmail, "-i", "--", address), MailMessage.forSendmail(notice, address), limit, name());
     }
 
     /** Does nothing: the program was located when the channel was created, and only sending a message can test more. */

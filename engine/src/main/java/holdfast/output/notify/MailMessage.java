@@ -59,7 +59,8 @@ final class MailMessage {
         }
         message.setHeader("To", checked(to));
         message.setSubject(Clean.line(notice.headline(), 200), "utf-8");
-        message.setHeader("Date", DateTimeFormatter.RFC_1123_DATE_TIME.format(notice.at().atOffset(ZoneOffset.UTC)));
+        message.setHeader(
+                "Date", DateTimeFormatter.RFC_1123_DATE_TIME.format(notice.at().atOffset(ZoneOffset.UTC)));
         message.setHeader("Auto-Submitted", "auto-generated");
         message.setText(notice.text(), "utf-8");
         message.setHeader("Content-Transfer-Encoding", "base64");

@@ -103,7 +103,11 @@ public final class SmtpChannel implements Channel {
 
     private void converse(SmtpSession session, Optional<Notice> notice) throws MessagingException, NotifyException {
         String user = server.user().orElse(null);
-        session.connect(server.host(), server.port(), user, user == null ? null : password.map(Secret::reveal).orElse(""));
+        session.connect(
+                server.host(),
+                server.port(),
+                user,
+                user == null ? null : password.map(Secret::reveal).orElse(""));
         // The library would continue without a login.
         if (user != null && !session.offersLogin()) {
             throw failure("the server does not offer a login; remove the user %s from its address".formatted(user));

@@ -46,7 +46,8 @@ final class SmtpSession extends SMTPTransport {
         settings.put("mail.smtp.timeout", String.valueOf(RESPONSE_TIMEOUT.toMillis()));
         settings.put("mail.smtp.auth.mechanisms", "PLAIN LOGIN");
         settings.put("mail.smtp.ssl.enable", String.valueOf(server.encryption() == SmtpServer.Encryption.TLS));
-        settings.put("mail.smtp.starttls.required", String.valueOf(server.encryption() == SmtpServer.Encryption.STARTTLS));
+        settings.put(
+                "mail.smtp.starttls.required", String.valueOf(server.encryption() == SmtpServer.Encryption.STARTTLS));
         settings.put("mail.smtp.ssl.socketFactory", trust.getSocketFactory());
         settings.put("mail.smtp.ssl.checkserveridentity", "true");
         // Otherwise a failed connection is repeated with Java's default certificates.
@@ -94,7 +95,8 @@ final class SmtpSession extends SMTPTransport {
                 if (rejection.isEmpty() || rejection.get().step() == Step.EHLO) {
                     rejection = code < 400
                             ? Optional.empty()
-                            : Optional.of(new Rejection(step, Clean.line(getLastServerResponse().strip(), 300)));
+                            : Optional.of(new Rejection(
+                                    step, Clean.line(getLastServerResponse().strip(), 300)));
                 }
                 return code;
             } catch (MessagingException e) {

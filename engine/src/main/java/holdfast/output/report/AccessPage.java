@@ -14,7 +14,8 @@ import java.util.Set;
 /** The content of {@code access.ftlh}: {@code holdfast access matrix} as a searchable and printable page. */
 public record AccessPage(AccessRun run, List<AccessRun.Matrix> clusters, String version) {
 
-    private static final Html PAGE = new Html("report/access.ftlh", List.of("page.css", "access.css"), List.of("access.js"));
+    private static final Html PAGE =
+            new Html("report/access.ftlh", List.of("page.css", "access.css"), List.of("access.js"));
 
     /**
      * A role's privileges are listed once. Rows refer to that list, and the filter searches it.
@@ -39,7 +40,9 @@ public record AccessPage(AccessRun run, List<AccessRun.Matrix> clusters, String 
 
     /** Returns why a cluster's permissions could not be read. */
     public Optional<String> error(AccessRun.Matrix cluster) {
-        return cluster.cluster().access() instanceof Reading.Unknown<ClusterAccess>(var why) ? Optional.of(why) : Optional.empty();
+        return cluster.cluster().access() instanceof Reading.Unknown<ClusterAccess>(var why)
+                ? Optional.of(why)
+                : Optional.empty();
     }
 
     /** Returns the roles that the cluster's rows use, by name. */
@@ -47,7 +50,8 @@ public record AccessPage(AccessRun run, List<AccessRun.Matrix> clusters, String 
         Map<String, ListedRole> roles = new LinkedHashMap<>();
         if (cluster.cluster().access() instanceof Reading.Known<ClusterAccess>(var known)) {
             for (AccessMatrix.Row row : cluster.matrix().rows()) {
-                Optional<Set<String>> privileges = known.files().config().role(row.role()).map(UserConfig.Role::privileges);
+                Optional<Set<String>> privileges =
+                        known.files().config().role(row.role()).map(UserConfig.Role::privileges);
                 roles.putIfAbsent(row.role(), new ListedRole(roles.size(), privileges.orElse(Set.of())));
             }
         }

@@ -1,26 +1,36 @@
 package holdfast.output.report;
 
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_ABSENT;
+import static holdfast.output.report.json.JsonOutput.line;
+import static holdfast.output.report.json.JsonOutput.lines;
+import static holdfast.output.report.json.JsonOutput.word;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import holdfast.audit.query.AccessPoll;
 import holdfast.audit.query.AccessRun;
 import holdfast.audit.query.WhatIf;
 import holdfast.base.text.Clean;
 import holdfast.base.yaml.YamlWriter;
+import holdfast.model.access.AccessDiff;
 import holdfast.model.access.AccessImpact;
 import holdfast.model.access.AccessList;
 import holdfast.model.access.AccessMatrix;
 import holdfast.model.access.ClusterAccess;
 import holdfast.model.policy.AccessListFormat;
+import holdfast.output.report.json.JsonOutput;
 import holdfast.remote.probe.Reading;
+import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.stream.Collectors;
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.ObjectNode;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Renders the output of {@code holdfast access} as {@code holdfast.access/1}. Fields may be added but are never
@@ -36,93 +46,147 @@ public final class AccessReport {
 
     private AccessReport() {}
 
+    @JsonInclude(NON_ABSENT)
+    private record Document(
+            @JsonUnwrapped Head head,
+            Optional<Record> question,
+            Optional<String> decision,
+            List<? extends Record> clusters) {}
+
+    private record Head(
+            String schema,
+            String command,
+            Instant askedAt,
+            long durationMs,
+            boolean complete,
+            List<Unplaced> unplaced) {}
+
+    private record Unplaced(String node, String error) {}
+
+    private record ClusterJson(
+            String name,
+            Optional<String> id,
+            boolean standalone,
+            List<String> members,
+            @Nullable String error,
+            List<String> dissenters,
+            List<String> notes) {}
+
+    private record CanQuestion(String subject, String privilege, String path) {}
+
+    private record CanAnswer(
+            @JsonUnwrapped ClusterJson cluster,
+            String decision,
+            String because,
+            List<String> reasons,
+            @JsonInclude(NON_ABSENT) Optional<List<ImpactReport.AffectedJson>> impact) {}
+
+    private record ImpactAnswer(@JsonUnwrapped ClusterJson cluster, List<ImpactReport.AffectedJson> impact) {}
+
+    private record MatrixQuestion(
+            List<String> subjects, List<String> paths, Optional<String> privilege, boolean effective) {}
+
+    private record MatrixAnswer(@JsonUnwrapped ClusterJson cluster, boolean cut, List<RowJson> rows) {}
+
+    private record RowJson(
+            String subject,
+            String kind,
+            String state,
+            String path,
+            String role,
+            boolean propagate,
+            @Nullable String from,
+            Collection<Integer> lines,
+            List<String> groups,
+            Optional<String> pool,
+            String how,
+            boolean administrative,
+            List<String> privileges) {}
+
+    private record DiffAnswer(
+            @JsonUnwrapped ClusterJson cluster, Optional<String> list, List<DifferenceJson> differences) {}
+
+    private record DifferenceJson(
+            String kind,
+            String what,
+            String id,
+            @Nullable String expected,
+            @Nullable String actual,
+            @Nullable Integer line,
+            boolean administrative) {}
+
     /** Renders the results of one permission query, pretty-printed with a trailing newline. */
     public static String can(
             AccessRun run,
             AccessRun.AccessQuery query,
             List<AccessRun.AccessResult> results,
             List<AccessImpact> impacts) {
-        ObjectNode root = root(run, "can");
-        ObjectNode queryJson = root.putObject("question");
-        queryJson.put("subject", Clean.line(query.subject().toString(), 300));
-        queryJson.put("privilege", query.privilege());
-        queryJson.put("path", query.path());
-        root.put("decision", word(run.decision(results)));
-        ArrayNode clusters = root.putArray("clusters");
-        results.forEach(result -> {
-            ObjectNode json = cluster(clusters, result.cluster(), result.notes());
-            json.put("decision", word(result.decision()));
-            json.put("because", Clean.line(result.because(), 1000));
-            strings(json.putArray("reasons"), result.reasons());
-        });
-        for (int i = 0; i < impacts.size(); i++) {
-            ImpactReport.put((ObjectNode) clusters.get(i), impacts.get(i));
+        List<CanAnswer> clusters = new ArrayList<>();
+        for (int i = 0; i < results.size(); i++) {
+            AccessRun.AccessResult result = results.get(i);
+            clusters.add(new CanAnswer(
+                    cluster(result.cluster(), result.notes()),
+                    word(result.decision()),
+                    line(result.because()),
+                    lines(result.reasons()),
+                    i < impacts.size() ? Optional.of(ImpactReport.json(impacts.get(i))) : Optional.empty()));
         }
-        return rendered(root);
+        CanQuestion question =
+                new CanQuestion(Clean.line(query.subject().toString(), 300), query.privilege(), query.path());
+        return JsonOutput.render(new Document(
+                head(run, "can", run.complete()),
+                Optional.of(question),
+                Optional.of(word(run.decision(results))),
+                clusters));
     }
 
     /** Renders who would gain and lose what as JSON. */
     public static String whatIf(WhatIf changed) {
-        ObjectNode root = root(changed.run(), "diff-if");
-        ArrayNode clusters = root.putArray("clusters");
+        List<ImpactAnswer> clusters = new ArrayList<>();
         for (int i = 0; i < changed.impacts().size(); i++) {
             AccessPoll.OfCluster cluster = changed.run().polled().clusters().get(i);
-            ImpactReport.put(
-                    cluster(clusters, cluster, AccessRun.notes(cluster)),
-                    changed.impacts().get(i));
+            clusters.add(new ImpactAnswer(
+                    cluster(cluster, AccessRun.notes(cluster)),
+                    ImpactReport.json(changed.impacts().get(i))));
         }
-        return rendered(root);
+        return withoutQuestion(changed.run(), "diff-if", clusters);
     }
 
     /** Renders an access matrix as JSON. */
     public static String matrix(AccessRun run, AccessRun.MatrixFilter wanted, List<AccessRun.Matrix> found) {
-        ObjectNode root = root(run, "matrix");
-        ObjectNode queryJson = root.putObject("question");
-        strings(queryJson.putArray("subjects"), wanted.subjects());
-        strings(queryJson.putArray("paths"), wanted.paths());
-        queryJson.put("privilege", wanted.privilege().orElse(null));
-        queryJson.put("effective", wanted.effective());
-        root.put(
-                "complete",
-                run.complete() && found.stream().allMatch(one -> one.gaps().isEmpty()));
-        ArrayNode clusters = root.putArray("clusters");
-        found.forEach(one -> {
-            ObjectNode json = cluster(clusters, one.cluster(), one.notes());
-            json.put("cut", one.matrix().truncated());
-            ArrayNode rows = json.putArray("rows");
-            // Rows with the same privileges share one array.
-            Map<SortedSet<String>, ArrayNode> privileges = new HashMap<>();
-            one.matrix().rows().forEach(row -> {
-                ObjectNode each = rows.addObject();
-                row(each, row);
-                each.set("privileges", privileges.computeIfAbsent(row.privileges(), held -> {
-                    ArrayNode array = JsonMapper.shared().createArrayNode();
-                    strings(array, List.copyOf(held));
-                    return array;
-                }));
-            });
-        });
-        return rendered(root);
+        // Rows with the same privileges share one list.
+        Map<SortedSet<String>, List<String>> shared = new HashMap<>();
+        List<MatrixAnswer> clusters = new ArrayList<>();
+        for (AccessRun.Matrix one : found) {
+            List<RowJson> rows = one.matrix().rows().stream()
+                    .map(row -> row(row, shared.computeIfAbsent(row.privileges(), JsonOutput::lines)))
+                    .toList();
+            clusters.add(new MatrixAnswer(
+                    cluster(one.cluster(), one.notes()), one.matrix().truncated(), rows));
+        }
+        boolean isComplete =
+                run.complete() && found.stream().allMatch(one -> one.gaps().isEmpty());
+        MatrixQuestion question = new MatrixQuestion(
+                lines(wanted.subjects()), lines(wanted.paths()), wanted.privilege(), wanted.effective());
+        return JsonOutput.render(
+                new Document(head(run, "matrix", isComplete), Optional.of(question), Optional.empty(), clusters));
     }
 
-    private static void row(ObjectNode json, AccessMatrix.Row row) {
-        json.put("subject", Clean.line(row.subject().toString(), 300));
-        json.put("kind", row.subject().kind().label());
-        json.put("state", word(row.state()));
-        json.put("path", row.path());
-        json.put("role", row.role());
-        json.put("propagate", row.propagate());
-        json.put("from", row.from().isEmpty() ? null : row.from());
-        ArrayNode lines = json.putArray("lines");
-        row.lines().forEach(lines::add);
-        strings(json.putArray("groups"), row.groups());
-        json.put("pool", row.pool().orElse(null));
-        json.put("how", Clean.line(row.origin(), 1000));
-        json.put("administrative", row.administrative());
-    }
-
-    private static String word(AccessMatrix.State state) {
-        return state.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    private static RowJson row(AccessMatrix.Row row, List<String> privileges) {
+        return new RowJson(
+                Clean.line(row.subject().toString(), 300),
+                row.subject().kind().label(),
+                word(row.state()),
+                row.path(),
+                row.role(),
+                row.propagate(),
+                row.from().isEmpty() ? null : row.from(),
+                row.lines(),
+                lines(row.groups()),
+                row.pool(),
+                line(row.origin()),
+                row.administrative(),
+                privileges);
     }
 
     /** Renders an access matrix as CSV. */
@@ -170,32 +234,25 @@ public final class AccessReport {
 
     /** Renders the differences from the access lists as JSON. */
     public static String diff(AccessRun run, List<AccessRun.Compared> found) {
-        ObjectNode root = root(run, "diff");
-        ArrayNode clusters = root.putArray("clusters");
-        found.forEach(one -> {
-            ObjectNode json = cluster(clusters, one.cluster(), one.notes());
-            json.put(
-                    "list",
-                    one.list()
-                            .map(list -> list.cluster().orElse("every cluster"))
-                            .orElse(null));
-            ArrayNode differences = json.putArray("differences");
-            one.differences().forEach(difference -> {
-                ObjectNode each = differences.addObject();
-                each.put("kind", difference.kind().label());
-                each.put("what", difference.what().label());
-                each.put("id", Clean.line(difference.id(), 1500));
-                each.put("expected", difference.expected().isEmpty() ? null : Clean.line(difference.expected(), 4000));
-                each.put("actual", difference.actual().isEmpty() ? null : Clean.line(difference.actual(), 4000));
-                if (difference.line() == 0) {
-                    each.putNull("line");
-                } else {
-                    each.put("line", difference.line());
-                }
-                each.put("administrative", difference.administrative());
-            });
-        });
-        return rendered(root);
+        List<DiffAnswer> clusters = new ArrayList<>();
+        for (AccessRun.Compared one : found) {
+            clusters.add(new DiffAnswer(
+                    cluster(one.cluster(), one.notes()),
+                    one.list().map(list -> list.cluster().orElse("every cluster")),
+                    one.differences().stream().map(AccessReport::difference).toList()));
+        }
+        return withoutQuestion(run, "diff", clusters);
+    }
+
+    private static DifferenceJson difference(AccessDiff.Difference difference) {
+        return new DifferenceJson(
+                difference.kind().label(),
+                difference.what().label(),
+                Clean.line(difference.id(), 1500),
+                difference.expected().isEmpty() ? null : Clean.line(difference.expected(), 4000),
+                difference.actual().isEmpty() ? null : Clean.line(difference.actual(), 4000),
+                difference.line() == 0 ? null : difference.line(),
+                difference.administrative());
     }
 
     /** Renders the differences from the access lists as CSV. */
@@ -221,7 +278,7 @@ public final class AccessReport {
                 "access",
                 Map.of("lists", lists.stream().map(AccessListFormat::plain).toList()));
         if (json) {
-            return JsonMapper.shared().writerWithDefaultPrettyPrinter().writeValueAsString(policy) + "\n";
+            return JsonOutput.render(policy);
         }
         return """
                 # Access configuration exported by holdfast access export at %s.
@@ -230,45 +287,26 @@ public final class AccessReport {
                 """.formatted(run.queriedAt().truncatedTo(ChronoUnit.SECONDS)) + YamlWriter.write(policy);
     }
 
-    private static String word(AccessRun.Decision decision) {
-        return decision.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    private static String withoutQuestion(AccessRun run, String command, List<? extends Record> clusters) {
+        return JsonOutput.render(
+                new Document(head(run, command, run.complete()), Optional.empty(), Optional.empty(), clusters));
     }
 
-    private static ObjectNode root(AccessRun run, String command) {
-        ObjectNode root = JsonMapper.shared().createObjectNode();
-        root.put("schema", SCHEMA);
-        root.put("command", command);
-        root.put("askedAt", run.queriedAt().truncatedTo(ChronoUnit.MILLIS).toString());
-        root.put("durationMs", run.millis());
-        root.put("complete", run.complete());
-        ArrayNode unreachable = root.putArray("unplaced");
-        run.polled().unplaced().forEach((node, why) -> {
-            ObjectNode json = unreachable.addObject();
-            json.put("node", node);
-            json.put("error", Clean.line(why, 1000));
-        });
-        return root;
+    private static Head head(AccessRun run, String command, boolean isComplete) {
+        List<Unplaced> unplaced = new ArrayList<>();
+        run.polled().unplaced().forEach((node, why) -> unplaced.add(new Unplaced(node, line(why))));
+        return new Head(
+                SCHEMA, command, run.queriedAt().truncatedTo(ChronoUnit.MILLIS), run.millis(), isComplete, unplaced);
     }
 
-    private static ObjectNode cluster(ArrayNode clusters, AccessPoll.OfCluster cluster, List<String> notes) {
-        ObjectNode json = clusters.addObject();
-        json.put("name", Clean.line(cluster.name(), 100));
-        json.put("id", cluster.id().orElse(null));
-        json.put("standalone", cluster.standalone());
-        strings(json.putArray("members"), cluster.members());
-        json.put(
-                "error",
-                cluster.access() instanceof Reading.Unknown<ClusterAccess>(var why) ? Clean.line(why, 1000) : null);
-        strings(json.putArray("dissenters"), cluster.divergentMembers());
-        strings(json.putArray("notes"), notes);
-        return json;
-    }
-
-    private static void strings(ArrayNode array, List<String> texts) {
-        texts.forEach(text -> array.add(Clean.line(text, 1000)));
-    }
-
-    private static String rendered(ObjectNode root) {
-        return JsonMapper.shared().writerWithDefaultPrettyPrinter().writeValueAsString(root) + "\n";
+    private static ClusterJson cluster(AccessPoll.OfCluster cluster, List<String> notes) {
+        return new ClusterJson(
+                Clean.line(cluster.name(), 100),
+                cluster.id(),
+                cluster.standalone(),
+                lines(cluster.members()),
+                cluster.access() instanceof Reading.Unknown<ClusterAccess>(var why) ? line(why) : null,
+                lines(cluster.divergentMembers()),
+                lines(notes));
     }
 }

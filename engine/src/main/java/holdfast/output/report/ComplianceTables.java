@@ -18,7 +18,12 @@ public record ComplianceTables(Run run, List<Assessment> assessments) {
 
     /** Returns the results that have a column of their own. */
     public List<ControlStatus> counted() {
-        return List.of(ControlStatus.PASS, ControlStatus.FAIL, ControlStatus.UNKNOWN, ControlStatus.WAIVED, ControlStatus.DEVIATION);
+        return List.of(
+                ControlStatus.PASS,
+                ControlStatus.FAIL,
+                ControlStatus.UNKNOWN,
+                ControlStatus.WAIVED,
+                ControlStatus.DEVIATION);
     }
 
     public Score sectionScore(List<Compliance.ControlResult> results) {

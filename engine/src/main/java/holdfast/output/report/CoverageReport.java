@@ -1,12 +1,15 @@
 package holdfast.output.report;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import holdfast.audit.framework.Control;
 import holdfast.audit.framework.Framework;
+import holdfast.output.report.json.JsonOutput;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.ObjectNode;
 
 /** Renders how the checks cover the controls of frameworks, as {@code holdfast.coverage/1}. */
 public final class CoverageReport {
@@ -19,47 +22,71 @@ public final class CoverageReport {
 
     private CoverageReport() {}
 
+    private record Document(String schema, List<FrameworkJson> frameworks) {}
+
+    private record FrameworkJson(
+            String name,
+            String title,
+            String debian,
+            String notice,
+            Map<String, Long> totals,
+            @JsonUnwrapped Record summary,
+            List<Section> sections,
+            List<ControlJson> controls) {}
+
+    private record Scored(long automatable, long coveredOrDeviation, long percent) {}
+
+    private record Unscored(String kind) {}
+
+    private record Section(String number, String title) {}
+
+    private record ControlJson(
+            String number,
+            String section,
+            String title,
+            String status,
+            String reason,
+            List<String> checks,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> relevance) {}
+
     /** Renders the frameworks, pretty-printed with a trailing newline. */
     public static String render(List<Framework> frameworks) {
-        ObjectNode root = JsonMapper.shared().createObjectNode().put("schema", SCHEMA);
-        ArrayNode array = root.putArray("frameworks");
-        frameworks.forEach(framework -> framework(array.addObject(), framework));
-        return JsonMapper.shared().writerWithDefaultPrettyPrinter().writeValueAsString(root) + "\n";
+        return JsonOutput.render(new Document(
+                SCHEMA, frameworks.stream().map(CoverageReport::framework).toList()));
     }
 
-    private static void framework(ObjectNode json, Framework framework) {
-        json.put("name", framework.name());
-        json.put("title", framework.title());
-        json.put("debian", framework.debian());
-        json.put("notice", framework.notice());
-        ObjectNode totals = json.putObject("totals");
+    private static FrameworkJson framework(Framework framework) {
+        Map<String, Long> totals = new LinkedHashMap<>();
         for (Control.Coverage coverage : Control.Coverage.values()) {
             totals.put(coverage.label(), framework.count(coverage));
         }
-        if (framework.hasScore()) {
-            json.put("automatable", framework.automatable());
-            json.put("coveredOrDeviation", framework.coveredOrDeviation());
-            json.put("percent", framework.coveragePercent());
-        } else {
-            json.put("kind", "evidence");
-        }
-        ArrayNode sections = json.putArray("sections");
-        framework
-                .sections()
-                .forEach((number, title) ->
-                        sections.addObject().put("number", number).put("title", title));
-        ArrayNode controls = json.putArray("controls");
-        for (Control control : framework.controls()) {
-            ObjectNode one = controls.addObject();
-            one.put("number", control.number());
-            one.put("section", framework.section(control).orElse(""));
-            one.put("title", control.title());
-            one.put("status", control.coverage().label());
-            one.put("reason", control.reason());
-            control.checks().forEach(one.putArray("checks")::add);
-            if (!control.relevance().isEmpty()) {
-                new TreeMap<>(control.relevance()).forEach(one.putObject("relevance")::put);
-            }
-        }
+        Record summary = framework.hasScore()
+                ? new Scored(framework.automatable(), framework.coveredOrDeviation(), framework.coveragePercent())
+                : new Unscored("evidence");
+        List<Section> sections = new ArrayList<>();
+        framework.sections().forEach((number, title) -> sections.add(new Section(number, title)));
+        List<ControlJson> controls = framework.controls().stream()
+                .map(control -> control(framework, control))
+                .toList();
+        return new FrameworkJson(
+                framework.name(),
+                framework.title(),
+                framework.debian(),
+                framework.notice(),
+                totals,
+                summary,
+                sections,
+                controls);
+    }
+
+    private static ControlJson control(Framework framework, Control control) {
+        return new ControlJson(
+                control.number(),
+                framework.section(control).orElse(""),
+                control.title(),
+                control.coverage().label(),
+                control.reason(),
+                control.checks(),
+                new TreeMap<>(control.relevance()));
     }
 }

@@ -1,15 +1,15 @@
 package holdfast.output.report;
 
+import static holdfast.output.report.json.JsonOutput.word;
+
 import holdfast.audit.query.FailedLoginsPoll;
 import holdfast.base.text.Clean;
 import holdfast.model.access.FailedLogins;
+import holdfast.output.report.json.JsonOutput;
 import holdfast.remote.probe.Reading;
+import java.time.Instant;
 import java.util.List;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Renders the output of {@code holdfast access failures} as {@code holdfast.failures/1}. Fields may be added but are
@@ -25,43 +25,45 @@ public final class FailedLoginsReport {
 
     private FailedLoginsReport() {}
 
+    private record Document(String schema, List<Record> nodes) {}
+
+    private record UnreadNode(String node, String error) {}
+
+    private record ReadNode(String node, Instant since, List<Failure> failures, long omitted, List<Breach> breaches) {}
+
+    private record Failure(
+            String by, @Nullable String address, @Nullable String user, long count, Instant first, Instant last) {}
+
+    private record Breach(
+            @Nullable String address, @Nullable String user, Instant time, long failuresBefore) {}
+
     /** Renders the report, pretty-printed with a trailing newline. */
     public static String of(List<FailedLoginsPoll.OfNode> nodes) {
-        ObjectNode root = JsonMapper.shared().createObjectNode();
-        root.put("schema", SCHEMA);
-        ArrayNode all = root.putArray("nodes");
-        for (FailedLoginsPoll.OfNode one : nodes) {
-            ObjectNode node = all.addObject();
-            node.put("node", one.node());
-            switch (one.logins()) {
-                case Reading.Unknown<FailedLogins>(var why) -> node.put("error", Clean.line(why, 500));
-                case Reading.Known<FailedLogins>(var logins) -> add(node, logins);
-            }
-        }
-        return JsonMapper.shared().writerWithDefaultPrettyPrinter().writeValueAsString(root) + "\n";
+        return JsonOutput.render(new Document(
+                SCHEMA, nodes.stream().map(FailedLoginsReport::node).toList()));
     }
 
-    private static void add(ObjectNode node, FailedLogins logins) {
-        node.put("since", logins.since().toString());
-        ArrayNode failures = node.putArray("failures");
-        logins.failures().forEach(failure -> {
-            ObjectNode row = failures.addObject();
-            row.put("by", failure.method().name().toLowerCase(Locale.ROOT));
-            row.put("address", known(failure.address()));
-            row.put("user", known(failure.user()));
-            row.put("count", failure.count());
-            row.put("first", failure.first().toString());
-            row.put("last", failure.last().toString());
-        });
-        node.put("omitted", logins.omitted());
-        ArrayNode breaches = node.putArray("breaches");
-        logins.breaches().forEach(breach -> {
-            ObjectNode row = breaches.addObject();
-            row.put("address", known(breach.address()));
-            row.put("user", known(breach.user()));
-            row.put("time", breach.time().toString());
-            row.put("failuresBefore", breach.failures());
-        });
+    private static Record node(FailedLoginsPoll.OfNode one) {
+        return switch (one.logins()) {
+            case Reading.Unknown<FailedLogins>(var why) -> new UnreadNode(one.node(), Clean.line(why, 500));
+            case Reading.Known<FailedLogins>(var logins) -> node(one.node(), logins);
+        };
+    }
+
+    private static ReadNode node(String name, FailedLogins logins) {
+        List<Failure> failures = logins.failures().stream()
+                .map(one -> new Failure(
+                        word(one.method()),
+                        known(one.address()),
+                        known(one.user()),
+                        one.count(),
+                        one.first(),
+                        one.last()))
+                .toList();
+        List<Breach> breaches = logins.breaches().stream()
+                .map(one -> new Breach(known(one.address()), known(one.user()), one.time(), one.failures()))
+                .toList();
+        return new ReadNode(name, logins.since(), failures, logins.omitted(), breaches);
     }
 
     private static @Nullable String known(String text) {

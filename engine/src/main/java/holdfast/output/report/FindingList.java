@@ -9,7 +9,8 @@ import java.util.Map;
 public record FindingList(List<FindingGroups.CheckFindings> checks, Map<String, CheckPage> pages) {
 
     /** Which details a case shows. */
-    public record Shown(boolean expected, boolean actual, boolean evidence, boolean steps, boolean command, boolean refusal) {
+    public record Shown(
+            boolean expected, boolean actual, boolean evidence, boolean steps, boolean command, boolean refusal) {
 
         public boolean hasFix() {
             return steps || command || refusal;

@@ -1,12 +1,12 @@
 package holdfast.output.report;
 
+import static holdfast.output.report.json.JsonOutput.line;
+
 import holdfast.audit.query.FirewallPoll;
-import holdfast.base.text.Clean;
+import holdfast.output.report.json.JsonOutput;
 import java.util.List;
 import java.util.Locale;
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.ObjectNode;
+import java.util.Optional;
 
 /**
  * Renders the output of {@code holdfast firewall} as {@code holdfast.firewall/1}. Fields may be added but are never
@@ -22,26 +22,29 @@ public final class FirewallReport {
 
     private FirewallReport() {}
 
+    private record Document(String schema, Question question, String decision, List<NodeAnswer> nodes) {}
+
+    private record Question(String address, String transport, int port) {}
+
+    private record NodeAnswer(String node, String decision, String because, Optional<String> rule) {}
+
     /** Renders the results of one query, pretty-printed with a trailing newline. */
     public static String can(FirewallPoll.FirewallQuery query, List<FirewallPoll.FirewallResult> results) {
-        ObjectNode root = JsonMapper.shared().createObjectNode();
-        root.put("schema", SCHEMA);
-        ObjectNode queryJson = root.putObject("question");
-        queryJson.put("address", query.caller().getHostAddress());
-        queryJson.put("transport", query.transport().word());
-        queryJson.put("port", query.port());
-        root.put("decision", word(FirewallPoll.overall(results)));
-        ArrayNode nodes = root.putArray("nodes");
-        results.forEach(result -> {
-            ObjectNode node = nodes.addObject();
-            node.put("node", result.node());
-            node.put("decision", word(result.decision()));
-            node.put("because", Clean.line(result.because(), 1000));
-            node.put("rule", result.rule().map(rule -> Clean.line(rule, 1000)).orElse(null));
-        });
-        return JsonMapper.shared().writerWithDefaultPrettyPrinter().writeValueAsString(root) + "\n";
+        Question question =
+                new Question(query.caller().getHostAddress(), query.transport().word(), query.port());
+        List<NodeAnswer> nodes = results.stream().map(FirewallReport::answer).toList();
+        return JsonOutput.render(new Document(SCHEMA, question, word(FirewallPoll.overall(results)), nodes));
     }
 
+    private static NodeAnswer answer(FirewallPoll.FirewallResult result) {
+        return new NodeAnswer(
+                result.node(),
+                word(result.decision()),
+                line(result.because()),
+                result.rule().map(JsonOutput::line));
+    }
+
+    /** Unlike the other reports, this one spells its words with underscores. */
     private static String word(FirewallPoll.Decision decision) {
         return decision.name().toLowerCase(Locale.ROOT);
     }

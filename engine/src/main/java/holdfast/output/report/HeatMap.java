@@ -87,10 +87,7 @@ public final class HeatMap {
             if (finding != null) {
                 CheckPage about = checkPages.get(check);
                 areas.computeIfAbsent(FindingGroups.area(check), unused -> new ArrayList<>())
-                        .add(new Column(
-                                check,
-                                finding.title(),
-                                about == null ? finding.severity() : about.severity()));
+                        .add(new Column(check, finding.title(), about == null ? finding.severity() : about.severity()));
             }
         }
     }
@@ -132,8 +129,11 @@ public final class HeatMap {
 
     /** Returns the indexes of the nodes that fit into the map, worst first so that they are not lost among hundreds. */
     public List<Integer> worstNodes() {
-        int rows = Math.max(COLUMNS, MAX_CELLS / areas.values().stream().mapToInt(List::size).sum());
-        long[] weights = IntStream.range(0, found.size()).mapToLong(this::weight).toArray();
+        int rows = Math.max(
+                COLUMNS,
+                MAX_CELLS / areas.values().stream().mapToInt(List::size).sum());
+        long[] weights =
+                IntStream.range(0, found.size()).mapToLong(this::weight).toArray();
         return IntStream.range(0, found.size())
                 .boxed()
                 .sorted(Comparator.comparingLong((Integer node) -> -weights[node]))
@@ -157,12 +157,17 @@ public final class HeatMap {
 
     /** Returns the results of all nodes for one check. */
     public List<EqualCells> cellsOfCheck(Column column) {
-        return merged(IntStream.range(0, found.size()).mapToObj(node -> cell(node, column)).toList());
+        return merged(IntStream.range(0, found.size())
+                .mapToObj(node -> cell(node, column))
+                .toList());
     }
 
     /** Returns the results of all checks for one node. */
     public List<EqualCells> cellsOfNode(int node) {
-        return merged(areas.values().stream().flatMap(List::stream).map(column -> cell(node, column)).toList());
+        return merged(areas.values().stream()
+                .flatMap(List::stream)
+                .map(column -> cell(node, column))
+                .toList());
     }
 
     private static List<EqualCells> merged(List<Cell> cells) {

@@ -36,16 +36,26 @@ public record Html(String template, List<String> styles, List<String> scripts) {
     public void write(Object page, Writer out) throws IOException {
         Progress progress = new Progress(out);
         Map<String, Object> values = Map.of(
-                "page", page,
-                "style", Embedded.of(styles),
-                "script", Embedded.of(scripts),
-                "progress", progress,
-                "Clean", Clean.class,
-                "Html", Html.class,
-"Plural", Plural.class,
-                "ResultMark", ResultMark.class,
-                "Severity", Severity.class,
-                "Status", Finding.Status.class);
+                "page",
+                page,
+                "style",
+                Embedded.of(styles),
+                "script",
+                Embedded.of(scripts),
+                "progress",
+                progress,
+                "Clean",
+                Clean.class,
+                "Html",
+                Html.class,
+                "Plural",
+                Plural.class,
+                "ResultMark",
+                ResultMark.class,
+                "Severity",
+                Severity.class,
+                "Status",
+                Finding.Status.class);
         HtmlTemplates.write("output/" + template, values, progress);
     }
 
@@ -74,7 +84,8 @@ public record Html(String template, List<String> styles, List<String> scripts) {
         }
 
         public String digest() {
-            return Base64.getEncoder().encodeToString(Digests.newSha256().digest(text.getBytes(StandardCharsets.UTF_8)));
+            return Base64.getEncoder()
+                    .encodeToString(Digests.newSha256().digest(text.getBytes(StandardCharsets.UTF_8)));
         }
     }
 

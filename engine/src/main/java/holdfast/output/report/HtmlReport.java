@@ -24,7 +24,8 @@ import java.util.Optional;
  */
 public final class HtmlReport {
 
-    private static final Html PAGE = new Html("report/report.ftlh", List.of("page.css", "report.css"), List.of("report.js"));
+    private static final Html PAGE =
+            new Html("report/report.ftlh", List.of("page.css", "report.css"), List.of("report.js"));
 
     private static final int MAX_TREND_RUNS = 120;
 

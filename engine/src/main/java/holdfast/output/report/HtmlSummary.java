@@ -38,7 +38,9 @@ public final class HtmlSummary {
     }
 
     public long failingClusters() {
-        return run.clusters().stream().filter(cluster -> fails(cluster.findings())).count();
+        return run.clusters().stream()
+                .filter(cluster -> fails(cluster.findings()))
+                .count();
     }
 
     private static boolean fails(List<Finding> findings) {
@@ -46,7 +48,9 @@ public final class HtmlSummary {
     }
 
     public long uncheckedNodes() {
-        return run.nodes().stream().filter(node -> node.state() != NodeResult.State.OK).count();
+        return run.nodes().stream()
+                .filter(node -> node.state() != NodeResult.State.OK)
+                .count();
     }
 
     public long compliantNodes() {
@@ -72,7 +76,9 @@ public final class HtmlSummary {
     public Map<String, Long> skips() {
         return run.findings()
                 .filter(finding -> finding.status() == Finding.Status.SKIP)
-                .map(finding -> finding.reason().map(SkipReason::label).orElse(finding.status().label()))
+                .map(finding -> finding.reason()
+                        .map(SkipReason::label)
+                        .orElse(finding.status().label()))
                 .collect(Collectors.groupingBy(reason -> reason, TreeMap::new, Collectors.counting()));
     }
 

@@ -4,34 +4,40 @@ import holdfast.audit.query.WhatIf;
 import holdfast.base.text.Clean;
 import holdfast.model.access.AccessImpact;
 import holdfast.model.access.Principal;
+import java.util.Collection;
 import java.util.List;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.ObjectNode;
 
 /** Renders who gains and who loses what as JSON and CSV. */
 public final class ImpactReport {
 
     private ImpactReport() {}
 
-    static void put(ObjectNode cluster, AccessImpact impact) {
-        ArrayNode all = cluster.putArray("impact");
-        for (AccessImpact.Affected some : impact.affected()) {
-            ObjectNode json = all.addObject();
-            ArrayNode subjects = json.putArray("subjects");
-            some.subjects().forEach(subject -> subjects.add(Clean.line(subject.toString(), 300)));
-            json.put("activeBefore", some.effect().activeBefore());
-            json.put("activeAfter", some.effect().activeAfter());
-            put(json.putArray("gains"), some.effect().gains());
-            put(json.putArray("losses"), some.effect().losses());
-        }
+    record AffectedJson(
+            List<String> subjects,
+            boolean activeBefore,
+            boolean activeAfter,
+            List<ScopeJson> gains,
+            List<ScopeJson> losses) {}
+
+    record ScopeJson(String path, boolean below, Collection<String> except, Collection<String> privileges) {}
+
+    static List<AffectedJson> json(AccessImpact impact) {
+        return impact.affected().stream().map(ImpactReport::json).toList();
     }
 
-    private static void put(ArrayNode array, List<AccessImpact.Scope> scopes) {
-        for (AccessImpact.Scope scope : scopes) {
-            ObjectNode json = array.addObject().put("path", scope.path()).put("below", scope.below());
-            scope.except().forEach(json.putArray("except")::add);
-            scope.privileges().forEach(json.putArray("privileges")::add);
-        }
+    private static AffectedJson json(AccessImpact.Affected some) {
+        AccessImpact.Effect effect = some.effect();
+        List<String> subjects = some.subjects().stream()
+                .map(subject -> Clean.line(subject.toString(), 300))
+                .toList();
+        return new AffectedJson(
+                subjects, effect.activeBefore(), effect.activeAfter(), json(effect.gains()), json(effect.losses()));
+    }
+
+    private static List<ScopeJson> json(List<AccessImpact.Scope> scopes) {
+        return scopes.stream()
+                .map(scope -> new ScopeJson(scope.path(), scope.below(), scope.except(), scope.privileges()))
+                .toList();
     }
 
     /** One row for each subject and path, and one for each subject that is activated or deactivated. */

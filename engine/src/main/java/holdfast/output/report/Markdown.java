@@ -23,7 +23,8 @@ final class Markdown {
             .maxOpenBlockParsers(20)
             .build();
 
-    private static final HtmlRenderer RENDERER = HtmlRenderer.builder().escapeHtml(true).build();
+    private static final HtmlRenderer RENDERER =
+            HtmlRenderer.builder().escapeHtml(true).build();
 
     private Markdown() {}
 

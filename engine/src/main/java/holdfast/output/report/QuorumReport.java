@@ -1,5 +1,12 @@
 package holdfast.output.report;
 
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_ABSENT;
+import static holdfast.output.report.json.JsonOutput.line;
+import static holdfast.output.report.json.JsonOutput.lines;
+import static holdfast.output.report.json.JsonOutput.word;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import holdfast.audit.query.QuorumRun;
 import holdfast.base.text.Clean;
 import holdfast.model.proxmox.Guest;
@@ -8,14 +15,14 @@ import holdfast.model.quorum.Forecast;
 import holdfast.model.quorum.Headroom;
 import holdfast.model.quorum.MaintenanceOrder;
 import holdfast.model.quorum.QuorumDecision;
+import holdfast.output.report.json.JsonOutput;
 import holdfast.remote.probe.Reading;
+import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.ObjectNode;
+import java.util.OptionalInt;
 
 /**
  * Renders the output of {@code holdfast quorum} as {@code holdfast.quorum/1}. Fields may be added but are never
@@ -31,194 +38,224 @@ public final class QuorumReport {
 
     private QuorumReport() {}
 
+    private record Document(
+            String schema,
+            Instant askedAt,
+            long durationMs,
+            Question question,
+            String decision,
+            List<ClusterJson> clusters,
+            List<String> standalone,
+            List<Unplaced> unplaced,
+            List<String> untold) {}
+
+    private record Question(List<String> without, boolean allPresent, boolean plan, boolean guests) {}
+
+    private record Unplaced(String node, String error) {}
+
+    private record ClusterJson(
+            String name,
+            Optional<String> id,
+            String decision,
+            List<String> reasons,
+            List<String> next,
+            List<String> notes,
+            Optional<Votes> votes,
+            Optional<Device> qdevice,
+            List<MemberJson> members,
+            Optional<ForecastJson> forecast,
+            List<LossJson> losses,
+            Optional<Order> plan,
+            @JsonInclude(NON_ABSENT) Optional<HeadroomJson> headroom,
+            @JsonInclude(NON_ABSENT) Optional<CephJson> ceph) {}
+
+    private record Votes(boolean quorate, int present, int expected, int configured, int needed, int margin) {}
+
+    private record Device(
+            int votes, String algorithm, String host, List<String> countedBy, List<String> notCountedBy) {}
+
+    private record MemberJson(
+            String name,
+            Optional<String> node,
+            Optional<Boolean> present,
+            @JsonUnwrapped Record view) {}
+
+    private record NoAnswer(
+            String answer, @JsonInclude(NON_ABSENT) Optional<String> error) {}
+
+    private record Answer(
+            String answer,
+            int votes,
+            int expected,
+            String ringId,
+            OptionalInt links,
+            Optional<Long> configVersion,
+            Optional<String> filesError) {}
+
+    private record ForecastJson(boolean quorate, int votes, int needed, String because, boolean oneByOne) {}
+
+    private record LossJson(
+            String name,
+            boolean present,
+            Optional<List<GuestJson>> guests,
+            Optional<List<HaResource>> haResources,
+            Optional<Boolean> fenced) {}
+
+    private record GuestJson(int id, String type) {}
+
+    private record HaResource(String id, String state) {}
+
+    private record Order(boolean possible, List<StepJson> steps) {}
+
+    private record StepJson(
+            String name,
+            boolean possible,
+            boolean present,
+            Optional<Integer> guests,
+            Optional<List<HaResource>> haResources,
+            boolean haMaster,
+            ForecastJson forecast) {}
+
+    private record HeadroomJson(
+            String decision,
+            List<String> guests,
+            long neededBytes,
+            long availableBytes,
+            List<Stranded> stranded,
+            List<String> reasons) {}
+
+    private record Stranded(String guest, String lacks) {}
+
+    private record CephJson(String decision, List<String> daemons, List<String> reasons) {}
+
     /** Renders the report, pretty-printed with a trailing newline. */
     public static String render(QuorumRun run) {
-        return JsonMapper.shared().writerWithDefaultPrettyPrinter().writeValueAsString(toJson(run)) + "\n";
+        var request = run.request();
+        return JsonOutput.render(new Document(
+                SCHEMA,
+                run.queriedAt().truncatedTo(ChronoUnit.MILLIS),
+                run.millis(),
+                new Question(lines(request.without()), request.allPresent(), request.plan(), request.guests()),
+                word(run.decision()),
+                run.clusters().stream().map(QuorumReport::cluster).toList(),
+                lines(run.standalone()),
+                run.unplaced().stream()
+                        .map(one -> new Unplaced(one.node(), line(one.why())))
+                        .toList(),
+                lines(run.unknown())));
     }
 
-    static ObjectNode toJson(QuorumRun run) {
-        ObjectNode root = JsonMapper.shared().createObjectNode();
-        root.put("schema", SCHEMA);
-        root.put("askedAt", run.queriedAt().truncatedTo(ChronoUnit.MILLIS).toString());
-        root.put("durationMs", run.millis());
-        ObjectNode request = root.putObject("question");
-        strings(request.putArray("without"), run.request().without());
-        request.put("allPresent", run.request().allPresent());
-        request.put("plan", run.request().plan());
-        request.put("guests", run.request().guests());
-        root.put("decision", word(run.decision()));
-        ArrayNode clusters = root.putArray("clusters");
-        run.clusters().forEach(cluster -> cluster(clusters.addObject(), cluster));
-        strings(root.putArray("standalone"), run.standalone());
-        ArrayNode unplaced = root.putArray("unplaced");
-        run.unplaced().forEach(node -> {
-            ObjectNode json = unplaced.addObject();
-            json.put("node", node.node());
-            json.put("error", Clean.line(node.why(), 1000));
-        });
-        strings(root.putArray("untold"), run.unknown());
-        return root;
+    private static ClusterJson cluster(QuorumRun.ClusterQuorum cluster) {
+        QuorumDecision answer = cluster.answer();
+        return new ClusterJson(
+                name(cluster.cluster().name()),
+                cluster.cluster().id(),
+                word(cluster.decision()),
+                lines(answer.reasons()),
+                lines(answer.next()),
+                lines(answer.notes()),
+                answer.count().map(QuorumReport::votes),
+                answer.device().map(QuorumReport::device),
+                answer.members().stream().map(QuorumReport::member).toList(),
+                answer.forecast().map(QuorumReport::forecast),
+                answer.losses().stream().map(QuorumReport::loss).toList(),
+                cluster.order().flatMap(QuorumReport::known).map(QuorumReport::order),
+                cluster.headroom().map(QuorumReport::headroom),
+                cluster.ceph()
+                        .map(ceph ->
+                                new CephJson(word(ceph.decision()), lines(ceph.daemons()), lines(ceph.reasons()))));
     }
 
-    /** Returns the value for the {@code decision} field. */
-    static String word(QuorumDecision.Decision decision) {
-        return decision.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    private static Votes votes(QuorumDecision.Count count) {
+        return new Votes(
+                count.quorate(), count.present(), count.expected(), count.configured(), count.needed(), count.margin());
     }
 
-    private static void cluster(ObjectNode json, QuorumRun.ClusterQuorum cluster) {
-        QuorumDecision assessment = cluster.answer();
-        json.put("name", Clean.line(cluster.cluster().name(), 100));
-        json.put("id", cluster.cluster().id().orElse(null));
-        json.put("decision", word(cluster.decision()));
-        strings(json.putArray("reasons"), assessment.reasons());
-        strings(json.putArray("next"), assessment.next());
-        strings(json.putArray("notes"), assessment.notes());
-        if (assessment.count().isPresent()) {
-            QuorumDecision.Count count = assessment.count().get();
-            ObjectNode votes = json.putObject("votes");
-            votes.put("quorate", count.quorate());
-            votes.put("present", count.present());
-            votes.put("expected", count.expected());
-            votes.put("configured", count.configured());
-            votes.put("needed", count.needed());
-            votes.put("margin", count.margin());
-        } else {
-            json.putNull("votes");
-        }
-        if (assessment.device().isPresent()) {
-            QuorumDecision.DeviceView view = assessment.device().get();
-            ObjectNode device = json.putObject("qdevice");
-            device.put("votes", view.votes());
-            device.put("algorithm", Clean.line(view.algorithm(), 100));
-            device.put("host", Clean.line(view.host(), 300));
-            strings(device.putArray("countedBy"), view.counting());
-            strings(device.putArray("notCountedBy"), view.notCounting());
-        } else {
-            json.putNull("qdevice");
-        }
-        ArrayNode members = json.putArray("members");
-        assessment.members().forEach(member -> member(members.addObject(), member));
-        assessment
-                .forecast()
-                .ifPresentOrElse(
-                        forecast -> forecast(json.putObject("forecast"), forecast), () -> json.putNull("forecast"));
-        ArrayNode losses = json.putArray("losses");
-        assessment.losses().forEach(loss -> loss(losses.addObject(), loss));
-        cluster.order().ifPresentOrElse(order -> plan(json, order), () -> json.putNull("plan"));
-        cluster.headroom().ifPresent(headroom -> headroom(json.putObject("headroom"), headroom));
-        cluster.ceph().ifPresent(ceph -> {
-            ObjectNode word = json.putObject("ceph");
-            word.put("decision", word(ceph.decision()));
-            strings(word.putArray("daemons"), ceph.daemons());
-            strings(word.putArray("reasons"), ceph.reasons());
-        });
+    private static Device device(QuorumDecision.DeviceView view) {
+        return new Device(
+                view.votes(),
+                name(view.algorithm()),
+                Clean.line(view.host(), 300),
+                lines(view.counting()),
+                lines(view.notCounting()));
     }
 
-    private static void headroom(ObjectNode json, Headroom headroom) {
-        json.put("decision", word(headroom.decision()));
-        strings(json.putArray("guests"), headroom.guests());
-        json.put("neededBytes", headroom.needed());
-        json.put("availableBytes", headroom.available());
-        ArrayNode stranded = json.putArray("stranded");
-        headroom.stranded().forEach((guest, why) -> {
-            ObjectNode one = stranded.addObject();
-            one.put("guest", Clean.line(guest, 100));
-            one.put("lacks", Clean.line(why.summary(), 1000));
-        });
-        strings(json.putArray("reasons"), headroom.reasons());
+    private static HeadroomJson headroom(Headroom headroom) {
+        List<Stranded> stranded = new ArrayList<>();
+        headroom.stranded().forEach((guest, why) -> stranded.add(new Stranded(name(guest), line(why.summary()))));
+        return new HeadroomJson(
+                word(headroom.decision()),
+                lines(headroom.guests()),
+                headroom.needed(),
+                headroom.available(),
+                stranded,
+                lines(headroom.reasons()));
     }
 
-    private static void member(ObjectNode json, QuorumDecision.Member member) {
-        json.put("name", Clean.line(member.name(), 100));
-        json.put("node", member.node().orElse(null));
-        member.present().ifPresentOrElse(present -> json.put("present", present), () -> json.putNull("present"));
-        switch (member.view()) {
-            case QuorumDecision.View.NotQueried none -> json.put("answer", "not-asked");
-            case QuorumDecision.View.NoResponse(var why, var reached) -> {
-                json.put("answer", "none");
-                json.put("error", Clean.line(why, 1000));
-            }
-            case QuorumDecision.View.Reported reported -> {
-                json.put("answer", reported.quorate() ? "quorate" : "not-quorate");
-                json.put("votes", reported.present());
-                json.put("expected", reported.expected());
-                json.put("ringId", Clean.line(reported.ringId(), 100));
-                reported.links().ifPresentOrElse(links -> json.put("links", links), () -> json.putNull("links"));
-                json.put("configVersion", reported.configVersion().orElse(null));
-                json.put(
-                        "filesError",
-                        reported.files().map(why -> Clean.line(why, 1000)).orElse(null));
-            }
-        }
+    private static MemberJson member(QuorumDecision.Member member) {
+        Record view = switch (member.view()) {
+            case QuorumDecision.View.NotQueried none -> new NoAnswer("not-asked", Optional.empty());
+            case QuorumDecision.View.NoResponse none -> new NoAnswer("none", Optional.of(line(none.why())));
+            case QuorumDecision.View.Reported reported ->
+                new Answer(
+                        reported.quorate() ? "quorate" : "not-quorate",
+                        reported.present(),
+                        reported.expected(),
+                        name(reported.ringId()),
+                        reported.links(),
+                        reported.configVersion(),
+                        reported.files().map(JsonOutput::line));
+        };
+        return new MemberJson(name(member.name()), member.node(), member.present(), view);
     }
 
-    private static void forecast(ObjectNode json, Forecast forecast) {
-        json.put("quorate", forecast.quorate());
-        json.put("votes", forecast.votes());
-        json.put("needed", forecast.needed());
-        json.put("because", Clean.line(forecast.because(), 1000));
-        json.put("oneByOne", forecast.oneByOne());
+    private static ForecastJson forecast(Forecast forecast) {
+        return new ForecastJson(
+                forecast.quorate(), forecast.votes(), forecast.needed(), line(forecast.because()), forecast.oneByOne());
     }
 
-    private static void loss(ObjectNode json, QuorumDecision.Loss loss) {
-        json.put("name", Clean.line(loss.name(), 100));
-        json.put("present", loss.present());
-        switch (loss.guests()) {
-            case Reading.Unknown<List<Guest>> unknown -> json.putNull("guests");
-            case Reading.Known<List<Guest>>(var guests) -> {
-                ArrayNode array = json.putArray("guests");
-                guests.forEach(guest -> {
-                    ObjectNode one = array.addObject();
-                    one.put("id", guest.id());
-                    one.put("type", Clean.line(guest.type(), 20));
-                });
-            }
-        }
-        switch (loss.services()) {
-            case Reading.Unknown<List<HighAvailability.Service>> unknown -> json.putNull("haResources");
-            case Reading.Known<List<HighAvailability.Service>>(var known) ->
-                services(json.putArray("haResources"), known);
-        }
-        switch (loss.fenced()) {
-            case Reading.Unknown<Boolean> unknown -> json.putNull("fenced");
-            case Reading.Known<Boolean>(var fenced) -> json.put("fenced", fenced);
-        }
+    private static LossJson loss(QuorumDecision.Loss loss) {
+        return new LossJson(
+                name(loss.name()),
+                loss.present(),
+                known(loss.guests()).map(QuorumReport::guests),
+                known(loss.services()).map(QuorumReport::resources),
+                known(loss.fenced()));
     }
 
-    private static void services(ArrayNode array, List<HighAvailability.Service> services) {
-        services.forEach(service -> {
-            ObjectNode one = array.addObject();
-            one.put("id", Clean.line(service.id(), 100));
-            one.put("state", Clean.line(service.state(), 100));
-        });
+    private static List<GuestJson> guests(List<Guest> guests) {
+        return guests.stream()
+                .map(guest -> new GuestJson(guest.id(), Clean.line(guest.type(), 20)))
+                .toList();
     }
 
-    private static void plan(ObjectNode json, Reading<MaintenanceOrder> order) {
-        switch (order) {
-            case Reading.Unknown<MaintenanceOrder> unknown -> json.putNull("plan");
-            case Reading.Known<MaintenanceOrder>(var known) -> {
-                ObjectNode plan = json.putObject("plan");
-                plan.put("possible", known.possible());
-                ArrayNode steps = plan.putArray("steps");
-                known.steps().forEach(step -> {
-                    ObjectNode one = steps.addObject();
-                    one.put("name", Clean.line(step.name(), 100));
-                    one.put("possible", step.possible());
-                    one.put("present", step.present());
-                    Optional<Integer> guests = step.guests();
-                    one.put("guests", guests.orElse(null));
-                    step.services()
-                            .ifPresentOrElse(
-                                    services -> services(one.putArray("haResources"), services),
-                                    () -> one.putNull("haResources"));
-                    one.put("haMaster", step.master());
-                    forecast(one.putObject("forecast"), step.forecast());
-                });
-            }
-        }
+    private static List<HaResource> resources(List<HighAvailability.Service> services) {
+        return services.stream()
+                .map(service -> new HaResource(name(service.id()), name(service.state())))
+                .toList();
     }
 
-    private static void strings(ArrayNode array, List<String> texts) {
-        texts.forEach(text -> array.add(Clean.line(text, 1000)));
+    private static Order order(MaintenanceOrder order) {
+        return new Order(
+                order.possible(), order.steps().stream().map(QuorumReport::step).toList());
+    }
+
+    private static StepJson step(MaintenanceOrder.Step step) {
+        return new StepJson(
+                name(step.name()),
+                step.possible(),
+                step.present(),
+                step.guests(),
+                step.services().map(QuorumReport::resources),
+                step.master(),
+                forecast(step.forecast()));
+    }
+
+    private static <T> Optional<T> known(Reading<T> reading) {
+        return reading instanceof Reading.Known<T>(T value) ? Optional.of(value) : Optional.empty();
+    }
+
+    private static String name(String text) {
+        return Clean.line(text, 100);
     }
 }

@@ -27,7 +27,9 @@ public record ReferenceTable(String name, Map<String, Map<String, CheckFindings>
             for (String reference : about.references()) {
                 Reference source = Reference.of(reference);
                 kinds.computeIfAbsent(source.kind(), unused -> new TreeMap<>())
-                        .computeIfAbsent(source.name(), name -> new ReferenceTable(name, new TreeMap<>(Reference::compareSections)))
+                        .computeIfAbsent(
+                                source.name(),
+                                name -> new ReferenceTable(name, new TreeMap<>(Reference::compareSections)))
                         .sections()
                         .computeIfAbsent(source.section(), unused -> new LinkedHashMap<>())
                         .put(about.id(), check);

@@ -33,12 +33,18 @@ public record TrendChart(String title, int top, String unit, List<Line> lines) {
 
     /** Returns the charts of the failures and of the pass rate, for at least two runs. */
     static List<TrendChart> of(List<TrendPoint> runs) {
-        int maxFailures = runs.stream().mapToInt(run -> run.counts().beforeWaivers()).max().orElse(0);
-        Line after = new Line("fails", "after waivers", points(runs, counts -> OptionalDouble.of(counts.of(Finding.Status.FAIL))));
-        Line before = new Line("before", "before waivers", points(runs, counts -> OptionalDouble.of(counts.beforeWaivers())));
+        int maxFailures = runs.stream()
+                .mapToInt(run -> run.counts().beforeWaivers())
+                .max()
+                .orElse(0);
+        Line after = new Line(
+                "fails", "after waivers", points(runs, counts -> OptionalDouble.of(counts.of(Finding.Status.FAIL))));
+        Line before =
+                new Line("before", "before waivers", points(runs, counts -> OptionalDouble.of(counts.beforeWaivers())));
         Line passes = new Line("passes", "pass rate", points(runs, TrendChart::percentPassed));
         return List.of(
-                new TrendChart("Failures per run", Math.max(4, Math.ceilDiv(maxFailures, 4) * 4), "", List.of(after, before)),
+                new TrendChart(
+                        "Failures per run", Math.max(4, Math.ceilDiv(maxFailures, 4) * 4), "", List.of(after, before)),
                 new TrendChart("Pass rate, not counting unknown results", 100, "%", List.of(passes)));
     }
 

@@ -70,8 +70,7 @@ final class TextFileTest {
     @Test
     void otherEncodingIsReportedAtFirstInvalidByte() {
         assertThat(decode("a:\r\n  b: Jörg\r\n".getBytes(ISO_8859_1))).isEmpty();
-        assertThat(messages())
-                .isEqualTo("f:2:7: invalid UTF-8 at byte value f6; save the file as UTF-8");
+        assertThat(messages()).isEqualTo("f:2:7: invalid UTF-8 at byte value f6; save the file as UTF-8");
     }
 
     @Test

@@ -141,10 +141,7 @@ final class PoliciesTest {
         Problems problems = new Problems();
         Policies.of(yaml("sshd: {root_login: “no”}"), problems);
 
-        assertThat(problems.list())
-                .singleElement()
-                .asString()
-                .endsWith("not \"\\u{201c}no\\u{201d}\"");
+        assertThat(problems.list()).singleElement().asString().endsWith("not \"\\u{201c}no\\u{201d}\"");
     }
 
     @Test

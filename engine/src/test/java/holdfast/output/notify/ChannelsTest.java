@@ -526,8 +526,8 @@ class ChannelsTest {
     /** Node output cannot inject a header, start a second message or end this one. */
     @Test
     void nodeOutputStaysInMailBody() {
-        String message = MailMessage.forSendmail(
-                notice("x\nBcc: everybody@example.com\n.\n\u001b[2J\u202e"), "ops@example.com");
+        String message =
+                MailMessage.forSendmail(notice("x\nBcc: everybody@example.com\n.\n\u001b[2J\u202e"), "ops@example.com");
         String[] parts = message.split("\n\n", 2);
         assertThat(parts[0]).doesNotContain("Bcc", "\u001b");
         assertThat(new String(Base64.getMimeDecoder().decode(parts[1]), StandardCharsets.UTF_8))

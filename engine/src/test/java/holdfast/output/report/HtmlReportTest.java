@@ -30,7 +30,7 @@ class HtmlReportTest {
             ("#root html head meta title style body script a header p h1 h2 h3 h4 strong b bdi span small dl dt dd div ul ol"
                             + " li code time nav main section form label input select option fieldset legend button output"
                             + " table thead tbody tr th td article details summary pre figure figcaption svg line text"
-                            + " polyline circle footer")
+                            + " polyline circle footer em br")
                     .split(" "));
 
     private static final Set<String> ATTRIBUTES = Set.of(

@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Test;
 /** CSV cells and HTML pages treat any input as plain text. */
 final class TablesTest {
 
-    private static final Html TITLE_ONLY = new Html("report/title-only.ftlh", List.of("page.css", "access.css"), List.of("access.js"));
+    private static final Html TITLE_ONLY =
+            new Html("report/title-only.ftlh", List.of("page.css", "access.css"), List.of("access.js"));
 
     @Test
     void cellIsNeverFormulaAndNeverEscapesQuotes() {
