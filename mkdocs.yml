@@ -75,3 +75,4 @@ nav:
       - internals/adr/0002-unsigned-bouncycastle.md
       - internals/adr/0003-launcher-cache.md
       - internals/adr/0004-migrations.md
+      - internals/adr/0005-hand-written-plumbing.md

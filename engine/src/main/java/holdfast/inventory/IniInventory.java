@@ -139,6 +139,7 @@ final class IniInventory {
                         where.right(word.column()),
                         "expected key=value after the host name, got \"" + Clean.line(word.text(), 80) + "\"");
             } else {
+                problems.requireUnpadded(where.right(word.column()), word.text().substring(0, equals));
                 vars.put(
                         word.text().substring(0, equals),
                         value(
@@ -196,9 +197,9 @@ final class IniInventory {
         }
         String raw = line.substring(equals + 1);
         int column = equals + 1 + raw.indexOf(raw.strip());
-        InventoryDraft.merge(
-                draft.find(group).vars,
-                Map.of(line.substring(0, equals).strip(), value(where.right(column), raw.strip())));
+        String name = line.substring(0, equals).strip();
+        problems.requireUnpadded(where, name);
+        InventoryDraft.merge(draft.find(group).vars, Map.of(name, value(where.right(column), raw.strip())));
     }
 
     /** Like Ansible, parses a value as a Python literal if possible, and as a string otherwise. */

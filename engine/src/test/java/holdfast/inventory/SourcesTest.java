@@ -312,6 +312,18 @@ final class SourcesTest {
     }
 
     @Test
+    void variableNameWithNoBreakSpaceIsNotIgnored() throws IOException {
+        write("hosts", "[lab]\npve1\n[lab:vars]\n\u00a0ansible_port=2222\n");
+        assertThat(refused()).contains("hosts:4:1: the name \"\\xa0ansible_port\" starts or ends with an invisible");
+    }
+
+    @Test
+    void yamlIndentedWithNoBreakSpacesIsNotIgnored() throws IOException {
+        write("hosts.yml", "all:\n  hosts:\n    pve1:\n      \u00a0ansible_port: 2222\n");
+        assertThat(refused()).contains("hosts.yml:4:7: the name \"\\xa0ansible_port\"");
+    }
+
+    @Test
     void typographicQuoteIsReported() throws IOException {
         write("hosts", "[lab]\npve1 note=“one” more=“two words”\n");
 

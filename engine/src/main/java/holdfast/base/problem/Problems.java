@@ -1,5 +1,6 @@
 package holdfast.base.problem;
 
+import holdfast.base.text.Clean;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -24,6 +25,16 @@ public final class Problems {
     /** Adds a problem that was collected elsewhere. */
     public void add(Problem problem) {
         add(problem.where(), problem.message());
+    }
+
+    /** A name with a stray invisible character would be ignored as unknown, although it looks right. */
+    public void requireUnpadded(SourceLocation where, String name) {
+        if (Clean.hasHiddenPadding(name)) {
+            add(
+                    where,
+                    "the name \"%s\" starts or ends with an invisible character: replace it with a regular space, or remove it"
+                            .formatted(Clean.line(name, 80)));
+        }
     }
 
     public void addAll(Problems others) {

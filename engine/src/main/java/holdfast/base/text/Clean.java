@@ -55,6 +55,15 @@ public final class Clean {
         return out.toString();
     }
 
+    /** Whether a name starts or ends with a character that is invisible, or that only looks like a space. */
+    public static boolean hasHiddenPadding(String name) {
+        return !name.isEmpty() && (isHidden(name.codePointAt(0)) || isHidden(name.codePointBefore(name.length())));
+    }
+
+    private static boolean isHidden(int point) {
+        return point != ' ' && (Character.isSpaceChar(point) || Character.getType(point) == Character.FORMAT);
+    }
+
     private static boolean isLookAlike(int point) {
         return switch (Character.getType(point)) {
             case Character.SPACE_SEPARATOR -> point != ' ';

@@ -210,6 +210,9 @@ public final class Yaml {
             }
             kind(key, keyWhere);
             String name = key.getValue();
+            if (key.isPlain()) {
+                problems.requireUnpadded(keyWhere, name);
+            }
             Entry earlier = entries.get(name);
             if (earlier != null) {
                 repeated.accept(

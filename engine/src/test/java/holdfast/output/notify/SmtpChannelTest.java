@@ -14,11 +14,14 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.KeyStore;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.Optional;
+import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
@@ -112,6 +115,47 @@ final class SmtpChannelTest {
                             Duration.ofSeconds(3))
                     .send(Notice.test("desk", NOW));
         }
+    }
+
+    @Test
+    void serverWithoutStarttlsGetsNoPlainText() throws Exception {
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            Thread.ofVirtual().start(() -> acceptOneMail(socket));
+            SmtpChannel channel = channel(
+                    "smtp://ops@127.0.0.1:" + socket.getLocalPort(), "secret", "b@example.com", Optional.empty());
+
+            assertThatThrownBy(channel::checkConnection).hasMessageContaining("does not offer STARTTLS");
+        }
+    }
+
+    /** The certificate is trusted, but names only 127.0.0.1. */
+    @ParameterizedTest
+    @CsvSource({"127.0.0.1, does not offer a login", "127.0.0.2, certificate is not trusted"})
+    void passwordNeedsTheRightHostAndALogin(String address, String error, @TempDir Path directory) throws Exception {
+        SSLContext tls = context(ChannelsTest.keys(directory.resolve("server.p12"), "RSA"));
+        try (ServerSocket socket =
+                tls.getServerSocketFactory().createServerSocket(0, 1, InetAddress.getByName(address))) {
+            Thread.ofVirtual().start(() -> acceptOneMail(socket));
+            SmtpChannel channel = channel(
+                    "smtps://ops@%s:%d".formatted(address, socket.getLocalPort()),
+                    "secret",
+                    "b@example.com",
+                    Optional.of(tls));
+
+            assertThatThrownBy(channel::checkConnection).hasMessageContaining(error);
+        }
+    }
+
+    /** Returns a context that both presents and trusts the certificate. */
+    private static SSLContext context(Path store) throws Exception {
+        KeyStore keys = KeyStore.getInstance(store.toFile(), "changeit".toCharArray());
+        KeyManagerFactory presented = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+        presented.init(keys, "changeit".toCharArray());
+        TrustManagerFactory trusted = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        trusted.init(keys);
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(presented.getKeyManagers(), trusted.getTrustManagers(), null);
+        return context;
     }
 
     /** Responds up to the end of the message, then stops responding. */
