@@ -98,7 +98,7 @@ final class SitePolicyTest {
                 .containsPattern("\"groups\"\\W+berlin\"\\s*]");
         assertThat(Invocation.of("report", "show", "last", "--store", store, "--format", "html")
                         .out())
-                .contains("berlin</th><td>pve1</td><td class=\"n\">1</td>");
+                .containsIgnoringNewLines("berlin</th><td>pve1</td><td class=\"n\">1</td>");
     }
 
     @Test

@@ -71,13 +71,13 @@ final class ExemptionTest {
                 .fault("pve2", "proxmox.services");
         String page = cluster.run("scan", "--format", "html").out();
         String summary =
-                page.substring(page.indexOf("<div class=\"summary\">"), page.indexOf("<ul class=\"numbers\">"));
+                page.substring(page.indexOf("<div class=\"summary\">"), page.indexOf("<ul class=\"numbers\">")).replace('\n', ' ');
         assertThat(summary)
                 .contains("1 of 3 nodes complies with the policy", "5 open failures, up from 0 in the previous scan")
                 .contains(
                         "The firewall service is not running",
                         "fixable by holdfast",
-                        "SSH accepts passwords</a></td><td>pve1")
+                        "SSH accepts passwords</a></td> <td>pve1")
                 .doesNotContain("reachable from untrusted networks");
         assertThat(summary).containsSubsequence("What to do", "firewall", "time daemon", "State");
     }

@@ -48,7 +48,7 @@ final class MailMessage {
      */
     static MimeMessage of(Notice notice, Optional<String> from, String to) throws MessagingException {
         MimeMessage message = new MimeMessage(Session.getInstance(new Properties())) {
-            /** The library's own ID would need a DNS lookup, and would differ when a notice is sent again. */
+            // The library's own ID would need a DNS lookup, and would differ when a notice is sent again.
             @Override
             protected void updateMessageID() throws MessagingException {
                 setHeader("Message-ID", "<%s@%s>".formatted(notice.id(), host(notice.controller())));
