@@ -70,8 +70,8 @@ final class ExemptionTest {
                 .fault("pve2", "firewall.")
                 .fault("pve2", "proxmox.services");
         String page = cluster.run("scan", "--format", "html").out();
-        String summary =
-                page.substring(page.indexOf("<div class=\"summary\">"), page.indexOf("<ul class=\"numbers\">")).replace('\n', ' ');
+        String summary = page.substring(page.indexOf("<div class=\"summary\">"), page.indexOf("<ul class=\"numbers\">"))
+                .replace('\n', ' ');
         assertThat(summary)
                 .contains("1 of 3 nodes complies with the policy", "5 open failures, up from 0 in the previous scan")
                 .contains(

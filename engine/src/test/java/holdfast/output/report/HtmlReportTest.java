@@ -4,12 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.audit.check.SkipReason;
 import holdfast.audit.drift.Drift;
+import holdfast.audit.result.AppliedChange;
 import holdfast.audit.result.Basis;
 import holdfast.audit.result.Finding;
+import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Run;
 import holdfast.base.text.Clean;
+import holdfast.inventory.discovery.InventoryComparison;
 import holdfast.testkit.Gen;
 import holdfast.testkit.Property;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -280,6 +284,41 @@ class HtmlReportTest {
     }
 
     /** Node output can be arbitrarily long; the page truncates it and marks the truncation. */
+    @Test
+    void differencesBetweenInventoryAndClustersAreListed() {
+        InventoryComparison found = new InventoryComparison(
+                1,
+                List.of(new InventoryComparison.NotInInventory("lab", Optional.empty(), "pve9", List.of("192.0.2.9"), List.of("pve1"))),
+                List.of(new InventoryComparison.NotInCluster("pve7", InventoryComparison.Reason.STANDALONE, "lab", "is standalone")),
+                List.of(new InventoryComparison.Unknown("pve8", "no response")));
+
+        assertThat(pageOf(ReportSamples.run().withDiscovery(found)).select("#discovery li").eachText())
+                .containsExactly(
+                        "pve9: member of cluster lab at 192.0.2.9, but missing from the inventory (reported by pve1)",
+                        "pve7: is standalone",
+                        "pve8: cluster membership could not be determined: no response");
+        InventoryComparison same = new InventoryComparison(1, List.of(), List.of(), List.of());
+        assertThat(pageOf(ReportSamples.run().withDiscovery(same)).select("#discovery p").text())
+                .isEqualTo("The inventory includes every member of 1 cluster.");
+    }
+
+    @Test
+    void largePageOmitsLaterActionsAndEvidence() {
+        Run run = ReportSamples.run();
+        AppliedChange change = new AppliedChange(List.of(), "/etc/a", "write", "<".repeat(20_000), AppliedChange.State.APPLIED, "");
+        List<NodeResult> nodes = run.nodes().stream().map(node -> node.withChanges(Collections.nCopies(160, change))).toList();
+
+        Document page = pageOf(run.with(nodes, run.clusters()));
+
+        assertThat(page.select("#applied h3").eachText()).containsExactly("pve1");
+        assertThat(page.select("#applied > p").text()).contains("only the JSON report has the actions on pve2, ");
+        assertThat(page.select("#findings").text()).contains("Details omitted to limit the file size");
+    }
+
+    private static Document pageOf(Run run) {
+        return page(new ReportModel(run, Optional.empty(), List.of(), ReportSamples.checks()));
+    }
+
     @Test
     void hugeTextsAreTruncated() {
         String html = ReportFormat.HTML.render(ReportSamples.withText("\u0000<".repeat(500_000)));
