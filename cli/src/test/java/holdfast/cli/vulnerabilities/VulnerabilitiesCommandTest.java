@@ -59,6 +59,8 @@ final class VulnerabilitiesCommandTest extends OwnState {
             Invocation exposed = run(cluster, "--data " + directory);
             assertThat(exposed.code()).isEqualTo(1);
             assertThat(exposed.out()).contains("CVE-2024-6387");
+            assertThat(run(cluster, "--format json --data " + directory).out())
+                    .contains("holdfast.vulnerabilities/1", "\"package\" : \"openssh\"");
         }
     }
 

@@ -288,25 +288,34 @@ class HtmlReportTest {
     void differencesBetweenInventoryAndClustersAreListed() {
         InventoryComparison found = new InventoryComparison(
                 1,
-                List.of(new InventoryComparison.NotInInventory("lab", Optional.empty(), "pve9", List.of("192.0.2.9"), List.of("pve1"))),
-                List.of(new InventoryComparison.NotInCluster("pve7", InventoryComparison.Reason.STANDALONE, "lab", "is standalone")),
+                List.of(new InventoryComparison.NotInInventory(
+                        "lab", Optional.empty(), "pve9", List.of("192.0.2.9"), List.of("pve1"))),
+                List.of(new InventoryComparison.NotInCluster(
+                        "pve7", InventoryComparison.Reason.STANDALONE, "lab", "is standalone")),
                 List.of(new InventoryComparison.Unknown("pve8", "no response")));
 
-        assertThat(pageOf(ReportSamples.run().withDiscovery(found)).select("#discovery li").eachText())
+        assertThat(pageOf(ReportSamples.run().withDiscovery(found))
+                        .select("#discovery li")
+                        .eachText())
                 .containsExactly(
                         "pve9: member of cluster lab at 192.0.2.9, but missing from the inventory (reported by pve1)",
                         "pve7: is standalone",
                         "pve8: cluster membership could not be determined: no response");
         InventoryComparison same = new InventoryComparison(1, List.of(), List.of(), List.of());
-        assertThat(pageOf(ReportSamples.run().withDiscovery(same)).select("#discovery p").text())
+        assertThat(pageOf(ReportSamples.run().withDiscovery(same))
+                        .select("#discovery p")
+                        .text())
                 .isEqualTo("The inventory includes every member of 1 cluster.");
     }
 
     @Test
     void largePageOmitsLaterActionsAndEvidence() {
         Run run = ReportSamples.run();
-        AppliedChange change = new AppliedChange(List.of(), "/etc/a", "write", "<".repeat(20_000), AppliedChange.State.APPLIED, "");
-        List<NodeResult> nodes = run.nodes().stream().map(node -> node.withChanges(Collections.nCopies(160, change))).toList();
+        AppliedChange change =
+                new AppliedChange(List.of(), "/etc/a", "write", "<".repeat(20_000), AppliedChange.State.APPLIED, "");
+        List<NodeResult> nodes = run.nodes().stream()
+                .map(node -> node.withChanges(Collections.nCopies(160, change)))
+                .toList();
 
         Document page = pageOf(run.with(nodes, run.clusters()));
 
