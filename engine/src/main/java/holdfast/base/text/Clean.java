@@ -60,7 +60,8 @@ public final class Clean {
         return !name.isEmpty() && (isHidden(name.codePointAt(0)) || isHidden(name.codePointBefore(name.length())));
     }
 
-    private static boolean isHidden(int point) {
+    /** Whether a character is invisible, or only looks like a space. */
+    public static boolean isHidden(int point) {
         return point != ' ' && (Character.isSpaceChar(point) || Character.getType(point) == Character.FORMAT);
     }
 

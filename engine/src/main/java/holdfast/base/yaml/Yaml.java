@@ -2,6 +2,7 @@ package holdfast.base.yaml;
 
 import holdfast.base.problem.Problems;
 import holdfast.base.problem.SourceLocation;
+import holdfast.base.text.Clean;
 import holdfast.base.yaml.Value.Entry;
 import holdfast.base.yaml.Value.Kind;
 import holdfast.base.yaml.Value.Mapping;
@@ -100,7 +101,9 @@ public final class Yaml {
                         where(conflict, 0),
                         "unresolved merge conflict: keep the correct lines, and remove the markers <<<<<<<, ======= and >>>>>>>");
             } else {
-                problems.add(mark == null ? SourceLocation.in(start.file()) : where(mark), explain(e, text, mark));
+                problems.add(
+                        mark == null ? SourceLocation.in(start.file()) : where(mark),
+                        explain(e, text, mark) + hiddenCharacter(text, mark));
             }
             return Optional.empty();
         } catch (ReaderException e) {
@@ -163,6 +166,22 @@ public final class Yaml {
             return "only one YAML document is allowed: remove the \"---\" that starts a second one";
         }
         return "not valid YAML" + context + ": " + problem;
+    }
+
+    /** A line without a real separator continues on the next one, so the cause can be in the line before the error. */
+    private static String hiddenCharacter(String text, @Nullable Mark mark) {
+        if (mark == null) {
+            return "";
+        }
+        return text.lines()
+                .limit(mark.getLine() + 1L)
+                .skip(Math.max(0, mark.getLine() - 1))
+                .flatMapToInt(String::codePoints)
+                .filter(Clean::isHidden)
+                .mapToObj(
+                        "; this line or the previous one has the character %c, which is not a regular space"::formatted)
+                .findFirst()
+                .orElse("");
     }
 
     private static int charAt(String text, int codePointIndex) {

@@ -90,6 +90,14 @@ final class YamlTest {
     }
 
     @Test
+    void syntaxErrorShowsANoBreakSpace() {
+        Problems found = new Problems();
+        Yaml.read("f", "a:\n  x:\u00a01\n  y: 2\n", found);
+
+        assertThat(found.list()).singleElement().asString().contains("f:3:", "has the character \\xa0");
+    }
+
+    @Test
     void onlyTextFilesWithinLimitAreRead(@TempDir Path dir) throws Exception {
         Path large = Files.writeString(dir.resolve("large"), "#".repeat(Yaml.MAX_LENGTH + 1));
         Path binary = Files.write(dir.resolve("binary"), new byte[] {(byte) 0xff, (byte) 0xfe, 0});
