@@ -308,14 +308,26 @@ final class SourcesTest {
     void noBreakSpaceInIniFileIsReported() throws IOException {
         write("hosts", "[lab]\npve1\u00a0ansible_host=192.0.2.1\n");
 
-        assertThatThrownBy(this::load).hasMessageContaining("hosts:2:5: a no-break space after the name");
+        assertThatThrownBy(() -> load().select()).hasMessageContaining("pve1\\xa0ansible_host");
+    }
+
+    @Test
+    void variableNameWithNoBreakSpaceIsNotIgnored() throws IOException {
+        write("hosts", "[lab]\npve1\n[lab:vars]\n\u00a0ansible_port=2222\n");
+        assertThat(refused()).contains("hosts:4:1: the name \"\\xa0ansible_port\" starts or ends with an invisible");
+    }
+
+    @Test
+    void yamlIndentedWithNoBreakSpacesIsNotIgnored() throws IOException {
+        write("hosts.yml", "all:\n  hosts:\n    pve1:\n      \u00a0ansible_port: 2222\n");
+        assertThat(refused()).contains("hosts.yml:4:7: the name \"\\xa0ansible_port\"");
     }
 
     @Test
     void typographicQuoteIsReported() throws IOException {
         write("hosts", "[lab]\npve1 note=“one” more=“two words”\n");
 
-        assertThat(refused()).isEqualTo("hosts:2:1: the typographic quote “ does not group words: use \" or '");
+        assertThat(refused()).contains("hosts:2:", "words\\u{201d}");
     }
 
     @Test

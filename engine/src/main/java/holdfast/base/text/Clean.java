@@ -21,6 +21,15 @@ public final class Clean {
         return clean(text, true);
     }
 
+    /** Like {@link #block(String)}, for the first {@code limit} characters and an ellipsis. */
+    public static String block(String text, int limit) {
+        if (text.length() <= limit) {
+            return block(text);
+        }
+        boolean between = limit > 0 && Character.isHighSurrogate(text.charAt(limit - 1));
+        return block(text.substring(0, between ? limit - 1 : limit)) + "…";
+    }
+
     /** Like {@link #line}, but preserves tabs, which only move the cursor forward. */
     public static String tabbedLine(String text) {
         return block(text).replace("\n", "\\x0a");
@@ -37,6 +46,37 @@ public final class Clean {
         return cleaned.substring(0, between ? end - 1 : end) + "…";
     }
 
+    /** Like {@link #line(String, int)}, and also escapes the spaces and quotes that only look like the ASCII ones. */
+    public static String unambiguousLine(String text, int limit) {
+        StringBuilder out = new StringBuilder();
+        for (int point : line(text, limit).codePoints().toArray()) {
+            out.append(isLookAlike(point) ? escape(point) : Character.toString(point));
+        }
+        return out.toString();
+    }
+
+    /** Whether a name starts or ends with a character that is invisible, or that only looks like a space. */
+    public static boolean hasHiddenPadding(String name) {
+        return !name.isEmpty() && (isHidden(name.codePointAt(0)) || isHidden(name.codePointBefore(name.length())));
+    }
+
+    /** Whether a character is invisible, or only looks like a space. */
+    public static boolean isHidden(int point) {
+        return point != ' ' && (Character.isSpaceChar(point) || Character.getType(point) == Character.FORMAT);
+    }
+
+    private static boolean isLookAlike(int point) {
+        return switch (Character.getType(point)) {
+            case Character.SPACE_SEPARATOR -> point != ' ';
+            case Character.INITIAL_QUOTE_PUNCTUATION, Character.FINAL_QUOTE_PUNCTUATION -> true;
+            default -> false;
+        };
+    }
+
+    private static String escape(int point) {
+        return point < 0x100 ? "\\x%02x".formatted(point) : "\\u{%x}".formatted(point);
+    }
+
     private static String clean(String text, boolean severalLines) {
         if (isPrintableAscii(text)) {
             return text;
@@ -48,10 +88,8 @@ public final class Clean {
             next = at + Character.charCount(point);
             if ((severalLines && (point == '\n' || point == '\t')) || isHarmless(point) || isSpelling(text, at)) {
                 out.appendCodePoint(point);
-            } else if (point < 0x100) {
-                out.append("\\x%02x".formatted(point));
             } else {
-                out.append("\\u{%x}".formatted(point));
+                out.append(escape(point));
             }
         }
         return out.toString();
