@@ -39,18 +39,20 @@ record OpenPort(
         return ExposedPorts.isPrivate(policy, transport.word(), port);
     }
 
+    private static final int MAX_SHOWN = 3;
+
     String sources() {
         if (isPublic) {
             return "any address";
         }
-        boolean isLong = untrusted.networks(4).size() > 3;
+        boolean isLong = untrusted.networks(MAX_SHOWN + 1).size() > MAX_SHOWN;
         Optional<String> most = isLong ? mostOfOneNetwork() : Optional.empty();
         return most.orElseGet(
-                () -> untrusted.networks(3).stream().map(Cidr::shortest).collect(Collectors.joining(", "))
+                () -> untrusted.networks(MAX_SHOWN).stream().map(Cidr::shortest).collect(Collectors.joining(", "))
                         + (isLong ? " and others" : ""));
     }
 
-    /** A subnet without the addresses of the node and the members consists of many small networks. */
+    /** Names the smallest network that contains all sources, if they fill most of it. A subnet without its members' addresses would otherwise be shown as many small networks. */
     private Optional<String> mostOfOneNetwork() {
         Cidr first = untrusted.networks(1).getFirst();
         return IntStream.iterate(first.prefix(), prefix -> prefix >= 0, prefix -> prefix - 1)

@@ -77,7 +77,7 @@ final class GuestAccess {
     private final List<Opening> openings = new ArrayList<>();
     private final List<String> uncertainties = new ArrayList<>();
     private ServiceLoads advised = ServiceLoads.NONE;
-    private final SortedSet<String> exceptions = new TreeSet<>();
+    private final SortedSet<String> assumableSources = new TreeSet<>();
 
     GuestAccess(MemberAccess members, Policy policy, Set<String> links) {
         this.members = members;
@@ -95,12 +95,9 @@ final class GuestAccess {
         return List.copyOf(uncertainties);
     }
 
-    /**
-     * Returns the addresses that a rule allows and that a guest could assume, although they are not the guests'
-     * network.
-     */
-    List<String> exceptions() {
-        return List.copyOf(exceptions);
+    /** Returns the addresses that a rule may allow and that a guest could assume. Without any opening, they are not the guests' own network. */
+    List<String> assumableSources() {
+        return List.copyOf(assumableSources);
     }
 
     private void examine(String link) {
@@ -147,7 +144,9 @@ final class GuestAccess {
             addUncertainty(link, service, sources);
         }
         AddressSet usableByGuests = allowedOrUncertain.and(filter.routedThrough(link, ipv6));
-        usableByGuests.networks(GuestSeparation.MAX_LISTED).forEach(network -> exceptions.add(network.shortest()));
+        usableByGuests
+                .networks(GuestSeparation.MAX_LISTED)
+                .forEach(network -> assumableSources.add(network.shortest()));
     }
 
     private List<Cidr> approvedSources(ListeningSocket socket) {
@@ -166,9 +165,9 @@ final class GuestAccess {
     private Optional<Opening> opening(String link, Service service, AddressSet allowed) {
         boolean ipv6 = allowed.isIpv6();
         AddressSet usable = allowed.and(filter.routedThrough(link, ipv6));
-        boolean isOnlyLinkLocal = (ipv6 ? usable.minus(AddressSet.LINK_LOCAL) : usable).isEmpty();
+        boolean hasRoutableSource = !(ipv6 ? usable.minus(AddressSet.LINK_LOCAL) : usable).isEmpty();
         boolean allowsAnyAddress = allowed.share(ipv6 ? INTERNET_IPV6 : INTERNET) > LARGE_SHARE;
-        if (allowsAnyAddress && !isOnlyLinkLocal) {
+        if (allowsAnyAddress && hasRoutableSource) {
             return Optional.of(new Opening(Path.UNFILTERED, link, service, ""));
         }
         Optional<Opening> linkLocal = Optional.empty();
@@ -183,7 +182,7 @@ final class GuestAccess {
         return linkLocal;
     }
 
-    /** Returns what the first uncertainty advises to load. */
+    /** Returns the reload of pveproxy that the message of the first uncertainty recommends, if any. */
     ServiceLoads advised() {
         return advised;
     }

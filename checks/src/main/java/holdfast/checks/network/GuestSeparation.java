@@ -111,7 +111,7 @@ public final class GuestSeparation implements Check.OfNode<GuestSeparation.Facts
         if (!filter.unrecognized().isEmpty()) {
             return Verdict.unrecognized(filter.unrecognized());
         }
-        return access.exceptions().isEmpty()
+        return access.assumableSources().isEmpty()
                 ? pass("no running guest can reach SSH, the API, corosync or storage services")
                         .evidence(
                                 "bridges with running guests",
@@ -119,7 +119,7 @@ public final class GuestSeparation implements Check.OfNode<GuestSeparation.Facts
                                 "bridge link; iptables-save; nft list ruleset")
                 : pass(
                                 "firewall rules block guests from SSH, the API, corosync and storage services, unless a guest uses an address in %s",
-                                Plural.list(access.exceptions(), MAX_LISTED))
+                                Plural.list(access.assumableSources(), MAX_LISTED))
                         .evidence(
                                 "bridges with running guests",
                                 guests.keySet(),

@@ -338,7 +338,7 @@ final class StoredBackupsTest {
     private boolean isCached() throws IOException {
         CacheMode mode =
                 ((Probe.Command<StoredBackups>) StoredBackups.COMMAND).command().recall();
-        return ((CacheMode.Daily) mode).lasts().test(Files.readString(root.resolve("out")));
+        return ((CacheMode.Daily) mode).isCacheable().test(Files.readString(root.resolve("out")));
     }
 
     @Test

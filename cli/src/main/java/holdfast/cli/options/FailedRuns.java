@@ -8,7 +8,9 @@ import holdfast.operation.journal.JournalException;
 import holdfast.operation.journal.RecordedRun;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.stream.Stream;
 
@@ -40,21 +42,26 @@ public final class FailedRuns {
     /** Returns the nodes needed to finish a run. A cluster-wide change is verified on all members. */
     public static List<String> remainingNodes(RecordedRun run) {
         List<String> failed = run.failedNodes();
-        List<String> members = run.planned().values().stream()
-                .filter(planned -> failed.contains(planned.node()))
-                .filter(planned -> run.stateOf(planned.target())
-                        .filter(state -> state == Entry.State.APPLIED || state == Entry.State.UNCHANGED)
-                        .isEmpty())
-                .flatMap(planned -> planned.members().stream())
-                .toList();
-        List<String> ofUnread = failed.stream()
-                .flatMap(node -> run.steps(node).stream())
+        Set<String> remaining = new LinkedHashSet<>(failed);
+        for (Entry.Planned planned : run.planned().values()) {
+            if (failed.contains(planned.node()) && !isFinished(run, planned.target())) {
+                remaining.addAll(planned.members());
+            }
+        }
+        failed.forEach(node -> remaining.addAll(membersToResumeWith(run, node)));
+        return List.copyOf(remaining);
+    }
+
+    private static boolean isFinished(RecordedRun run, String target) {
+        Entry.State state = run.stateOf(target).orElse(Entry.State.UNCONFIRMED);
+        return state == Entry.State.APPLIED || state == Entry.State.UNCHANGED;
+    }
+
+    /** If a fix could not read a node, it has recorded the members of that node's cluster as a step. */
+    private static List<String> membersToResumeWith(RecordedRun run, String node) {
+        return run.steps(node).stream()
                 .filter(step -> step.step().equals(Entry.Step.RESUME_WITH))
                 .flatMap(step -> Stream.of(step.message().split(",")))
-                .toList();
-        return Stream.of(failed, members, ofUnread)
-                .flatMap(List::stream)
-                .distinct()
                 .toList();
     }
 }

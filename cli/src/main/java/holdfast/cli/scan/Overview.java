@@ -527,7 +527,7 @@ final class Overview {
     }
 
     private static Stream<String> uncounted(Run run) {
-        List<Finding> later = run.findings().filter(Finding::uncounted).toList();
+        List<Finding> later = run.findings().filter(Finding::isNewerThanPolicy).toList();
         if (later.isEmpty()) {
             return Stream.empty();
         }

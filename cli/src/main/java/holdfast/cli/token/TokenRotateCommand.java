@@ -124,7 +124,8 @@ final class TokenRotateCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         TokenOptions.expiry(expires, 0, environment.now());
         Principal named = token;
-        if (due == (named != null) || (due && finish)) {
+        boolean isValidSelection = due ? named == null && !finish : named != null;
+        if (!isValidSelection) {
             throw new UsageError("specify either a token (USER@REALM!NAME) or --due; --finish requires a token");
         }
         if (named != null) {

@@ -81,7 +81,7 @@ final class TypedReasonsTest {
         return List.of(
                 controls(after),
                 after.findings()
-                        .map(one -> List.of(one.reason(), one.exemption(), one.undetermined(), one.uncounted()))
+                        .map(one -> List.of(one.reason(), one.exemption(), one.undetermined(), one.isNewerThanPolicy()))
                         .toList(),
                 Drift.between(before, after, "").differences().stream()
                         .map(one -> List.of(one.label(), one.subject(), one.check()))

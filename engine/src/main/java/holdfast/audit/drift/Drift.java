@@ -287,8 +287,8 @@ public record Drift(Baseline since, List<Difference> differences, List<String> r
                     appeared(subject, cluster, finding);
                 } else if (former != null
                         && checks.contains(finding.check())
-                        && !former.uncounted()
-                        && !finding.uncounted()) {
+                        && !former.isNewerThanPolicy()
+                        && !finding.isNewerThanPolicy()) {
                     kind(former, finding, wasReadable)
                             .ifPresent(kind -> found.add(new Difference(
                                     kind,
@@ -376,7 +376,7 @@ public record Drift(Baseline since, List<Difference> differences, List<String> r
             if (finding.exemption().isPresent()) {
                 return Difference.Kind.ACCEPTED;
             }
-            if (finding.unchecked()) {
+            if (finding.examinedNothing()) {
                 return Difference.Kind.UNCHECKED;
             }
             return otherRequirements ? Difference.Kind.ALLOWED : Difference.Kind.FIXED;

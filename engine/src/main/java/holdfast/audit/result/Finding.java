@@ -41,7 +41,7 @@ public record Finding(
 
     // ------------------------------------------------------------------ the status, and the reason for it
 
-    /** Whether the status is fail or waived. */
+    /** Whether the status is fail or waived. What is waived can also be an unknown result. */
     public boolean failing() {
         return status == Status.FAIL || status == Status.WAIVED;
     }
@@ -53,12 +53,12 @@ public record Finding(
     }
 
     /** Whether the check was skipped or had nothing to examine, so that it cannot show that a failure has ended. */
-    public boolean unchecked() {
+    public boolean examinedNothing() {
         return status == Status.SKIP || has(SkipReason.NOTHING_TO_EXAMINE);
     }
 
     /** Whether the check is later than the policy's {@code checks_version}. */
-    public boolean uncounted() {
+    public boolean isNewerThanPolicy() {
         boolean isNew = has(SkipReason.NEW) || has(SkipReason.NEW_FAILURE) || has(SkipReason.NEW_UNKNOWN);
         return status == Status.SKIP && isNew;
     }
@@ -186,7 +186,7 @@ public record Finding(
         return with(why, observation, new Repair(steps(), snippet(), Optional.of(other), isFixable, triage()));
     }
 
-    /** Returns a copy for a fix that the plan has refused, with the advice that lets it proceed. */
+    /** Returns a copy for a fix that the plan has refused. The advice that lets it proceed replaces the manual steps and their file. */
     public Finding refused(String why, List<Advice> instead) {
         List<String> evidence =
                 Stream.concat(evidence().stream(), Stream.of(why)).toList();
@@ -196,7 +196,7 @@ public record Finding(
         return with(message, new Observation(expected(), actual(), evidence), decision);
     }
 
-    /** Returns a copy for a fix that a plan would refuse. The manual steps follow the advice that lets it proceed. */
+    /** Returns a copy for a fix that a plan would refuse. A scan shows this, so the manual steps and their file stay, after the advice that lets the fix proceed. */
     public Finding refusedInAdvance(String why, List<Advice> instead) {
         List<Advice> steps = Advice.orManually(instead, steps());
         Repair decision = new Repair(steps, snippet(), Optional.empty(), /* fixable= */ false, needsDecision(why));

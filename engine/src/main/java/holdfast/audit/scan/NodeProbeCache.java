@@ -184,7 +184,8 @@ final class NodeProbeCache {
 
     private static boolean isCacheable(CacheMode recall, String output) {
         try {
-            return !(recall instanceof CacheMode.Daily daily) || daily.lasts().test(output);
+            return !(recall instanceof CacheMode.Daily daily)
+                    || daily.isCacheable().test(output);
         } catch (RuntimeException e) {
             // Output that cannot be parsed is not worth caching.
             return false;

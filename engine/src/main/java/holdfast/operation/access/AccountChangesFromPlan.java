@@ -26,6 +26,9 @@ public final class AccountChangesFromPlan {
     private static final Pattern KEY_FILE =
             Pattern.compile("(?:/etc/pve/priv|/root/\\.ssh|.*/([^/]+)/\\.ssh)/authorized_keys2?");
 
+    /** Marks a user or token that a command names, although its change is not known. */
+    private static final String NAMED = "named";
+
     private AccountChangesFromPlan() {}
 
     public static AccountChanges of(Entry.Planned plan) {
@@ -47,29 +50,50 @@ public final class AccountChangesFromPlan {
         Matcher admin = ADMIN.matcher(command);
         Matcher expiry = EXPIRY.matcher(command);
         if (admin.find()) {
-            String subject = account(record, admin.group(1), true);
-            keys(
-                    command.contains("grep -vxF") ? record.before() : record.after(),
-                    subject,
-                    command.replace('\'', '\n'));
-            if (command.contains("useradd ") || command.contains("visudo ")) {
-                record.before().put(subject, ROOT, NO);
-            } else if (command.contains("userdel ")) {
-                record.after().put(subject, ACTIVE, NO);
-            }
+            addAdminStep(record, admin.group(1), command);
         } else if (expiry.find()) {
-            // A fix uses day 0, and expires only accounts with root access. An offboarding uses day 1.
-            String subject = account(record, expiry.group(2), expiry.group(1).equals("0"));
-            (expiry.group(1).matches("[01]") ? record.after() : record.before()).put(subject, ACTIVE, NO);
+            addExpiry(record, expiry.group(2), expiry.group(1));
         } else if (command.contains("pveum ")) {
-            PRINCIPAL.matcher(command).results().forEach(id -> {
-                String subject = id.group(2) == null ? USER + id.group(1) : TOKEN + id.group(1) + id.group(2);
-                record.before().put(subject, "named", YES);
-                record.after().put(subject, "named", YES);
-                if (command.endsWith(" --enable 0")) {
-                    record.before().put(subject, ACTIVE, YES);
-                }
-            });
+            addPrincipals(record, command);
+        }
+    }
+
+    /** Recognizes the scripts with which the fix of {@code host.admin-account} and its undo change an account. */
+    private static void addAdminStep(AccountChanges record, String name, String script) {
+        String subject = account(record, name, /* isRoot= */ true);
+        boolean removesKeys = script.contains("grep -vxF");
+        boolean grantsRoot = script.contains("useradd ") || script.contains("visudo ");
+        boolean deletesAccount = script.contains("userdel ");
+        // The script has the keys as a quoted word.
+        String quotedWordsAsLines = script.replace('\'', '\n');
+        keys(removesKeys ? record.before() : record.after(), subject, quotedWordsAsLines);
+        if (grantsRoot) {
+            record.before().put(subject, ROOT, NO);
+        } else if (deletesAccount) {
+            record.after().put(subject, ACTIVE, NO);
+        }
+    }
+
+    /** A fix expires an account on day 0, and only one with root access. An offboarding uses day 1. Any other day renews it. */
+    private static void addExpiry(AccountChanges record, String name, String day) {
+        boolean isFix = day.equals("0");
+        String subject = account(record, name, /* isRoot= */ isFix);
+        if (isFix || day.equals("1")) {
+            record.after().put(subject, ACTIVE, NO);
+        } else {
+            record.before().put(subject, ACTIVE, NO);
+        }
+    }
+
+    private static void addPrincipals(AccountChanges record, String command) {
+        Matcher id = PRINCIPAL.matcher(command);
+        while (id.find()) {
+            String subject = id.group(2) == null ? USER + id.group(1) : TOKEN + id.group(1) + id.group(2);
+            record.before().put(subject, NAMED, YES);
+            record.after().put(subject, NAMED, YES);
+            if (command.endsWith(" --enable 0")) {
+                record.before().put(subject, ACTIVE, YES);
+            }
         }
     }
 

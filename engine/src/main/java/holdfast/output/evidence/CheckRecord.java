@@ -140,7 +140,7 @@ final class CheckRecord {
         } else {
             close(track.unknown, seen.at(), Episode.End.KNOWN);
             track.unknown = null;
-            track.isDropped = seen.finding().unchecked()
+            track.isDropped = seen.finding().examinedNothing()
                     && (track.isDropped || (track.open != null && track.open.result == AuditResult.FAILED));
             if (track.open != null
                     && (track.open.result != result.ignoringWaiver()
@@ -262,7 +262,8 @@ final class CheckRecord {
     private static Episode.End end(Episode episode, Finding finding, Origin origin) {
         return switch (AuditResult.of(finding)) {
             case EXEMPTED -> Episode.End.EXEMPTED;
-            case PASSED, SKIPPED -> finding.unchecked() ? Episode.End.UNCHECKED : episode.passedIn(origin.context());
+            case PASSED, SKIPPED ->
+                finding.examinedNothing() ? Episode.End.UNCHECKED : episode.passedIn(origin.context());
             case FAILED, WAIVED, UNKNOWN -> Episode.End.FAILED;
         };
     }

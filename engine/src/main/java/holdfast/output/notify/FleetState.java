@@ -48,7 +48,7 @@ public final class FleetState {
             current.put(condition.key(), condition.state());
             scanned.add(condition.subject());
         }
-        run.findings().filter(Finding::uncounted).forEach(finding -> uncounted.add(finding.check()));
+        run.findings().filter(Finding::isNewerThanPolicy).forEach(finding -> uncounted.add(finding.check()));
         for (ClusterResult cluster : run.clusters()) {
             Scope own = AlertCondition.subject(cluster, run);
             Scope shared = new Scope(own.scope(), cluster.id().orElse(own.name()));

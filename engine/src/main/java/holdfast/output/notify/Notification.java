@@ -559,7 +559,7 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
                 .filter(gone -> !gone.isEmpty())
                 .map(gone -> "no longer fails: %s; the rest is waived ".formatted(Plural.list(gone, 3)))
                 .orElse("");
-        Optional<String> unchecked = finding.filter(Finding::unchecked).map(Finding::explained);
+        Optional<String> unchecked = finding.filter(Finding::examinedNothing).map(Finding::explained);
         Topic topic = switch (key.kind()) {
             case FAILING, WAIVED, UNTOLD, LOST, PRESENT -> Topic.DRIFT;
             case WAIVER_EXPIRED, WAIVER_EXPIRING -> Topic.WAIVER;

@@ -366,7 +366,7 @@ final class OscalReport {
 
     /** A check that was not evaluated has no finding. Its observation, if any, gives the reason. */
     private static boolean applies(List<SubjectFinding> all) {
-        return all.stream().anyMatch(evaluated -> !evaluated.finding().unchecked());
+        return all.stream().anyMatch(evaluated -> !evaluated.finding().examinedNothing());
     }
 
     private ObjectNode finding(String check, List<SubjectFinding> all) {

@@ -17,21 +17,25 @@ public sealed interface CacheMode {
     record Nothing() implements CacheMode {}
 
     /**
-     * An expensive command, whose output is cached for the day (UTC). A script that calls {@code inputs} of {@code sections.pl} is
-     * started by every scan, and continues only if those files have changed.
+     * An expensive command, whose output is cached for the day (UTC). A script can name the files that its output depends
+     * on, with the function {@code inputs} of {@code sections.pl}. Every scan then starts it, and it exits with {@link
+     * #UNCHANGED} unless one of those files has changed.
      *
-     * @param lasts whether an output may be cached; that of an outage may not
+     * <p>Some checks must know how long a line has been in the output, such as a pending update. The script prints such
+     * lines in the section {@link #DATED}, and the controller appends their times from the history.
+     *
+     * @param isCacheable whether an output may be cached; that of an outage may not
      * @param dating whether and how a scan appends the section {@link #FIRST_SEEN} to the output
      * @param withDated appends the section {@link #DATED}, if the controller determines its lines
      */
-    record Daily(Predicate<String> lasts, Dating dating, UnaryOperator<String> withDated) implements CacheMode {
+    record Daily(Predicate<String> isCacheable, Dating dating, UnaryOperator<String> withDated) implements CacheMode {
 
         /** The time that a new line gets. */
         public enum Dating {
             NONE,
-            /** That of the scan that found it, so the line is at least that old. It keeps its age while it is briefly absent. */
+            /** The time of the first scan that had the line, so the line is at least that old. It keeps its age while it is briefly absent. */
             FIRST_SCAN_WITH_IT,
-            /** That of the scan before, so the line is at most that old. In a machine's first scan, it is the epoch. */
+            /** The time of the last scan without the line, so the line is at most that old. In a machine's first scan, it is the epoch. */
             LAST_SCAN_WITHOUT_IT
         }
 
@@ -45,7 +49,7 @@ public sealed interface CacheMode {
         public static final String FIRST_SEEN = "first-seen";
 
         /**
-         * A scan passes in {@code before} how many members may query a server at once. If more would, the script exits
+         * For a daily command, the variable {@code before} limits how many members may query a shared server, such as a backup server, at once. If more would, the script exits
          * with this status (EX_TEMPFAIL) and is run again later without the limit.
          */
         public static final int DEFERRED = 75;
@@ -53,12 +57,12 @@ public sealed interface CacheMode {
         /** The exit status of a script whose inputs are those of the cached output. */
         public static final int UNCHANGED = 76;
 
-        public Daily(Predicate<String> lasts) {
-            this(lasts, Dating.NONE);
+        public Daily(Predicate<String> isCacheable) {
+            this(isCacheable, Dating.NONE);
         }
 
-        public Daily(Predicate<String> lasts, Dating dating) {
-            this(lasts, dating, UnaryOperator.identity());
+        public Daily(Predicate<String> isCacheable, Dating dating) {
+            this(isCacheable, dating, UnaryOperator.identity());
         }
 
         /** Parses the section {@link #FIRST_SEEN}; empty without a history. */

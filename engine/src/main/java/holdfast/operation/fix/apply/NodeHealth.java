@@ -50,7 +50,10 @@ final class NodeHealth {
     private final Sessions sessions;
     private final Logins logins;
 
-    /** For each cluster, the logins between members that its last change has verified. */
+    /**
+     * For each cluster, the logins between members that its last change has verified. An attempt takes them out in {@link
+     * #before}, adds its own in {@link #after}, and returns them only if it is {@link #confirmed}.
+     */
     private final Map<String, MemberResults> verified = new ConcurrentHashMap<>();
 
     /**
@@ -134,7 +137,7 @@ final class NodeHealth {
 
     private static StepFailedException untested(String what, String why) {
         return new StepFailedException(
-                true,
+                /* refused= */ true,
                 "%s could not be tested before the change (%s), so a failure caused by the change would go unnoticed; check the nodes' load and network, then try again"
                         .formatted(what, why));
     }
@@ -198,7 +201,7 @@ final class NodeHealth {
         for (Optional<String> broken :
                 Parallel.map(PARALLEL, attempt.healthy, before -> broken(before, attempt, round))) {
             if (broken.isPresent()) {
-                throw new StepFailedException(false, true, STEP + ": " + broken.get());
+                throw new StepFailedException(/* refused= */ false, /* certain= */ true, STEP + ": " + broken.get());
             }
         }
         attempt.requireTimeLeft();
@@ -212,7 +215,8 @@ final class NodeHealth {
 
     private Optional<String> broken(Baseline before, Attempt attempt, LoginRound round) throws InterruptedException {
         try {
-            List<Failure> failures = settled(before, attempt.plan, round.on(before.node()), attempt.connectDeadline);
+            List<Failure> failures =
+                    retestUntilSettled(before, attempt.plan, round.on(before.node()), attempt.connectDeadline);
             return failures.stream()
                     .findFirst()
                     .map(failure ->
@@ -228,14 +232,14 @@ final class NodeHealth {
      *
      * @param until the deadline, as a {@link System#nanoTime} value
      */
-    List<Failure> settled(Baseline before, TargetPlan plan, RootSession session, long until)
+    List<Failure> retestUntilSettled(Baseline before, TargetPlan plan, RootSession session, long until)
             throws NodeException, InterruptedException {
         HealthTester tester = new HealthTester(sessions, before.node(), session);
-        long settled = System.nanoTime() + SETTLE.toNanos();
+        long settleDeadline = System.nanoTime() + SETTLE.toNanos();
         List<Failure> failures = unexpected(tester.test(before.working()), plan);
         while (!failures.isEmpty()
                 && System.nanoTime() - until < 0
-                && failures.stream().allMatch(failure -> mayRecover(failure, settled))) {
+                && failures.stream().allMatch(failure -> mayRecover(failure, settleDeadline))) {
             Thread.sleep(PAUSE.toMillis());
             List<HealthItem> again = failures.stream().map(Failure::item).toList();
             failures = unexpected(tester.test(again), plan);
@@ -245,7 +249,7 @@ final class NodeHealth {
 
     /**
      * A member reloads the certificates of the others at most once a minute (PVE::CertCache), so it rejects a new one until then.
-     * That the node serves the certificate which the member will load is tested by the requests to its own pveproxy.
+     * The request to the node's own pveproxy already tests the new certificate.
      */
     private static List<Failure> unexpected(List<Failure> failures, TargetPlan plan) {
         boolean newCertificate =
@@ -256,8 +260,8 @@ final class NodeHealth {
                 .toList();
     }
 
-    private static boolean mayRecover(Failure failure, long settled) {
-        boolean isSettling = System.nanoTime() - settled < 0;
+    private static boolean mayRecover(Failure failure, long settleDeadline) {
+        boolean isSettling = System.nanoTime() - settleDeadline < 0;
         return failure.timedOut() || Logins.isUnreachable(failure.why()) || (isSettling && !failure.isDenied());
     }
 }

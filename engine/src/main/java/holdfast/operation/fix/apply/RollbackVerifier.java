@@ -139,8 +139,8 @@ final class RollbackVerifier {
             List<HealthItem> items = before.working().stream()
                     .filter(item -> item.needs(service))
                     .toList();
-            for (HealthTester.Failure failure :
-                    health.settled(new NodeHealth.Baseline(before.node(), items), attempt.plan, working, deadline())) {
+            for (HealthTester.Failure failure : health.retestUntilSettled(
+                    new NodeHealth.Baseline(before.node(), items), attempt.plan, working, deadline())) {
                 lose(failure.item().what() + " no longer works", service);
             }
         }
