@@ -135,9 +135,11 @@ final class IniInventory {
         for (Words.Word word : words.subList(1, words.size())) {
             int equals = word.text().indexOf('=');
             if (equals < 1) {
-                problems.add(
-                        where.right(word.column()),
-                        "expected key=value after the host name, got \"" + Clean.line(word.text(), 80) + "\"");
+                // After a variable, the word may be the rest of a password.
+                String detail = vars.isEmpty()
+                        ? ", got \"%s\"".formatted(Clean.line(word.text(), 80))
+                        : "; put a value with spaces in straight quotes";
+                problems.add(where.right(word.column()), "expected key=value after the host name" + detail);
             } else {
                 problems.requireUnpadded(where.right(word.column()), word.text().substring(0, equals));
                 vars.put(

@@ -318,6 +318,18 @@ final class SourcesTest {
     }
 
     @Test
+    void noBreakSpaceAfterAColonIsRefusedWithoutTheValue() throws IOException {
+        write("hosts.yml", "all:\n  hosts:\n    pve1: {ansible_become_password:\u00a0hunter2}\n");
+        assertThat(refused()).contains("ansible_become_password:\\xa0").doesNotContain("hunter2");
+    }
+
+    @Test
+    void restOfAnUnquotedPasswordIsNotShown() throws IOException {
+        write("hosts", "pve1 ansible_become_password=correct horse\n");
+        assertThat(refused()).contains("straight quotes").doesNotContain("horse");
+    }
+
+    @Test
     void yamlIndentedWithNoBreakSpacesIsNotIgnored() throws IOException {
         write("hosts.yml", "all:\n  hosts:\n    pve1:\n      \u00a0ansible_port: 2222\n");
         assertThat(refused()).contains("hosts.yml:4:7: the name \"\\xa0ansible_port\"");
@@ -327,7 +339,7 @@ final class SourcesTest {
     void typographicQuoteIsReported() throws IOException {
         write("hosts", "[lab]\npve1 note=“one” more=“two words”\n");
 
-        assertThat(refused()).contains("hosts:2:", "words\\u{201d}");
+        assertThat(refused()).contains("hosts:2:", "straight quotes");
     }
 
     @Test

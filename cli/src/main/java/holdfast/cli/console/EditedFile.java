@@ -47,8 +47,13 @@ public record EditedFile(Path path, DecodedText original) {
     }
 
     private void replace(String before, String after) {
-        new OutputFile("file", path)
-                .check(true)
-                .edit(present -> Arrays.equals(present, original.encode(before)), original.encode(after));
+        try {
+            // The directory of a symbolic link need not be writable.
+            new OutputFile("file", Files.isSymbolicLink(path) ? path.toRealPath() : path)
+                    .check(true)
+                    .edit(present -> Arrays.equals(present, original.encode(before)), original.encode(after));
+        } catch (IOException e) {
+            throw new UsageError("cannot write %s: %s".formatted(path, Reasons.of(e)));
+        }
     }
 }

@@ -1,8 +1,12 @@
 package holdfast.cli.options;
 
+import holdfast.base.yaml.TextFile;
 import holdfast.cli.console.UsageError;
 import holdfast.remote.node.Secret;
 import java.io.IOException;
+import java.io.Reader;
+import java.io.StringWriter;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -63,9 +67,15 @@ public record Credentials(Optional<Path> directory) {
                         if (Files.size(file) > LIMIT) {
                             throw new UsageError("the credential %s is too large".formatted(name));
                         }
-                        return Secret.of(Files.readString(file)
-                                .replaceFirst("\\R\\z", "")
-                                .toCharArray());
+                        StringWriter text = new StringWriter();
+                        try (Reader in = TextFile.open(file)) {
+                            in.transferTo(text);
+                        }
+                        return Secret.of(
+                                text.toString().replaceFirst("\\R\\z", "").toCharArray());
+                    } catch (CharacterCodingException e) {
+                        throw new UsageError(
+                                "the credential %s is not valid text; save the file as UTF-8".formatted(name));
                     } catch (IOException e) {
                         throw new UsageError("cannot read the credential %s; check that it is loaded for this service"
                                 .formatted(name));

@@ -25,4 +25,14 @@ final class CredentialsTest {
         assertThatThrownBy(() -> credentials.secret("outside")).hasMessageContaining("is a link that leaves");
         assertThat(credentials.secret("absent")).isEmpty();
     }
+
+    @Test
+    void byteOrderMarkIsNoPartOfASecretAndInvalidBytesAreNamed(@TempDir Path directory) throws IOException {
+        Files.writeString(directory.resolve("marked"), "\ufeffsecret\r\n");
+        Files.write(directory.resolve("latin"), new byte[] {'s', (byte) 0xe9, 'c'});
+        Credentials credentials = new Credentials(Optional.of(directory));
+
+        assertThat(credentials.secret("marked").orElseThrow().reveal()).isEqualTo("secret");
+        assertThatThrownBy(() -> credentials.secret("latin")).hasMessageContaining("latin is not valid text");
+    }
 }

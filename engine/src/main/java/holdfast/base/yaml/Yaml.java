@@ -230,7 +230,7 @@ public final class Yaml {
             kind(key, keyWhere);
             String name = key.getValue();
             if (key.isPlain()) {
-                problems.requireUnpadded(keyWhere, name);
+                problems.requireUnpadded(keyWhere, withoutMistakenValue(name));
             }
             Entry earlier = entries.get(name);
             if (earlier != null) {
@@ -253,6 +253,13 @@ public final class Yaml {
             });
         }
         return new Mapping(where, entries);
+    }
+
+    /** If a no-break space follows the colon, a key and its value are read as one key. The value may be a secret. */
+    private static String withoutMistakenValue(String key) {
+        int afterColon = key.indexOf(':') + 1;
+        String start = key.substring(0, Math.min(afterColon + 1, key.length()));
+        return afterColon > 0 && Clean.hasHiddenPadding(start) ? start : key;
     }
 
     private List<Mapping> merged(Value value) {

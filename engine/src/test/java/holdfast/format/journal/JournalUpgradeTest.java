@@ -89,6 +89,18 @@ final class JournalUpgradeTest {
         assertThat(step("apt-get -y install chrony", "").keepsVote()).isFalse();
     }
 
+    @ParameterizedTest
+    @CsvSource({"ssh, true", "fail2ban corosync, false"})
+    void reloadKeepsTheVoteUnlessItNamesAClusterService(String units, boolean keepsVote) {
+        Map<String, String> reload = Map.of("command", "systemctl restart " + units, "purpose", "");
+
+        assertThat(planned("pve1", Map.of("reloads", List.of(reload)))
+                        .reloads()
+                        .getFirst()
+                        .keepsVote())
+                .isEqualTo(keepsVote);
+    }
+
     @Test
     void loginOptionsAreTakenFromTheCommandLine() {
         String typed =

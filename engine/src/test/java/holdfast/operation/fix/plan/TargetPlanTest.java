@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.inventory.Assignment;
 import holdfast.model.policy.Policies;
-import holdfast.operation.journal.Entry;
 import holdfast.remote.node.Target;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.ServiceLoads;
@@ -47,16 +46,6 @@ final class TargetPlanTest {
 
         assertThat(plan.quorumImpact()).isEqualTo(impact);
         assertThat(plan.entry(Instant.EPOCH).reloads().getFirst().keepsVote()).isEqualTo(keepsVote);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"fail2ban, true, true", "fail2ban corosync, false, false", "ssh, false, true"})
-    void olderJournalsAreClassifiedByTheirText(String units, boolean asCommand, boolean asReload) {
-        String command = "systemctl restart " + units;
-
-        assertThat(new Entry.CommandChange(command, "", "", List.of()).keepsVote())
-                .isEqualTo(asCommand);
-        assertThat(new Entry.Purpose(command, "").keepsVote()).isEqualTo(asReload);
     }
 
     private static PlannedCommand command(boolean guarded) {
