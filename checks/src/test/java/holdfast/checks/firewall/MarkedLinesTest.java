@@ -9,7 +9,7 @@ import holdfast.base.text.Cidr;
 import holdfast.checks.Queries;
 import holdfast.checks.firewall.FirewallLines.Kind;
 import holdfast.model.policy.InputPolicy;
-import holdfast.operation.fix.planning.Planner;
+import holdfast.operation.fix.guard.PlanQueries;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.EditException;
@@ -263,7 +263,7 @@ final class MarkedLinesTest {
         Files.writeString(record.resolve("outcome"), outcome + "\n");
         Files.writeString(record.resolve("holder"), "operator=%s\ncontroller=laptop\n".formatted(operator));
         List<String> lines = Queries.run(
-                "operator=ann controller=laptop\n" + ScriptFile.beside(Planner.class, "users.sh")
+                "operator=ann controller=laptop\n" + ScriptFile.beside(PlanQueries.class, "users.sh")
                         + Queries.query(node.steps(), "another operator").command(),
                 root);
         assertThat(String.join("", lines).contains("run 20270101T000000Z-abcdef by bob"))
