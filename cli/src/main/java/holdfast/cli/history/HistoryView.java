@@ -321,9 +321,13 @@ final class HistoryView {
     private void plan(String target, Entry.Planned plan) {
         if (!plan.node().equals(target)) {
             detail("on", plan.node());
+        }
+        if (!plan.members().isEmpty()) {
             detail("members", String.join(", ", plan.members()));
         }
-        detail("fixes", String.join(", ", plan.checks()));
+        if (!plan.checks().isEmpty()) {
+            detail("fixes", String.join(", ", plan.checks()));
+        }
         if (plan.guarded()) {
             detail("guarded", "the change had to pass new logins and a health check");
         }

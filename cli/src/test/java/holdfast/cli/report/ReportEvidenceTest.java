@@ -365,6 +365,17 @@ final class ReportEvidenceTest {
     }
 
     @Test
+    void dryRunIsNotCountedAsAFix() throws IOException {
+        replay.run("scan");
+        replay.run("fix", "--check");
+
+        Invocation archive = export(0, "--from", date(0));
+
+        assertThat(archive.out() + archive.err()).contains("2 scans of");
+        assertThat(String.join("", files().values())).contains("\"fix --check\"");
+    }
+
+    @Test
     void everyCommandCountsScansApartFromFixes() {
         replay.run("scan");
         assertThat(replay.run("fix", "--yes").code()).isZero();

@@ -20,10 +20,12 @@ import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** What the history and the journals hold about one fleet during a period. */
@@ -66,6 +68,9 @@ public final class Evidence {
     final FleetRecord fleet;
     final List<Approval> approvals = new ArrayList<>();
     final List<ChangingRun> changes = new ArrayList<>();
+
+    /** The IDs of the runs with {@code --check}, which changed nothing. */
+    final Set<String> dryRuns = new HashSet<>();
 
     /** What the history does not contain, as sentences. */
     final List<String> omissions = new ArrayList<>();
@@ -177,6 +182,9 @@ public final class Evidence {
         for (RecordedRun.Summary summary : journals.all(broken -> {})) {
             StoredRun run = stored.remove(summary.id());
             Entry.Started started = summary.started();
+            if (started.check()) {
+                dryRuns.add(summary.id());
+            }
             if (!period.contains(started.at()) || started.check()) {
                 continue;
             }
@@ -273,7 +281,7 @@ public final class Evidence {
     /** A line for the operator. */
     public String summary() {
         long fixes = fleet.scans.stream()
-                .filter(scan -> scan.command().equals("fix"))
+                .filter(scan -> scan.command().equals("fix") && !dryRuns.contains(scan.id()))
                 .count();
         return "%s of %s on %d of %s, with %s"
                 .formatted(

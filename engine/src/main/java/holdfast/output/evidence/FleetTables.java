@@ -63,7 +63,7 @@ record FleetTables(Evidence evidence) {
                         .map(scan -> List.of(
                                 MINUTE.format(scan.at()),
                                 scan.id(),
-                                scan.command(),
+                                evidence.dryRuns.contains(scan.id()) ? "fix --check" : scan.command(),
                                 scan.context().operator(),
                                 scan.context().controller(),
                                 scan.context().version(),
