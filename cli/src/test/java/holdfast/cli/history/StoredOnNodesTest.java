@@ -81,7 +81,7 @@ final class StoredOnNodesTest {
 
     @ParameterizedTest
     @CsvSource({
-        "0.1.1058, 20261229T053357Z-c71bf0, stored no progress",
+        "0.1.1058, 20261229T053357Z-c71bf0, no valid record of the progress",
         "0.1.1218, 20261230T124451Z-c54427, step +noout"
     })
     void unfinishedMaintenanceKeepsItsLock(String release, String run, String progress)
