@@ -345,7 +345,8 @@ final class AlertArrivesTest {
         // File modes do not stop root.
         try (Connection database = DriverManager.getConnection("jdbc:sqlite:" + history);
                 Statement statement = database.createStatement()) {
-            statement.execute("CREATE TRIGGER full BEFORE INSERT ON remembered BEGIN SELECT RAISE(FAIL, 'full'); END");
+            statement.execute(
+                    "CREATE TRIGGER full BEFORE INSERT ON notification_state BEGIN SELECT RAISE(FAIL, 'full'); END");
         }
         stopFirewall();
 
