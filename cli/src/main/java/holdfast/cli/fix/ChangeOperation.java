@@ -4,6 +4,7 @@ import holdfast.base.problem.ExitCode;
 import holdfast.cli.operation.Confirmation;
 import holdfast.cli.operation.FleetContext;
 import holdfast.cli.operation.JournaledRun;
+import holdfast.model.record.PendingChange;
 import holdfast.operation.fix.apply.OperatorVerifier;
 import holdfast.operation.fix.apply.Rollout;
 import holdfast.operation.fix.login.InventoryLogins;
@@ -73,6 +74,7 @@ public final class ChangeOperation {
     private boolean logsTargets;
     private List<String> customTemplates = List.of();
     private List<String> resumeWith = List.of();
+    private Map<String, PendingChange> blocked = Map.of();
     private Optional<String> warning = Optional.empty();
     private Optional<OperatorConsole> operator = Optional.empty();
 
@@ -115,6 +117,12 @@ public final class ChangeOperation {
         return this;
     }
 
+    /** Records that these hosts remain to be done, because another run has a pending change. */
+    ChangeOperation leavingOut(Map<String, PendingChange> hosts) {
+        blocked = hosts;
+        return this;
+    }
+
     /** Has the nodes record these custom templates, so that a later run notices when one is no longer used. */
     ChangeOperation withTemplates(List<String> names) {
         customTemplates = names;
@@ -140,7 +148,7 @@ public final class ChangeOperation {
      */
     public Result execute(Plan plan, JournaledRun.Scope scope, List<String> unreachable) throws InterruptedException {
         try {
-            run.begin(scope, confirmation.isDryRun());
+            run.beginExclusively(scope, confirmation.isDryRun());
             if (confirmation.isDryRun()) {
                 rollout.record(plan);
                 return new Result(plan, List.of(), false);
@@ -152,6 +160,10 @@ public final class ChangeOperation {
                 }
                 finished(node, State.REFUSED, "the node could not be queried");
                 rollout.omits(node);
+            }
+            for (Map.Entry<String, PendingChange> host : blocked.entrySet()) {
+                finished(host.getKey(), State.REFUSED, host.getValue().description());
+                rollout.omits(host.getKey());
             }
             // An undo refuses an entire target, and a fix only one of its checks.
             for (Refusal refusal : scope.undoes().isPresent() ? plan.refusals() : List.<Refusal>of()) {

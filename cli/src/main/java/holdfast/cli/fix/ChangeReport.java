@@ -4,6 +4,7 @@ import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.result.PlanDocument;
 import holdfast.audit.result.Run;
 import holdfast.base.problem.ExitCode;
+import holdfast.base.text.Plural;
 import holdfast.cli.arguments.Arguments;
 import holdfast.cli.console.PolicyAdvice;
 import holdfast.cli.console.Terminal;
@@ -16,12 +17,15 @@ import holdfast.cli.options.ReportFile;
 import holdfast.cli.options.RunOptions;
 import holdfast.cli.scan.ConsoleView;
 import holdfast.cli.scan.HostArguments;
+import holdfast.model.record.PendingChange;
 import holdfast.operation.fix.plan.Plan;
 import holdfast.operation.journal.Entry.State;
 import holdfast.output.report.ReportFormat;
 import holdfast.output.report.ReportModel;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -38,6 +42,7 @@ final class ChangeReport {
     private TypedCommand typed;
     private DifferenceView differences = DifferenceView.NONE;
     private Optional<PlanDocument> document = Optional.empty();
+    private final Map<PendingChange, List<String>> blocked = new LinkedHashMap<>();
     private final List<String> warnings = new ArrayList<>();
 
     ChangeReport(JournaledRun journaled, RunOptions options, FixOptions fixing, CheckRegistry registry) {
@@ -77,6 +82,20 @@ final class ChangeReport {
         if (options.printed().isPresent()) {
             journaled.fleet().notices().accept(sentence);
         }
+    }
+
+    /** Takes the hosts that the fix leaves alone, each with the other run's change that is the reason. */
+    void waitFor(Map<String, PendingChange> byHost) {
+        byHost.forEach((host, change) ->
+                blocked.computeIfAbsent(change, _ -> new ArrayList<>()).add(host));
+    }
+
+    /** Names those hosts and runs. This is printed last, because it explains the exit code. */
+    void showWaiting() {
+        blocked.forEach((change, hosts) -> journaled
+                .fleet()
+                .notices()
+                .error("cannot fix %s now: %s".formatted(Plural.list(hosts, 10), change.explanation())));
     }
 
     /** Lets the suggested commands select the hosts that were given as arguments. */
@@ -221,7 +240,10 @@ final class ChangeReport {
         return new ConsoleView(screen, registry, options.verbose(), options.all, typed);
     }
 
-    private static String noChangesMessage(ChangeOperation.Result done, Run run) {
+    private String noChangesMessage(ChangeOperation.Result done, Run run) {
+        if (!blocked.isEmpty()) {
+            return "nothing was changed, because another run has an unconfirmed change";
+        }
         if (!done.plan().refusals().isEmpty()) {
             return "nothing to change automatically; manual action is required";
         }

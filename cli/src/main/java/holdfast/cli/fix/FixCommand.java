@@ -7,7 +7,6 @@ import holdfast.audit.scan.Scan;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.template.Templates;
 import holdfast.base.text.Clean;
-import holdfast.base.text.Shell;
 import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.arguments.Repeated.Journal;
 import holdfast.cli.baseline.BaselineOptions;
@@ -15,7 +14,6 @@ import holdfast.cli.baseline.ProjectBaseline;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Operator;
-import holdfast.cli.console.ProgramName;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.history.Archive;
@@ -40,7 +38,6 @@ import holdfast.inventory.Login;
 import holdfast.inventory.ansible.AnsibleConfig;
 import holdfast.operation.fix.FixRequest;
 import holdfast.operation.fix.FixWorkflow;
-import holdfast.operation.journal.JournalException;
 import holdfast.operation.journal.RecordedRun;
 import holdfast.remote.session.Sessions;
 import java.util.ArrayList;
@@ -128,7 +125,8 @@ public final class FixCommand implements Callable<Integer> {
     @Option(
             names = "--resume",
             paramLabel = "RUN",
-            description = "Resume an unfinished run with its inventory, checks, pace and remaining nodes")
+            description =
+                    "Resume an unfinished run with its inventory, checks, pace and remaining nodes; first confirms or rolls back its pending change")
     @NotRepeated
     private @Nullable String resume;
 
@@ -170,14 +168,24 @@ public final class FixCommand implements Callable<Integer> {
         if (resume != null && !named.words().isEmpty()) {
             throw new UsageError("--resume uses the hosts of its run; omit HOST, or select some of them with -l");
         }
-        recorded = resume == null ? RecordedOptions.NONE : resume(resume);
+        if (resume == null) {
+            return load(screen, files, Optional.empty());
+        }
+        try (ResumedFix resumed = ResumedFix.take(environment, resume)) {
+            restoreOptions(resumed.run());
+            return load(screen, files, Optional.of(resumed));
+        }
+    }
+
+    private int load(Terminal screen, List<ReportFile> files, Optional<ResumedFix> resumed)
+            throws InterruptedException {
         ssh.options.validate();
 
         // Read the files that they name.
         Notices notices = new Notices(environment, options.screen.quiet);
         CheckRegistry available = sources.load();
         Inventory loaded = named.load(inventory, available);
-        review.validate(fixing.confirmation().isDryRun(), resume != null);
+        review.validate(fixing.confirmation().isDryRun(), resumed.isPresent());
         Optional<SavedPlan> saved = Optional.ofNullable(review.plan)
                 .map(file -> SavedPlan.read(file, loaded, inventory, selection, unsuppliedOptions()));
         List<Host> hosts = inventory.select(loaded);
@@ -220,6 +228,9 @@ public final class FixCommand implements Callable<Integer> {
                     Operator.name(),
                     Operator.machine());
             try (Archive archive = run.fleet().openArchive()) {
+                if (resumed.isPresent() && !fixing.confirmation().isDryRun()) {
+                    resumed.get().settle(run, scope(run.fleet(), request), request, fixing.timer(sessions.factor()));
+                }
                 return fix(run, archive, request, registry, saved, files);
             }
         }
@@ -340,34 +351,11 @@ public final class FixCommand implements Callable<Integer> {
                 recorded.directory());
     }
 
-    private RecordedOptions resume(String wanted) {
-        try {
-            RecordedRun run = environment.runs().read(wanted);
-            if (run.started().check() || !run.started().command().equals("fix")) {
-                throw new UsageError("--resume: run %s is a dry run or is not a fix run".formatted(run.id()));
-            }
-            if (run.started().options().contains("--plan")) {
-                throw new UsageError(
-                        "--resume: run %s applied a saved plan, which a resume would not compare; repeat its command: %s %s"
-                                .formatted(
-                                        run.id(),
-                                        ProgramName.asTyped(),
-                                        run.started().arguments().stream()
-                                                .map(Shell::word)
-                                                .collect(Collectors.joining(" "))));
-            }
-            List<String> left = FailedRuns.remainingNodes(run);
-            if (left.isEmpty()) {
-                throw new UsageError("--resume: run %s is already complete".formatted(run.id()));
-            }
-            RecordedOptions recordedOptions = RecordedOptions.restore(run.started(), Journal.RESUME, this, inventory);
-            if (inventory.options.limit == null) {
-                inventory.options.limit = String.join(",", left);
-            }
-            selection.unlessGiven(run.started().checks());
-            return recordedOptions;
-        } catch (JournalException e) {
-            throw new UsageError("--resume: " + e.why());
+    private void restoreOptions(RecordedRun run) {
+        recorded = RecordedOptions.restore(run.started(), Journal.RESUME, this, inventory);
+        if (inventory.options.limit == null) {
+            inventory.options.limit = String.join(",", FailedRuns.remainingNodes(run));
         }
+        selection.unlessGiven(run.started().checks());
     }
 }

@@ -26,6 +26,7 @@ import holdfast.cli.options.RunOptions;
 import holdfast.cli.scan.Waivers;
 import holdfast.inventory.Inventory;
 import holdfast.inventory.ansible.AnsibleConfig;
+import holdfast.model.record.PendingChange;
 import holdfast.operation.fix.FixRequest;
 import holdfast.operation.fix.FixWorkflow;
 import holdfast.operation.fix.apply.Rollout;
@@ -34,6 +35,7 @@ import holdfast.operation.fix.plan.Plan;
 import holdfast.operation.fix.plan.TargetPlan;
 import holdfast.operation.fix.planning.PolicyDifferences;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -121,6 +123,7 @@ record FixConsole(
                 request.inventory(), before, Shell.word(ProgramName.asTyped()), inventory.policyCommandOptions());
         report.place(entries);
         report.name(unchanged);
+        report.waitFor(planned.blocked().byHost());
         Inventory shared = inventory.withoutExtraVars(request.inventory());
         AnsibleConfig config = inventory.options.ansible.ofAnsible();
         Function<List<TargetPlan>, AnsibleAdvice> ansible =
@@ -162,12 +165,16 @@ record FixConsole(
         } else if (options.printed().isPresent()) {
             placedAdvice.stream().flatMap(line -> line.text().lines()).forEach(fleet.notices());
         }
-        return new Shown(apply(plan, before, confirmation, operator), advice, differs, saved, ansible);
+        return new Shown(apply(planned, confirmation, operator), advice, differs, saved, ansible);
     }
 
     private ChangeOperation.Result apply(
-            Plan plan, Scan.Result before, Confirmation confirmation, OperatorConsole operator)
+            FixWorkflow.Planned planned, Confirmation confirmation, OperatorConsole operator)
             throws InterruptedException {
+        Scan.Result before = planned.before();
+        Map<String, PendingChange> blocked =
+                new LinkedHashMap<>(planned.blocked().byHost());
+        blocked.keySet().removeAll(request.otherMembers());
         Rollout.Settings settings = fixing.rollout(
                 run,
                 options.forks.changes(),
@@ -179,7 +186,8 @@ record FixConsole(
                 .verifying(operator)
                 .withTemplates(request.templates().customNames())
                 .resumingWith(partlyRead(before))
-                .execute(plan, scope, unreachable(before));
+                .leavingOut(blocked)
+                .execute(planned.plan(), scope, unreachable(before));
         archive.saveConfigChanges(done.configChanges());
         return done;
     }
@@ -212,7 +220,9 @@ record FixConsole(
                 .withWaivers(Waivers.reviewed(registry, request.inventory(), request.nodes(), after, run.started()));
         int ofState = reconcile.exitCode(
                 exitCode(shown, before, result, selection), fixed.planned().differences(), done.plan());
-        int ofRun = done.exitCode(ofState);
+        boolean isBlocked = !fixed.planned().blocked().byHost().isEmpty();
+        boolean looksComplete = ofState == ExitCode.OK || ofState == ExitCode.PENDING;
+        int ofRun = done.exitCode(isBlocked && looksComplete ? ExitCode.NEGATIVE : ofState);
         boolean lacksPlan = review.out != null && shown.saved().isEmpty();
         int code = report.finish(
                 done,
@@ -221,6 +231,7 @@ record FixConsole(
                 archive,
                 files,
                 () -> print(shown, before, result));
+        report.showWaiting();
         shown.saved().ifPresent(fleet.notices());
         savedPlan.filter(plan -> !shown.differs()).ifPresent(plan -> plan.rest().forEach(fleet.notices()));
         shown.ansible().apply(shown.confirmed()).notices().forEach(fleet.notices());

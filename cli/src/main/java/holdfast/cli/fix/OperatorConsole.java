@@ -44,7 +44,7 @@ record OperatorConsole(FleetContext fleet, OutsideLogins outside, Confirmation c
         String logins = "Afterward, log in %s. ".formatted(describe(outside.logins()));
         String test = confirmation.isGiven() || outside.isConsoleOnly()
                 ? "No login from outside the cluster is tested, so try yours before you close this session."
-                : "After a change of SSH or the firewall, holdfast asks you for that login, and rolls back unless it arrives within %s."
+                : "After a change of SSH or the firewall, holdfast asks you for that login, and rolls back unless it arrives within %s. That time is added to the rollback timer."
                         .formatted(time(window));
         return List.of(new PlanLine("login", start + logins + test));
     }

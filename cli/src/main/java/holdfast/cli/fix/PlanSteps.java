@@ -11,7 +11,6 @@ import holdfast.operation.fix.plan.TargetPlan;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.LongSummaryStatistics;
 
 /** Describes the plan of one target, briefly or with the exact commands. */
 final class PlanSteps {
@@ -51,9 +50,7 @@ final class PlanSteps {
         List<PlanLine> lines = new ArrayList<>();
         PlanGroups findings = new PlanGroups();
         for (PlannedCheck check : target.checks()) {
-            findings.add(
-                    check.node(),
-                    List.of(new PlanLine(check.check().id(), check.finding().message())));
+            findings.add(check.node(), List.of(new PlanLine(check.check().id(), check.problem())));
         }
         findings.merged()
                 .forEach(group -> lines.add(new PlanLine(
@@ -112,33 +109,23 @@ final class PlanSteps {
         boolean revokes =
                 targets.stream().flatMap(target -> target.commands().stream()).anyMatch(PlannedCommand::revokesToken);
         String irreversible = "irreversible: revoked tokens cannot be restored; ";
+        long seconds = targets.stream()
+                .mapToLong(target -> target.longestUnconfirmed(confirm).toSeconds())
+                .max()
+                .orElse(confirm.toSeconds());
+        String timer =
+                "a timer on the node rolls back after at most %d s unless the change is verified".formatted(seconds);
         if (targets.stream().anyMatch(TargetPlan::guarded)) {
-            return (revokes ? irreversible : "")
-                    + "guarded: %s; a timer on the node rolls back after %s s unless the change is verified"
-                            .formatted(
-                                    targets.stream().anyMatch(TargetPlan::canLockOut)
-                                            ? "could lock you out"
-                                            : "does not affect node logins",
-                                    timers(targets, confirm));
+            boolean canLockOut = targets.stream().anyMatch(TargetPlan::canLockOut);
+            String danger = canLockOut ? "could lock you out" : "does not affect node logins";
+            return "%sguarded: %s; %s".formatted(revokes ? irreversible : "", danger, timer);
         }
-        if (!revokes && targets.stream().anyMatch(target -> !ends(target).isEmpty())) {
-            return "affects others: see 'ends'; a timer rolls back if holdfast loses the connection";
+        if (revokes) {
+            return irreversible + "for the rest, " + timer;
         }
-        return revokes
-                ? irreversible + "a timer rolls back the rest if holdfast loses the connection"
-                : "safe: does not affect node logins; a timer still rolls back if holdfast loses the connection";
-    }
-
-    /** Returns the seconds of the timers that matter most: those of the changes that can lock the operator out. */
-    private static String timers(List<TargetPlan> targets, Duration confirm) {
-        boolean canLockOut = targets.stream().anyMatch(TargetPlan::canLockOut);
-        LongSummaryStatistics seconds = targets.stream()
-                .filter(target -> target.guarded() && (target.canLockOut() || !canLockOut))
-                .mapToLong(target -> confirm.plus(target.timerExtension()).toSeconds())
-                .summaryStatistics();
-        return seconds.getMin() >= seconds.getMax()
-                ? String.valueOf(Math.max(seconds.getMax(), confirm.toSeconds()))
-                : seconds.getMin() + " to " + seconds.getMax();
+        boolean affectsOthers =
+                targets.stream().anyMatch(target -> !ends(target).isEmpty());
+        return (affectsOthers ? "affects others: see 'ends'; " : "safe: does not affect node logins; ") + timer;
     }
 
     /** Returns the ids of the checks that the plan fixes. */

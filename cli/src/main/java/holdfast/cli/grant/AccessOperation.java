@@ -15,6 +15,7 @@ import holdfast.cli.operation.JournaledRun;
 import holdfast.inventory.Assignment;
 import holdfast.inventory.Host;
 import holdfast.model.record.NodeRecord;
+import holdfast.model.record.NodeWork;
 import holdfast.operation.fix.apply.Share;
 import holdfast.operation.grant.AccessChange;
 import holdfast.operation.grant.AccessPlan;
@@ -23,10 +24,12 @@ import holdfast.operation.grant.GrantVerification;
 import holdfast.operation.journal.Entry.State;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Target;
+import holdfast.remote.probe.Probe;
 import holdfast.remote.session.Parallel;
 import holdfast.remote.session.RootSession;
 import holdfast.remote.session.Sessions;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Model.CommandSpec;
@@ -71,7 +74,9 @@ record AccessOperation(
 
     private AccessPlan plan(Sessions sessions, List<Assignment> nodes, int forks, Progress progress)
             throws InterruptedException {
-        return change.plan(new AccessPoll(sessions, forks, progress, change.probes()).query(nodes), sessions);
+        List<Probe<?>> probes = new ArrayList<>(change.probes());
+        probes.add(NodeWork.PROBE);
+        return change.plan(new AccessPoll(sessions, forks, progress, probes).query(nodes), sessions);
     }
 
     private int apply(

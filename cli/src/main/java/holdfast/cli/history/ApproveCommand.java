@@ -128,6 +128,7 @@ public final class ApproveCommand implements Callable<Integer> {
                         "run %s was created by '%s'; only a scan can be approved, because only a scan records the state of all selected nodes"
                                 .formatted(run.id(), Clean.line(run.command(), 20)));
             }
+            Baseline.requireSettled(run.findings(), "run %s cannot be approved".formatted(run.id()));
             Optional<Instant> until = Optional.ofNullable(valid).map(environment.now()::plus);
             List<ConfigNotes.Change> returned = isAutomatic ? List.of() : ConfigFindings.returnedAccess(run);
             // The file comes first, so that an error in it leaves the history as it was.

@@ -6,6 +6,7 @@ import holdfast.audit.drift.Drift;
 import holdfast.audit.result.ConfigFindings;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.Run;
+import holdfast.base.text.Clean;
 import holdfast.cli.baseline.BaselineFile;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.UsageError;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** What the commands that offer to approve a baseline need from the history. */
 public record Baseline(StoreOptions store, Notices notices) {
@@ -113,6 +115,19 @@ public record Baseline(StoreOptions store, Notices notices) {
                             Optional.empty());
         } catch (StoreException e) {
             throw new UsageError(e.why());
+        }
+    }
+
+    /**
+     * Refuses to accept the results of a scan that has met an unconfirmed change.
+     *
+     * @param refused what is not done for that reason
+     */
+    public static void requireSettled(Stream<Finding> findings, String refused) {
+        Optional<Finding> unsettled = findings.filter(Finding::isUnsettled).findFirst();
+        if (unsettled.isPresent()) {
+            throw new UsageError("%s, because a new scan is needed. When the nodes were read, %s"
+                    .formatted(refused, Clean.line(unsettled.get().message(), 600)));
         }
     }
 

@@ -190,7 +190,7 @@ public final class HistoryCommand implements Callable<Integer> {
                 .filter(one -> command == null || one.started().command().equals(command))
                 .toList();
         List<RecordedMaintenance> maintenances =
-                MaintenanceLock.maintenances(environment, recorded, broken -> note(broken.why()));
+                RunLock.maintenances(environment, recorded, broken -> note(broken.why()));
         List<StoredRun> stored = List.of();
         if (opened.isPresent()) {
             // The later parts of a maintenance are stored as runs, but get no line.
@@ -276,7 +276,7 @@ public final class HistoryCommand implements Callable<Integer> {
                 stored.stream().filter(one -> one.id().equals(id)).findFirst();
         Optional<RecordedMaintenance> maintenance = Optional.empty();
         if (recorded.started().command().equals(MaintenanceState.COMMAND)) {
-            maintenance = MaintenanceLock.maintenances(environment, runs.all(broken -> {}), broken -> {}).stream()
+            maintenance = RunLock.maintenances(environment, runs.all(broken -> {}), broken -> {}).stream()
                     .filter(one -> one.includes(id))
                     .findFirst();
         }

@@ -60,7 +60,7 @@ public final class RunNames {
         List<RecordedRun.Summary> recorded = recorded(environment);
         try {
             return HistoryEntry.of(
-                    recorded, stored(environment), MaintenanceLock.maintenances(environment, recorded, broken -> {}));
+                    recorded, stored(environment), RunLock.maintenances(environment, recorded, broken -> {}));
         } catch (JournalException e) {
             return List.of();
         }

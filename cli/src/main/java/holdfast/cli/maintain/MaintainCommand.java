@@ -19,6 +19,7 @@ import holdfast.cli.operation.ConfirmOptions;
 import holdfast.cli.operation.Confirmation;
 import holdfast.cli.operation.FleetContext;
 import holdfast.cli.operation.JournaledRun;
+import holdfast.cli.operation.RunGuard;
 import holdfast.cli.operation.WhyOption;
 import holdfast.cli.options.CheckSelection;
 import holdfast.cli.options.CheckSources;

@@ -7,6 +7,7 @@ import holdfast.cli.console.Notices;
 import holdfast.cli.history.Archive;
 import holdfast.cli.operation.Confirmation;
 import holdfast.cli.operation.FleetContext;
+import holdfast.cli.operation.RunGuard;
 import holdfast.operation.maintenance.ClusterQueries;
 import holdfast.operation.maintenance.LockTakeover;
 import holdfast.operation.maintenance.MaintenanceRequest;

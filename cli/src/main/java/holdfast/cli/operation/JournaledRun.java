@@ -55,6 +55,7 @@ public final class JournaledRun implements AutoCloseable {
     private Optional<String> why = Optional.empty();
     private @Nullable Journal journal;
     private @Nullable OnInterrupt hook;
+    private @Nullable RunGuard running;
 
     /**
      * Creates a run that has written nothing yet.
@@ -144,6 +145,18 @@ public final class JournaledRun implements AutoCloseable {
                 by.job()));
     }
 
+    /** Like {@link #begin}, unless the run has begun. Until the run is closed, {@code status} shows it as running. */
+    public void beginExclusively(Scope scope, boolean isDryRun) throws JournalException {
+        if (journal != null) {
+            return;
+        }
+        begin(scope, isDryRun);
+        if (!isDryRun) {
+            running = RunGuard.of(fleet.environment(), id);
+            running.acquire();
+        }
+    }
+
     public void add(Entry entry) throws JournalException {
         Objects.requireNonNull(journal, "the run has begun and not ended").add(entry);
     }
@@ -226,6 +239,9 @@ public final class JournaledRun implements AutoCloseable {
         } catch (JournalException e) {
             fleet.notices().error(e.why());
         } finally {
+            if (running != null) {
+                running.close();
+            }
             release();
         }
     }

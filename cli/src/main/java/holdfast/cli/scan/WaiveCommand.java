@@ -24,6 +24,7 @@ import holdfast.cli.console.TypedCommand;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.history.ApproveCommand;
 import holdfast.cli.history.Archive;
+import holdfast.cli.history.Baseline;
 import holdfast.cli.history.StoredScanCache;
 import holdfast.cli.options.CheckSelection;
 import holdfast.cli.options.CheckSources;
@@ -541,6 +542,7 @@ public final class WaiveCommand implements Callable<Integer> {
                     .remembering(ProjectBaseline.of(inventory.options.sources).before(past))
                     .against(loaded, inventory.options.sources)
                     .run(ssh.assignments(hosts, notices, notices.once(false)));
+            Baseline.requireSettled(Found.in(result).stream().map(Found::finding), "no waiver was written");
             result = new OfflineWaivers(result, hosts, today()).applied();
             result.nodes().stream()
                     .filter(node -> node.isMissing() && !offline.contains(node.name()))

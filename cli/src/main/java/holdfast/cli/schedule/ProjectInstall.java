@@ -260,6 +260,8 @@ record ProjectInstall(Environment environment, ScheduleOptions options, Options 
                         !before.equals(Optional.of(last.id())) && last.missing().isEmpty());
         if (run.isEmpty()) {
             out.println("baseline not approved: a baseline must be a stored scan of every node");
+        } else if (run.get().findings().anyMatch(Finding::isUnsettled)) {
+            out.println("baseline not approved: a change is pending on a node; afterward, scan and approve");
         } else if (choices.approve != null || confirmBaseline(baseline.openDrift(run.get()), prompts)) {
             baseline.approve(run.get(), "baseline for scheduled scans, approved in holdfast schedule install");
             out.println("approved run " + run.get().id());

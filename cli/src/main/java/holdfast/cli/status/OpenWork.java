@@ -3,7 +3,7 @@ package holdfast.cli.status;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
 import holdfast.cli.console.Environment;
-import holdfast.cli.history.MaintenanceLock;
+import holdfast.cli.history.RunLock;
 import holdfast.operation.grant.RecordedGrant;
 import holdfast.operation.journal.Entry;
 import holdfast.operation.journal.JournalDirectory;
@@ -47,14 +47,14 @@ record OpenWork(List<Unfinished> unfinished, List<RecordedGrant> grants, List<Re
                 .filter(run -> !run.started().check())
                 .toList();
         List<Unfinished> unfinished = new ArrayList<>();
-        MaintenanceLock.maintenances(environment, changes, broken -> notices.accept(broken.why())).reversed().stream()
+        RunLock.maintenances(environment, changes, broken -> notices.accept(broken.why())).reversed().stream()
                 .filter(run -> !run.state().hasEnded())
                 // The first ones may have a cluster's lock, which the others need.
                 .sorted(Comparator.comparing((RecordedMaintenance run) -> run.state() != State.RUNNING)
                         .thenComparing(run -> !run.holdsNode()))
                 .map(OpenWork::maintenance)
                 .forEach(unfinished::add);
-        unfinished.addAll(incomplete(runs, changes, isInFleet));
+        unfinished.addAll(incomplete(environment, changes, isInFleet));
         return new OpenWork(
                 unfinished,
                 RecordedGrant.notRevoked(runs, changes).stream()
@@ -67,17 +67,15 @@ record OpenWork(List<Unfinished> unfinished, List<RecordedGrant> grants, List<Re
 
     /** Finds the latest run of each task that began to change nodes, and left some that no later run has covered. */
     private static List<Unfinished> incomplete(
-            JournalDirectory runs, List<RecordedRun.Summary> changes, Predicate<String> isInFleet)
+            Environment environment, List<RecordedRun.Summary> changes, Predicate<String> isInFleet)
             throws JournalException {
+        JournalDirectory runs = environment.runs();
         Map<List<String>, List<Entry.Started>> laterByTask = new HashMap<>();
         Map<List<String>, Unfinished> found = new LinkedHashMap<>();
         for (RecordedRun.Summary run : changes.reversed()) {
             Entry.Started started = run.started();
             List<String> task = task(started);
-            if (task.isEmpty()
-                    || found.containsKey(task)
-                    || run.outcome() == RunOutcome.NOT_TOUCHED
-                    || run.outcome() == RunOutcome.REFUSED) {
+            if (task.isEmpty() || found.containsKey(task) || !hasBegun(run)) {
                 continue;
             }
             List<Entry.Started> later = laterByTask.computeIfAbsent(task, first -> new ArrayList<>());
@@ -90,12 +88,30 @@ record OpenWork(List<Unfinished> unfinished, List<RecordedGrant> grants, List<Re
                         .filter(node -> !isCovered(needed(recorded, node), node, later))
                         .toList();
                 if (!open.isEmpty() && runs.undone(recorded).isEmpty()) {
-                    found.put(task, new Unfinished(run.id(), started.command(), open, State.UNFINISHED, next(started)));
+                    found.put(
+                            task,
+                            unfinished(
+                                    started,
+                                    open,
+                                    RunLock.of(environment, run.id()).isHeld()));
                 }
             }
             later.add(started);
         }
         return List.copyOf(found.values());
+    }
+
+    private static boolean hasBegun(RecordedRun.Summary run) {
+        boolean endedBeforeItsPlan = run.outcome() == RunOutcome.INTERRUPTED
+                && run.failedNodes().isEmpty()
+                && run.changedNodes().isEmpty();
+        return !endedBeforeItsPlan && run.outcome() != RunOutcome.NOT_TOUCHED && run.outcome() != RunOutcome.REFUSED;
+    }
+
+    private static Unfinished unfinished(Entry.Started run, List<String> nodes, boolean isRunning) {
+        return isRunning
+                ? new Unfinished(run.run(), run.command(), nodes, State.RUNNING, "history " + run.run())
+                : new Unfinished(run.run(), run.command(), nodes, State.UNFINISHED, next(run));
     }
 
     /** Returns the checks whose planned changes a node did not get; all checks if the run has no such plan. */

@@ -174,7 +174,7 @@ final class MaintenanceHistoryTest {
     void runningMaintenanceIsNotToBeResumed() throws JournalException, IOException {
         String first = start(KILLED, "pve1 upgrade");
         start(1, "pve2 gate");
-        MaintenanceLock lock = new MaintenanceLock(state.resolve("maintenance.lock"), first);
+        RunLock lock = new RunLock(state.resolve("maintenance.lock"), first);
         assertThat(lock.acquire()).isTrue();
         try {
             assertThat(states()).containsExactly("running", "unfinished");

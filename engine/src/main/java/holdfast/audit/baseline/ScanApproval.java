@@ -140,6 +140,7 @@ public final class ScanApproval {
     /** Whether a finding describes the nodes, and not the circumstances of its run. */
     static boolean isRecordable(Finding finding) {
         return !ApprovedFleet.CHECKS_OF_APPROVAL.contains(finding.check())
+                && !finding.isUnsettled()
                 && !finding.gap().timedOut()
                 && !finding.gap().isPartial()
                 && !finding.isWaivedAsOffline()

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
  * @param membersRead how many members a cluster's pass or skip is based on; 0 if all were read
  * @param membersTotal the size of that cluster; 0 if all members were read
  * @param concerns the members that an unknown or skipped result of a partly read cluster is about, {@link
- *     #CLUSTER_FILES}, and the id of a check whose failure made the result unknown, with the members on which it fails
+ *     #CLUSTER_FILES}, {@link #PENDING_CHANGE}, and the id of a check whose failure made the result unknown, with the members on which it fails
  */
 public record DataGap(boolean timedOut, int membersRead, int membersTotal, List<String> concerns) {
 
@@ -19,6 +19,9 @@ public record DataGap(boolean timedOut, int membersRead, int membersTotal, List<
 
     /** Stands among the {@link #concerns} of an unknown result that needs a cluster file system that is down. */
     public static final String CLUSTER_FILES = "/etc/pve";
+
+    /** Stands among the {@link #concerns} of a result that is unknown because a change on a node is not confirmed yet. */
+    public static final String PENDING_CHANGE = "/var/lib/holdfast/lock";
 
     private static final Pattern SEPARATOR = Pattern.compile("[^\\w/-]+");
 

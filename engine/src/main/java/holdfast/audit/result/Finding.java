@@ -74,6 +74,11 @@ public record Finding(
         return status == Status.WAIVED && basis.waivers().stream().anyMatch(Waiver::isForOffline);
     }
 
+    /** Whether the result is unknown because a change on a node is not confirmed yet. Nothing may accept it. */
+    public boolean isUnsettled() {
+        return gap().concerns().contains(DataGap.PENDING_CHANGE);
+    }
+
     /** Why the check was skipped, or why its pass is no evidence. */
     public Optional<SkipReason> reason() {
         return basis.reason();
@@ -229,6 +234,21 @@ public record Finding(
 
     private Optional<Triage> needsDecision(String why) {
         return Optional.of(new Triage(Resolution.DECISION, causes(), why));
+    }
+
+    /** Returns the unknown result that replaces this one while a change is pending; see {@link #isUnsettled}. */
+    public Finding unsettled(String why) {
+        return new Finding(
+                check,
+                title,
+                severity,
+                Status.UNKNOWN,
+                why,
+                Observation.NONE,
+                Repair.NONE,
+                Optional.empty(),
+                Fingerprint.of(Status.UNKNOWN, severity, List.of()),
+                Basis.NONE.with(DataGap.NONE.concerning(List.of(DataGap.PENDING_CHANGE))));
     }
 
     /** Returns a copy of a failure or an unknown result that these waivers accept. */

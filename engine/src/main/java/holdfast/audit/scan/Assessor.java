@@ -193,6 +193,7 @@ final class Assessor {
             if (check instanceof Check.OfInventory<?> ofInventory) {
                 Verdict verdict = ofInventory.compare(gap);
                 all.replaceAll(first -> !first.check().equals(check.id())
+                                || first.isUnsettled()
                                 || (first.undetermined() && !(verdict instanceof Verdict.Fail))
                         ? first
                         : worst(

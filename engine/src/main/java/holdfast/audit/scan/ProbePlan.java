@@ -7,6 +7,7 @@ import holdfast.model.proxmox.Certificates;
 import holdfast.model.proxmox.Membership;
 import holdfast.model.proxmox.NodeFacts;
 import holdfast.model.proxmox.Quorum;
+import holdfast.model.record.NodeWork;
 import holdfast.model.service.LoadFault;
 import holdfast.model.service.NextLoad;
 import holdfast.model.service.ServiceProbe;
@@ -30,7 +31,7 @@ final class ProbePlan {
 
     /** The probes that every report needs, regardless of the selected checks. */
     private static final List<Probe<?>> ALWAYS =
-            List.of(NodeFacts.PROBE, Machine.PROBE, Membership.PROBE, Quorum.PROBE, Certificates.PROBE);
+            List.of(NodeWork.PROBE, NodeFacts.PROBE, Machine.PROBE, Membership.PROBE, Quorum.PROBE, Certificates.PROBE);
 
     private final Map<Check<?>, Probe<?>> probes = new HashMap<>();
     private final Map<Check<?>, List<String>> names = new HashMap<>();

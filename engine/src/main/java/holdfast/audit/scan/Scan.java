@@ -315,10 +315,10 @@ public final class Scan {
             List<ScannedNode> scanned = all.stream().map(Evaluated::node).toList();
             List<Datacenter> datacenters = Datacenter.among(scanned);
             datacenters.forEach(this::assess);
-            // Store only now, so that no login waits for a lock on the history. Data read for a fix is about to change.
-            if (!isForFix) {
-                scanned.forEach(node -> node.saveTo(past));
-            }
+            // Store only now, so that no login waits for a lock on the history.
+            datacenters.stream()
+                    .filter(this::isLasting)
+                    .forEach(datacenter -> datacenter.nodes().forEach(node -> node.saveTo(past)));
             Map<ScannedNode, List<Finding>> found = new HashMap<>();
             for (Evaluated one : all) {
                 found.put(one.node(), Parallel.outcome(one.findings()));
@@ -329,11 +329,13 @@ public final class Scan {
             for (Datacenter datacenter : datacenters) {
                 Assessor.DatacenterResult together = together(datacenter);
                 datacenter.cluster().ifPresent(group -> assessor.reassess(datacenter, found));
-                List<Finding> shared = withRefusals(datacenter, together, found);
+                PendingResults pending = PendingResults.of(datacenter);
+                List<Finding> shared = pending.ofCluster(withRefusals(datacenter, together, found));
+                datacenter.nodes().forEach(node -> found.computeIfPresent(node, pending::ofNode));
                 datacenter.nodes().forEach(node -> homes.put(node, datacenter));
                 datacenter.key().ifPresent(key -> together.use().ifPresent(use -> uses.put(key, use)));
                 together.config()
-                        .filter(config -> !isForFix)
+                        .filter(config -> isLasting(datacenter))
                         .ifPresent(config ->
                                 past.keepConfig(datacenter.key(), datacenter.hosts(), config, together.accepted()));
                 datacenter
@@ -363,6 +365,11 @@ public final class Scan {
                         node.loginExpiries));
             }
             return compared(new Result(nodes, clusters, seen, ScannedNode.aliases(scanned), uses), datacenters);
+        }
+
+        /** Data that was read for a fix, or during a change, is about to change. */
+        private boolean isLasting(Datacenter datacenter) {
+            return !isForFix && PendingResults.of(datacenter).isSettled();
         }
 
         /** Completes the findings of the nodes, and returns those of their cluster. A standalone node gets both. */

@@ -8,6 +8,7 @@ import holdfast.model.accounts.LoginExpiry;
 import holdfast.model.proxmox.Membership;
 import holdfast.model.proxmox.NodeFacts;
 import holdfast.model.proxmox.Pmxcfs;
+import holdfast.model.record.NodeWork;
 import holdfast.model.service.LoadFault;
 import holdfast.remote.cached.AccessLedger;
 import holdfast.remote.cached.ApiUsageHistory;
@@ -37,6 +38,7 @@ final class ScannedNode {
     final ProbePlan probePlan;
     final Reading<NodeFacts> facts;
     final Reading<Membership> membership;
+    final Reading<NodeWork> work;
     final Optional<Machine> machine;
     final ClusterKey cluster;
     final List<LoadFault> loadFaults;
@@ -65,6 +67,7 @@ final class ScannedNode {
         Reading<Source> source = reading.source();
         this.facts = source.then(NodeFacts.PROBE::read).map(known -> shared(known, interner));
         this.membership = source.then(Membership.EVEN_IF_INVALID::read).map(known -> shared(known, interner));
+        this.work = source.then(NodeWork.PROBE::read);
         this.machine = Machine.of(assignment.target(), reading.data());
         this.cluster = interner.intern(ClusterKey.of(source));
         Optional<NodeData> collected = reading.data().toOptional();

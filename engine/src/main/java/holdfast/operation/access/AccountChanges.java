@@ -54,6 +54,19 @@ public record AccountChanges(AccessState before, AccessState after, boolean isMe
                     AccessState.read(session, policy, withUsers).toOptional());
         }
 
+        /** Returns the state before the change in the format of the record, for a run that finishes it later. */
+        public Optional<String> text() {
+            return before.map(state -> new AccountChanges(state, new AccessState(), true).text());
+        }
+
+        /** Reverses {@link #text}. */
+        public static Start parse(String text, Policy policy, boolean withUsers) {
+            return new Start(
+                    policy,
+                    withUsers,
+                    AccountChanges.parse(text.lines().toList()).map(AccountChanges::before));
+        }
+
         /** Returns what has changed since the start, and stores it in the run's directory on the node. */
         public Optional<AccountChanges> finish(RootSession session, String directory) {
             Optional<AccountChanges> changes = Optional.empty();

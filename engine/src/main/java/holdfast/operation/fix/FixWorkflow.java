@@ -10,6 +10,7 @@ import holdfast.operation.fix.plan.Outcome;
 import holdfast.operation.fix.plan.Plan;
 import holdfast.operation.fix.plan.Refusal;
 import holdfast.operation.fix.plan.TargetPlan;
+import holdfast.operation.fix.planning.BlockedHosts;
 import holdfast.operation.fix.planning.Disputes;
 import holdfast.operation.fix.planning.EndedAccess;
 import holdfast.operation.fix.planning.ManualEdits;
@@ -30,7 +31,7 @@ import java.util.function.Function;
  * <ol>
  *   <li>Read the nodes, and evaluate the checks.
  *   <li>Compare holdfast's files with the policy.
- *   <li>Withhold what is disputed or ended.
+ *   <li>Withhold what is disputed or ended, or has to wait for another run.
  *   <li>Plan.
  *   <li>Prompt, and apply.
  *   <li>Read the nodes again.
@@ -81,7 +82,12 @@ public record FixWorkflow(
      * @param before the first scan, with all its failures, including those whose fixes are withheld
      * @param outside the operator's logins that the fifth stage verifies, if holdfast runs on a node
      */
-    public record Planned(Scan.Result before, PolicyDifferences differences, Plan plan, OutsideLogins outside) {}
+    public record Planned(
+            Scan.Result before,
+            PolicyDifferences differences,
+            Plan plan,
+            OutsideLogins outside,
+            BlockedHosts blocked) {}
 
     /** What became of each target of the plan. */
     public interface Applied {
@@ -141,8 +147,10 @@ public record FixWorkflow(
             OperatorGuard guard =
                     OperatorGuard.of(sessions, reached(before), request.readForks(), request.isConsoleOnly());
             Set<String> others = request.otherMembers();
-            Plan plan = plan(permitted, before, retry, guard).without(others, before);
-            return new Planned(before.without(others), differences.without(others), plan, guard.outsideLogins(plan));
+            BlockedHosts blocked = BlockedHosts.of(before);
+            Plan plan = plan(permitted, before, blocked, retry, guard).without(others, before);
+            return new Planned(
+                    before.without(others), differences.without(others), plan, guard.outsideLogins(plan), blocked);
         });
     }
 
@@ -184,7 +192,7 @@ public record FixWorkflow(
         return new Permitted(findings, disputes, ended);
     }
 
-    private Plan plan(Permitted permitted, Scan.Result before, String retry, OperatorGuard guard)
+    private Plan plan(Permitted permitted, Scan.Result before, BlockedHosts blocked, String retry, OperatorGuard guard)
             throws InterruptedException {
         Planner planner = new Planner(
                         sessions,
@@ -196,7 +204,9 @@ public record FixWorkflow(
                         request.controller(),
                         guard)
                 .overwriting(new ManualEdits.Overwriting(request.overwritten(), request.reconciles()));
-        Plan plan = permitted.disputes().addTo(planner.plan(permitted.findings(), logins, permitted.endedAccess()));
+        Scan.Result findings = blocked.withheld(permitted.findings());
+        Plan planned = permitted.disputes().addTo(planner.plan(findings, logins, permitted.endedAccess()));
+        Plan plan = blocked.appliedTo(planned, permitted.findings());
         // Only the finished plan shows which keys are removed. This adds notes on where they would still work.
         return new KeyRemovals(sessions, request.changeForks(), request.operator(), request.ignoreQuorum(), retry)
                 .describe(plan, before);

@@ -7,6 +7,7 @@ import holdfast.inventory.Assignment;
 import holdfast.model.access.ClusterAccess;
 import holdfast.model.proxmox.Membership;
 import holdfast.model.quorum.MemberState;
+import holdfast.model.record.NodeWork;
 import holdfast.operation.fix.plan.PlannedCommand;
 import holdfast.operation.fix.plan.TargetPlan;
 import holdfast.operation.fix.planning.DirectPlans;
@@ -39,12 +40,16 @@ record WritableCluster(String name, ClusterAccess access, List<Member> members, 
             return node.target().name();
         }
 
+        boolean hasPendingChange() {
+            return read(NodeWork.PROBE).matches(work -> work.own().isPresent());
+        }
+
         <T> Reading<T> read(Probe<T> probe) {
             return probe.read(source);
         }
     }
 
-    /** Requires {@link MemberState#PROBE} in the poll. */
+    /** Requires {@link MemberState#PROBE} and {@link NodeWork#PROBE} in the poll. */
     static Reading<WritableCluster> of(AccessPoll.OfCluster cluster, AccessPoll.Result all) {
         List<Member> members = new ArrayList<>();
         Map<String, String> others = new LinkedHashMap<>();
@@ -63,6 +68,8 @@ record WritableCluster(String name, ClusterAccess access, List<Member> members, 
                 }
             }
         }
+        // The first member makes the changes, and one with a pending change would refuse them.
+        members.sort(Comparator.comparing(Member::hasPendingChange));
         if (members.isEmpty()) {
             // A member that responded knows the cause, such as the lack of quorum.
             String why = others.entrySet().stream()

@@ -18,7 +18,7 @@
  * writes a {@code Checkpoint} to the journal before each step and before each flag is set. Each of its values has a
  * type, which {@code CheckpointKey} declares. Every step first reads the actual state, so it can be repeated. A
  * resumed run has its own journal, because the history has already recorded the end of the earlier one.
- * {@code RecordedMaintenance} joins them, and {@code cli.history.MaintenanceLock} shows whether a process is working
+ * {@code RecordedMaintenance} joins them, and {@code cli.history.RunLock} shows whether a process is working
  * on it. Long commands are a {@code Job}, which runs as a transient unit. {@code ClusterLock} verifies the lock before
  * each action and stores a {@code LockProgress} in it. {@code LockTakeover} gives such a lock to a new maintenance
  * that only aborts. {@code MaintenanceTest} injects a kill or a fault at every operation of a simulated fleet.

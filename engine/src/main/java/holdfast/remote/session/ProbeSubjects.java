@@ -32,6 +32,7 @@ final class ProbeSubjects {
             Map.entry("fact.unit", "systemd units"),
             Map.entry("firewall", "the firewall"),
             Map.entry("guest", "the guests' configuration"),
+            Map.entry("holdfast", "the state of holdfast's runs"),
             Map.entry("host.cpu", "the CPU's vendor"),
             Map.entry("host.fail2ban", "fail2ban's state"),
             Map.entry("host.packages", "the checksums of installed programs"),

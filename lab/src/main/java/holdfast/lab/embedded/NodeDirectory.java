@@ -148,12 +148,12 @@ final class NodeDirectory {
 
     /**
      * Matches absolute paths of the node's files and commands, except for the three commands that start every command
-     * line. /dev (except disks), /tmp, open file descriptors and the processes that a scan starts ("own" in its script)
-     * are not redirected. A plus sign before a path is part of a Base64 text, unless it starts a quoted subject. The
+     * line. /dev (except disks), /tmp, open file descriptors, the processes that a scan starts ("own" in its script)
+     * and the uptime that the rollback timer waits for are not redirected. A plus sign before a path is part of a Base64 text, unless it starts a quoted subject. The
      * slash comes first, so that the lookbehinds do not run at every character.
      */
-    private static final Pattern ABSOLUTE =
-            Pattern.compile("/(?<![A-Za-z0-9_./*}]/)(?<![^']\\+/)(?!proc/\\$own/|proc/self/fd/)(?:"
+    private static final Pattern ABSOLUTE = Pattern.compile(
+            "/(?<![A-Za-z0-9_./*}]/)(?<![^']\\+/)(?!proc/\\$own/|proc/self/fd/|(?<=uptime _ </)proc/)(?:"
                     + "(?<file>(?:etc|proc|sys|var|boot|home|root|opt|srv|mnt|usr/lib|usr/share|usr/local|run/[a-z0-9-]+|dev/disk)(?=[/.\\s'\";)]))"
                     + "|(?:usr/)?s?bin/(?<command>(?!(?:sh|env|true)\\b)[a-z][a-z0-9.-]*))");
 

@@ -10,6 +10,7 @@ import holdfast.base.text.Shell;
 import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.DiskFlush;
 import holdfast.model.record.NodeRecord;
+import holdfast.model.record.NodeWork;
 import holdfast.model.service.LoadFault;
 import holdfast.operation.access.AccountChanges;
 import holdfast.operation.fix.guard.QuorumGuard;
@@ -25,7 +26,6 @@ import holdfast.operation.fix.plan.PlannedCommand;
 import holdfast.operation.fix.plan.PlannedFile;
 import holdfast.operation.fix.plan.QuorumImpact;
 import holdfast.operation.fix.plan.TargetPlan;
-import holdfast.operation.journal.Entry;
 import holdfast.operation.journal.Entry.State;
 import holdfast.operation.journal.JournalException;
 import holdfast.remote.cached.ConfigChange;
@@ -39,8 +39,10 @@ import holdfast.remote.session.RootSession;
 import holdfast.remote.session.Sessions;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -51,6 +53,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Applies one target's plan: lock, save, arm, write, validate, activate, verify, confirm. Whatever fails, the node ends
@@ -58,22 +61,15 @@ import java.util.stream.Collectors;
  */
 final class Applier {
 
-    /** How long the preparation may take before the node rolls back automatically. */
-    private static final Duration PREPARATION = Duration.ofMinutes(3);
+    /** The time that a rollback needs after its timer has fired. The other members wait for it too. */
+    private static final Duration ROLLBACK_TIME = Duration.ofSeconds(10);
 
     private static final Duration VALIDATION = Duration.ofSeconds(30);
 
     private static final Duration STEP_LIMIT = NodeScript.STEP_LIMIT;
     private static final int OUTPUT_LIMIT = NodeScript.OUTPUT_LIMIT;
 
-    /** The timer generations of one run on one node, in order. */
-    static final String PREPARING = "1";
-
     private static final Duration RELOAD_LIMIT = Duration.ofSeconds(90);
-
-    static final String CONFIRMING = "2";
-    static final String SETTLING = "3";
-    static final String AWAITING_OPERATOR = "4";
 
     private final Sessions sessions;
     private final Logins logins;
@@ -203,7 +199,7 @@ final class Applier {
             if (stoppedWhileQueued.getAsBoolean()) {
                 return notTouched(plan);
             }
-            checkQuorum(attempt, session);
+            checkCluster(attempt, session);
             attempt.healthy = health.before(attempt, session, note -> watcher.note(plan.target(), note));
             attempt.breakGlass = verifier.workingBreakGlassUsers(plan, session.login());
             attempt.api = ApiState.read(
@@ -214,11 +210,13 @@ final class Applier {
             Optional<ConfigWatch> config =
                     ConfigWatch.start(settings.run(), kindOf(plan), plan.effects(), plan.files(), session);
             prepare(attempt, session);
+            requireSoleRun(attempt, session);
             ReloadGuard guard = guardReloads(attempt, session);
             writeFirst(attempt, session);
             Attempt.checkInterrupted();
             validate(attempt, session);
             activate(attempt, session, config, guard);
+            recordWritten(attempt, access);
             try (LoginRound round = new LoginRound(logins, () -> attempt.connectDeadline)) {
                 verifier.verify(attempt, round);
                 Optional<String> remark = operator.verify(attempt, round);
@@ -268,7 +266,7 @@ final class Applier {
         // The rollback handles the interrupt; a set flag would abort it.
         boolean interrupted = Thread.interrupted();
         try {
-            journalRollback(attempt, why);
+            attempt.recordRollback(why);
             return new Rollback(sessions, health, watcher, attempt).run(session, why);
         } finally {
             if (interrupted) {
@@ -279,11 +277,23 @@ final class Applier {
 
     // ------------------------------------------------------------------ before anything is changed
 
-    private void checkQuorum(Attempt attempt, RootSession session) throws NodeException, StepFailedException {
+    private QuorumImpact impactOf(TargetPlan plan) {
+        return settings.restartsNothing() ? QuorumImpact.NOTHING : plan.quorumImpact();
+    }
+
+    /** Refuses the change if another run is changing the cluster, or if the cluster cannot afford it. */
+    private void checkCluster(Attempt attempt, RootSession session) throws NodeException, StepFailedException {
         attempt.step("ask for quorum");
-        QuorumImpact impact = settings.restartsNothing() ? QuorumImpact.NOTHING : attempt.plan.quorumImpact();
+        QuorumImpact impact = impactOf(attempt.plan);
         long started = System.nanoTime();
-        Source source = session.read(QuorumGuard.commands(impact));
+        Source source =
+                session.read(Stream.concat(ClusterExclusion.COMMANDS.stream(), QuorumGuard.commands(impact).stream())
+                        .distinct()
+                        .toList());
+        Optional<String> busy = new ClusterExclusion(attempt.plan, settings).refusal(source);
+        if (busy.isPresent()) {
+            throw new StepFailedException(/* refused= */ true, /* certain= */ true, busy.get());
+        }
         if (impact != QuorumImpact.NOTHING) {
             health.loggedIn(attempt.plan, QuorumGuard.peers(source).keySet(), started);
         }
@@ -338,13 +348,10 @@ final class Applier {
             throws NodeException, StepFailedException, InterruptedException {
         TargetPlan plan = attempt.plan;
         attempt.step("lock");
-        String holder = NodeRecord.holder(settings.holder()) + "run=" + attempt.state() + "\n";
-        NodeScript script = attempt.script().callWithBytes(holder, "take_lock");
+        Duration longest = plan.longestUnconfirmed(settings.confirm()).plus(operator.longestWait(plan));
+        NodeScript script = attempt.script().callWithBytes(holder(attempt, longest), "take_lock");
         // If the script fails after taking the lock, it cleans up everything.
         script.call("unless_sealed_abandon");
-        if (!settings.restartsNothing()) {
-            script.call("not_in_maintenance");
-        }
         for (int i = 0; i < plan.files().size(); i++) {
             PlannedFile file = plan.files().get(i);
             if (file.keptOnNode() || file.changes()) {
@@ -369,19 +376,12 @@ final class Applier {
                 .ifPresent(paths -> script.callWithScript(String.join("\n", paths), "store", "writes"));
         script.storeRollback();
         script.call("seal");
-        Duration preparation = PREPARATION
-                .plus(plan.timerExtension())
-                .plus(session.scaled(VALIDATION)
-                        .minus(VALIDATION)
-                        .multipliedBy(plan.validations().size()));
-        for (PlannedCommand command : plan.commands()) {
-            if (!command.guarded()) {
-                preparation = preparation.plus(command.limit());
-            }
+        if (plan.inCluster().isPresent() && !plan.peers().name().isEmpty()) {
+            script.call("announce", plan.peers().name());
         }
-        script.call("arm", PREPARING, Long.toString(preparation.toSeconds()));
+        script.call("arm", Long.toString(settings.confirm().toSeconds()), Long.toString(longest.toSeconds()));
         script.call("sealed");
-        attempt.windowEnds = System.nanoTime() + preparation.toNanos();
+        attempt.windowEnds = System.nanoTime() + settings.confirm().toNanos();
         RootSession.ScriptResult result;
         try {
             result = session.run(script.text(), session.scaled(STEP_LIMIT), OUTPUT_LIMIT);
@@ -394,19 +394,39 @@ final class Applier {
                 .lines()
                 .filter(line -> line.startsWith("@note "))
                 .forEach(line -> watcher.note(plan.target(), Clean.line(line.substring(6), 400)));
-        Optional<String> locked = NodeScript.value(result.output(), "locked");
-        if (locked.isPresent()) {
-            throw new StepFailedException(true, LockHolder.explain(locked.get(), result.output()));
-        }
         if (!result.ok()) {
-            attempt.isPlanOutdated =
-                    NodeScript.value(result.output(), "failed").orElse("").startsWith("changed ");
-            throw new StepFailedException(true, NodeScript.failureMessage(result.output()));
+            String failure = NodeScript.value(result.output(), "failed").orElse("");
+            attempt.isPlanOutdated = failure.startsWith("changed ");
+            Optional<String> busy = failure.startsWith("locked ")
+                    ? new ClusterExclusion(plan, settings).refusal(session.read(ClusterExclusion.COMMANDS))
+                    : Optional.empty();
+            throw new StepFailedException(true, busy.orElse(NodeScript.failureMessage(result.output())));
         }
         attempt.begun = true;
-        attempt.windowEnds = System.nanoTime() + preparation.toNanos();
-        watcher.armed(plan.target(), preparation);
+        attempt.waitsFor(settings.confirm());
         Attempt.checkInterrupted();
+    }
+
+    /** Returns the text of the lock, from which {@link NodeWork} learns of the change. */
+    private String holder(Attempt attempt, Duration longest) {
+        Map<String, String> lines = new LinkedHashMap<>(settings.holder());
+        lines.putAll(new ClusterExclusion(attempt.plan, settings)
+                .reach(impactOf(attempt.plan))
+                .lines());
+        Instant deadline = time.instant().plus(longest).plus(ROLLBACK_TIME);
+        lines.put(NodeWork.DEADLINE, Long.toString(deadline.getEpochSecond()));
+        lines.put("run", attempt.state());
+        return NodeRecord.holder(lines);
+    }
+
+    /** Another run may have started since {@link #checkCluster}. */
+    private void requireSoleRun(Attempt attempt, RootSession session)
+            throws NodeException, StepFailedException, InterruptedException {
+        Optional<String> busy = new ClusterExclusion(attempt.plan, settings).refusalAfterAnnouncing(session);
+        if (busy.isPresent()) {
+            attempt.call(session, attempt.script().call("abandon"), STEP_LIMIT);
+            throw new StepFailedException(/* refused= */ true, /* certain= */ true, busy.get());
+        }
     }
 
     /** Examines the services' files again under the lock: they may have been edited while the prompt was open. */
@@ -492,7 +512,7 @@ final class Applier {
                 attempt.concerns(validation::equals);
                 attempt.call(
                         session,
-                        attempt.script()
+                        attempt.scriptWithin(settings.confirm())
                                 .callWithScript(validation.command(), "validate", seconds, validation.purpose()),
                         session.scaled(STEP_LIMIT));
                 Attempt.checkInterrupted();
@@ -526,10 +546,10 @@ final class Applier {
         perform(attempt, session, config, false);
         Duration window = settings.confirm().plus(plan.timerExtension());
         if (!plan.guarded()) {
-            window = window.plus(ChangeVerifier.longest(plan.checks()));
+            window = window.plus(plan.settlingTime());
         }
         attempt.step("arm the way back");
-        attempt.arm(session, CONFIRMING, window);
+        attempt.rearm(session, window);
         if (plan.files().stream().anyMatch(PlannedFile::live)) {
             attempt.step("switch on");
             NodeScript writes = attempt.script();
@@ -586,16 +606,19 @@ final class Applier {
                     touched.append(NodeScript.number(file)).append(' ');
                 }
             }
+            // The timer already allows for the guarded commands.
+            NodeScript script = guarded
+                    ? attempt.script()
+                    : attempt.scriptWithin(settings.confirm().plus(command.limit()));
             attempt.call(
                     session,
-                    attempt.script()
-                            .callWithScript(
-                                    command.command(),
-                                    "perform",
-                                    NodeScript.number(i),
-                                    Long.toString(command.limit().toSeconds()),
-                                    command.purpose(),
-                                    touched.toString().strip()),
+                    script.callWithScript(
+                            command.command(),
+                            "perform",
+                            NodeScript.number(i),
+                            Long.toString(command.limit().toSeconds()),
+                            command.purpose(),
+                            touched.toString().strip()),
                     command.limit().plusSeconds(20));
             config.ifPresent(watch -> watch.afterStep(session));
             Attempt.checkInterrupted();
@@ -603,6 +626,18 @@ final class Applier {
     }
 
     // ------------------------------------------------------------------ confirmation and rollback
+
+    /** Lets a resume verify and confirm the change. Only this process can wait for the operator's login. */
+    private void recordWritten(Attempt attempt, Optional<AccountChanges.Start> access) throws StepFailedException {
+        if (kindOf(attempt.plan) != ConfigChange.Kind.FIX || operator.concerns(attempt.plan)) {
+            return;
+        }
+        try {
+            journal.add(WrittenChange.of(attempt, access, time.instant()).entry(time.instant()));
+        } catch (JournalException e) {
+            throw new StepFailedException(false, e.why());
+        }
+    }
 
     /** Confirms over a new login: the session that made the change does not show that access still works. */
     private void confirm(
@@ -619,18 +654,5 @@ final class Applier {
             configChanges.addAll(watch.finish(session));
             logins.map(watch::ofLogins).ifPresent(configChanges::addAll);
         });
-    }
-
-    /** The rollback proceeds even if it cannot be recorded. */
-    private void journalRollback(Attempt attempt, String why) {
-        TargetPlan plan = attempt.plan;
-        Entry.Step step = new Entry.Step(time.instant(), plan.target(), "put everything back", why);
-        attempt.step = step.displayName();
-        watcher.step(plan.target(), attempt.step);
-        try {
-            journal.add(step);
-        } catch (JournalException e) {
-            watcher.note(plan.target(), e.why());
-        }
     }
 }

@@ -47,8 +47,6 @@ final class Attempt {
     private final Clock time;
     private final Recorder journal;
     private final RolloutListener watcher;
-    /** The generation of the running timer. */
-    private String timer = Applier.PREPARING;
 
     String step = "";
     boolean begun;
@@ -100,6 +98,18 @@ final class Attempt {
         }
     }
 
+    /** Records the start of the rollback, which proceeds even if that fails. */
+    void recordRollback(String why) {
+        Entry.Step entry = new Entry.Step(time.instant(), plan.target(), "put everything back", why);
+        step = entry.displayName();
+        watcher.step(plan.target(), step);
+        try {
+            journal.add(entry);
+        } catch (JournalException e) {
+            watcher.note(plan.target(), e.why());
+        }
+    }
+
     /** Attributes a failure of the current step to the checks whose fixes have such a change. */
     void concerns(Predicate<Change> change) {
         causes = plan.checks().stream()
@@ -134,7 +144,13 @@ final class Attempt {
 
     RootSession.ScriptResult call(RootSession session, NodeScript script, Duration limit)
             throws NodeException, StepFailedException {
+        // The local clock starts first, so that the local deadline is never later than the node's.
+        long started = System.nanoTime();
         RootSession.ScriptResult result = session.run(script.text(), limit, NodeScript.OUTPUT_LIMIT);
+        NodeScript.value(result.output(), "armed")
+                .filter(seconds -> seconds.matches("-?\\d{1,9}"))
+                .ifPresent(seconds ->
+                        waitsFor(Duration.ofSeconds(Long.parseLong(seconds)).minusNanos(System.nanoTime() - started)));
         result.output()
                 .lines()
                 .filter(line -> line.startsWith("@note "))
@@ -147,22 +163,19 @@ final class Attempt {
         throw new StepFailedException(!begun, NodeScript.failureMessage(result.output()));
     }
 
-    /**
-     * Arms a new rollback timer on the node, and then stops the running one.
-     *
-     * @param generation the generation of the new timer
-     */
-    void arm(RootSession session, String generation, Duration window) throws NodeException, StepFailedException {
-        // Start the local clock first, so that the local deadline is never later than the node's.
-        long armedAt = System.nanoTime();
-        call(
-                session,
-                script().call("decided")
-                        .call("arm", generation, Long.toString(window.toSeconds()))
-                        .call("disarm", timer),
-                NodeScript.STEP_LIMIT);
-        timer = generation;
-        windowEnds = armedAt + window.toNanos();
+    /** Starts a script that first gives the node's timer this window, as far as the longest time of the plan allows. */
+    NodeScript scriptWithin(Duration window) {
+        return script().call("rearm", Long.toString(window.toSeconds()));
+    }
+
+    /** Only sets the timer, as {@link #scriptWithin} does. */
+    void rearm(RootSession session, Duration window) throws NodeException, StepFailedException {
+        call(session, scriptWithin(window), NodeScript.STEP_LIMIT);
+    }
+
+    /** Notes when the node's timer fires. */
+    void waitsFor(Duration window) {
+        windowEnds = System.nanoTime() + window.toNanos();
         connectDeadline =
                 windowEnds - Math.min(RESERVE.toNanos(), window.dividedBy(4).toNanos());
         watcher.armed(plan.target(), window);

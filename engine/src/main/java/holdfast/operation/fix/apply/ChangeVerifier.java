@@ -86,11 +86,11 @@ final class ChangeVerifier {
             }
             logIn(attempt, round);
             health.after(attempt, round);
-            Duration settling = longest(others);
+            Duration settling = plan.settlingTime();
             if (!others.isEmpty() && settling.compareTo(attempt.left()) > 0) {
                 // Access is verified, so the remaining checks can have a longer window.
                 attempt.step("arm the way back again");
-                attempt.arm(round.on(attempt.target), Applier.SETTLING, settling.plus(confirm));
+                attempt.rearm(round.on(attempt.target), settling.plus(confirm));
             }
             if (!others.isEmpty() || PasswordLogins.areTested(plan)) {
                 // Further checks take time, and wrong passwords can lock an account, so the confirmation logs in again.
@@ -420,7 +420,7 @@ final class ChangeVerifier {
         };
     }
 
-    static Duration longest(List<PlannedCheck> checks) {
+    private static Duration longest(List<PlannedCheck> checks) {
         return checks.stream()
                 .map(PlannedCheck::settle)
                 .max(Duration::compareTo)

@@ -7,6 +7,7 @@ import holdfast.operation.fix.guard.OutsideLogins;
 import holdfast.operation.fix.guard.OutsideLogins.Expected;
 import holdfast.operation.fix.login.LoginRound;
 import holdfast.operation.fix.plan.Stage;
+import holdfast.operation.fix.plan.TargetPlan;
 import holdfast.operation.operator.AcceptedLogin;
 import holdfast.operation.operator.AdminLogins;
 import holdfast.operation.operator.LocalRun;
@@ -79,6 +80,16 @@ public final class OperatorVerifier {
     public OperatorVerifier(OutsideLogins outside, Optional<Dialog> dialog) {
         this.outside = outside;
         this.dialog = dialog;
+    }
+
+    /** Whether the change needs more than holdfast's own logins. */
+    boolean concerns(TargetPlan plan) {
+        return outside.of(plan).isPresent() && !outside.isConsoleOnly();
+    }
+
+    /** Returns how long the node may have to wait for the operator's login. */
+    Duration longestWait(TargetPlan plan) {
+        return dialog.filter(_ -> concerns(plan)).map(Dialog::window).orElse(Duration.ZERO);
     }
 
     /** Returns a remark for the outcome of a change, or throws with the reason for its rollback. */
@@ -160,7 +171,7 @@ public final class OperatorVerifier {
                     true,
                     "sshd logs no login to the journal, so yours cannot be verified; set 'LogLevel INFO' for sshd, then try again");
         }
-        attempt.arm(session, Applier.AWAITING_OPERATOR, request.window());
+        attempt.rearm(session, request.window());
         Listener listener = dialog.orElseThrow().listener();
         listener.requested(request);
         attempt.step("wait for your new login");

@@ -38,6 +38,9 @@ public final class Rollback {
 
     private int failedAttempts;
 
+    /** Whether the node's own rollback, or its timer, was running at the last query. */
+    private boolean isRunning;
+
     Rollback(Sessions sessions, NodeHealth health, RolloutListener watcher, Attempt attempt) {
         this.sessions = sessions;
         this.health = health;
@@ -60,8 +63,11 @@ public final class Rollback {
                         session = sessions.openUrgently(attempt.target, phase -> {});
                     }
                     Optional<Outcome> settled = request(session, why);
-                    if (settled.isPresent() || failedAttempts == ATTEMPTS || System.nanoTime() > deadline) {
-                        return verified(settled.orElseGet(() -> incomplete(why)), session);
+                    if (settled.isPresent()) {
+                        return verified(settled.get(), session);
+                    }
+                    if (failedAttempts == ATTEMPTS || System.nanoTime() > deadline) {
+                        return unfinished(session, why);
                     }
                 } catch (NodeException e) {
                     if (session != null) {
@@ -101,8 +107,19 @@ public final class Rollback {
                 .orElse(explained);
     }
 
-    /** The node responds, and its rollback script keeps failing. */
+    /** A slow node can complete its rollback while the logins are tested, so its outcome is read last. */
+    private Outcome unfinished(RootSession session, String why) throws NodeException, InterruptedException {
+        Outcome incomplete = verified(incomplete(why), session);
+        Optional<Outcome> settled = readOutcome(session, why);
+        return settled.isPresent() ? verified(settled.get(), session) : incomplete;
+    }
+
+    /** The node responds, and its rollback script keeps failing or is still running. */
     private Outcome incomplete(String why) {
+        if (failures.isEmpty() && isRunning) {
+            String running = "the node is still rolling the change back; a scan shows when that has ended";
+            return new Outcome(attempt.plan, State.UNCONFIRMED, why + "; " + running);
+        }
         return new Outcome(attempt.plan, State.UNCONFIRMED, why + "; " + incomplete(attempt.state(), failures));
     }
 
@@ -182,9 +199,15 @@ public final class Rollback {
         } else if (rolled.output().lines().anyMatch(line -> line.startsWith(UNDO_ERROR))) {
             failedAttempts++;
         }
+        return readOutcome(session, why);
+    }
+
+    /** Returns empty while the change is neither confirmed nor completely rolled back. */
+    private Optional<Outcome> readOutcome(RootSession session, String why) throws NodeException {
         RootSession.ScriptResult status =
                 session.run(attempt.script().call("status").text(), NodeScript.STEP_LIMIT, NodeScript.OUTPUT_LIMIT);
         String outcome = NodeScript.value(status.output(), "outcome").orElse("");
+        isRunning = NodeScript.value(status.output(), "guard").isPresent();
         if (outcome.equals("confirmed")) {
             // The confirmation arrived; only its response was lost.
             Confirmer.noteUnflushed(attempt, status.output());

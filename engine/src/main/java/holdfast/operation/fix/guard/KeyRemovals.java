@@ -1,5 +1,6 @@
 package holdfast.operation.fix.guard;
 
+import holdfast.audit.scan.FixObstacles;
 import holdfast.audit.scan.Scan;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
@@ -24,6 +25,7 @@ import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.ProbeCommand;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Source;
+import holdfast.remote.remedy.Change;
 import holdfast.remote.session.Parallel;
 import holdfast.remote.session.RootSession;
 import holdfast.remote.session.Sessions;
@@ -95,6 +97,18 @@ public record KeyRemovals(Sessions sessions, int forks, String operator, List<St
                         .anyMatch(other ->
                                 other.target().name().equals(node.target().name())))
                 .toList();
+    }
+
+    /** Whether a fix removes a key from a file, and each of its checks is fixed in such a file. */
+    public static boolean isOnlyPurposeOf(TargetPlan target) {
+        return !target.checks().isEmpty()
+                && target.checks().stream().allMatch(check -> editsKeyFile(check.changes()))
+                && removesKey(target);
+    }
+
+    public static boolean editsKeyFile(List<Change> changes) {
+        return changes.stream()
+                .anyMatch(change -> change instanceof Change.EditFile edit && FixObstacles.isKeyFile(edit.path()));
     }
 
     public static boolean removesKey(TargetPlan target) {

@@ -6,6 +6,7 @@ import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
 import holdfast.model.proxmox.DiskFlush;
 import holdfast.model.proxmox.PmxcfsMount;
+import holdfast.model.record.NodeWork;
 import holdfast.operation.fix.plan.Stage;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.remedy.Change;
@@ -49,14 +50,16 @@ import java.util.stream.Collectors;
  * reload               the script that reloads services
  * services             services that must be running afterwards; services.before applies only to a rollback
  * later                the next run on this node
- * guard.N.pid          the timer process, without systemd
+ * timer                the rollback timer's script; guard.1.pid exists while it runs
+ * deadline             the uptime at which the timer fires, and the latest uptime to which that can be moved
+ * announced            the file in /etc/pve that announces the change to the other members, while it exists
  * reserve              space reserved for a rollback on a full disk
  * }</pre>
  */
 public final class NodeScript {
 
     /** The directory on a node that contains the state of all runs. */
-    public static final String BASE = "/var/lib/holdfast";
+    public static final String BASE = NodeWork.BASE;
 
     public static final Duration STEP_LIMIT = Duration.ofSeconds(60);
     public static final int OUTPUT_LIMIT = 256 * 1024;
@@ -64,8 +67,11 @@ public final class NodeScript {
     private static final String SHARED = PmxcfsMount.FUNCTIONS
             + DiskFlush.FUNCTIONS
             + ScriptFile.beside(NodeScript.class, "exposed.sh")
-            + ScriptFile.beside(NodeScript.class, "flush-run.sh");
-    private static final String STEPS = SHARED + ScriptFile.beside(NodeScript.class, "steps.sh");
+            + ScriptFile.beside(NodeScript.class, "flush-run.sh")
+            + ScriptFile.beside(NodeScript.class, "announce.sh");
+    private static final String TIMER = ScriptFile.beside(NodeScript.class, "timer.sh");
+    private static final String STEPS =
+            SHARED + NodeWork.LOCK_FUNCTIONS + ScriptFile.beside(NodeScript.class, "steps.sh");
     private static final String ROLLBACK = ScriptFile.beside(NodeScript.class, "rollback.sh")
             .replace("# The controller inserts the shared functions here.\n", SHARED)
             .replace(
@@ -143,9 +149,9 @@ public final class NodeScript {
         return heredoc(script, function, arguments);
     }
 
-    /** Stores the rollback script in the run's state directory. */
+    /** Stores the rollback script and its timer in the run's state directory. */
     public NodeScript storeRollback() {
-        return callWithScript(ROLLBACK, "store", "rollback");
+        return callWithScript(ROLLBACK, "store", "rollback").callWithScript(TIMER, "store", "timer");
     }
 
     /** Replaces the rollback script of an interrupted run. The existing script stays if the disk is full. */

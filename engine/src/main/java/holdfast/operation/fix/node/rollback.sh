@@ -165,8 +165,21 @@ forget_unit() {
 
 unlock() { if [ -e "$S/../lock" ] && grep -qx "run=$R" "$S/../lock"; then rm -f "$S/../lock"; fi; }
 
+# Ends the timer and the announcement. The timer itself has the time to wait for /etc/pve, as after a reboot.
+release() {
+    if [ "$mode" != guard ]; then disarm; return; fi
+    rm -f "$S"/guard.*.pid
+    withdraw_announcement || trap withdraw_later EXIT
+}
+withdraw_later() {
+    exec 9>&-
+    n=0
+    until withdraw_announcement || [ "$((n += 1))" -gt 600 ]; do sleep 1; done
+}
+
 # Removes what a finished run leaves if the power fails at its very end.
 tidy() {
+    release
     unlock
     rm -f "$S/reserve"
     if [ -e "/etc/systemd/system/holdfast-rollback-$R.service" ] && flush "$S"; then forget_unit; fi
@@ -335,8 +348,7 @@ if error=$(flush_run); then is_flushed=yes; fi
 for n in $unmarked; do true >"$S/commands/$n/undone"; done
 if [ "$bad" = 0 ]; then
     if [ -n "$is_flushed" ]; then error=$(true >"$S/restored" && flush "$S") || is_flushed=; fi
-    rm -f "$S"/guard.*.pid
-    if [ -d /run/systemd/system ]; then timeout 20 systemctl stop "holdfast-guard-$R-[0-9].timer"; fi
+    release
     unlock
     if [ -z "$is_flushed" ]; then
         # The boot unit stays. It restores only a file that has this run's content again.

@@ -1,6 +1,5 @@
 # The steps that the controller runs on a node, one function each; $R is the run ID, $BASE is /var/lib/holdfast.
-# Requires pmxcfs.sh, exposed.sh, flush.sh and flush-run.sh.
-# shellcheck disable=SC2119,SC2120 # disarm without an argument means all
+# Requires pmxcfs.sh, exposed.sh, flush.sh, flush-run.sh, announce.sh and lock-state.sh.
 S=$BASE/$R
 
 # fail KIND TEXT: reports an unmounted /etc/pve as the cause instead, if $path is below it.
@@ -23,7 +22,6 @@ fail_write() {
 }
 fail_if_linked() { [ "$(readlink -m -- "$path")" = "$path" ] || fail_file io "cannot be changed: its path has a symbolic link"; }
 log_step() { if command -v logger >/dev/null; then logger -t holdfast -- "run $R: $1"; fi; }
-under_systemd() { [ -d /run/systemd/system ] && command -v systemd-run >/dev/null; }
 
 # The SHA-256 of a file, or "absent".
 digest() {
@@ -91,41 +89,6 @@ own() {
 
 # ------------------------------------------------------------------ the lock
 
-# Whether a run's timer is still pending or its rollback is in progress.
-guard_alive() {
-    if under_systemd; then
-        # After a reboot this unit performs the rollback, and it may be waiting for quorum.
-        if systemctl is-active --quiet "holdfast-rollback-$1.service"; then return 0; fi
-        for kind in timer service; do
-            if systemctl list-units --all --plain --no-legend --state=active,activating,waiting "holdfast-guard-$1-[0-9].$kind" 2>/dev/null | grep -q .; then return 0; fi
-        done
-    fi
-    for p in "$BASE/$1"/guard.*.pid; do
-        [ -e "$p" ] || continue
-        IFS= read -r pid <"$p"
-        case $pid in '' | *[!0-9]*) continue ;; esac
-        if kill -0 "$pid" 2>/dev/null; then return 0; fi
-    done
-    return 1
-}
-
-boot() { if [ -r /proc/sys/kernel/random/boot_id ]; then cat /proc/sys/kernel/random/boot_id; else echo unknown; fi; }
-
-began() {
-    for mark in "$BASE/$1"/files/*/began "$BASE/$1"/commands/*/began; do
-        if [ -e "$mark" ]; then return 0; fi
-    done
-    return 1
-}
-
-held() {
-    printf '@locked %s\n' "$1"
-    sed 's/^/@holder /' "$BASE/lock"
-    printf '@now %s\n' "$(date +%s)"
-    rm -rf "$S"
-    exit 1
-}
-
 # Allows one run at a time. The lock is a hard link to the holder's file.
 take_lock() {
     # Early versions of the scheduled scan stored their state here, and systemd made the service user its owner.
@@ -155,22 +118,16 @@ take_lock() {
             continue
         fi
         other=$(sed -n 's/^run=//p' "$BASE/lock")
-        case $other in '' | *[!A-Za-z0-9-]*) held foreign ;; esac
-        former=
-        if [ -e "$BASE/$other/outcome" ]; then IFS= read -r former <"$BASE/$other/outcome"; fi
-        if [ "$former" = confirmed ] || [ -e "$BASE/$other/restored" ]; then
-            # The other run has finished and is about to unlock, or was interrupted before it could.
+        state=$(lock_state "$other")
+        case $state in
+        finished)
+            # The other run is about to unlock, or was interrupted before it could.
             if [ "$tries" -lt 4 ]; then tries=$((tries + 1)); sleep 1; continue; fi
             printf '@note took over the stale lock of finished run %s\n' "$other"
-        elif guard_alive "$other"; then
-            held alive
-        elif ! began "$other"; then
-            age=$(($(date +%s) - $(stat -c %Y "$BASE/lock")))
-            if [ "$age" -lt 60 ] && [ "$age" -ge 0 ] && grep -qx "boot=$(boot)" "$BASE/lock"; then held alive; fi
-            printf '@note took over the lock of run %s, which was interrupted before it changed anything\n' "$other"
-        else
-            held dead
-        fi
+            ;;
+        abandoned) printf '@note took over the lock of run %s, which was interrupted before it changed anything\n' "$other" ;;
+        *) rm -rf "$S"; fail locked "another run holds the lock of this node ($state); try again" ;;
+        esac
         mv -T "$BASE/lock" "$S/lock.of-$other" 2>/dev/null
         if [ -e "$S/lock.of-$other" ] && ! grep -qx "run=$other" "$S/lock.of-$other"; then
             # Another run took the lock first: restore its lock.
@@ -178,16 +135,6 @@ take_lock() {
         fi
     done
     exec 8>&-
-}
-
-# holdfast maintain takes its lock before it looks for this run's, so at most one of the two proceeds.
-not_in_maintenance() {
-    for file in /etc/pve/priv/holdfast-maintenance/holder "$BASE/maintenance/lock/holder"; do
-        if other=$(timeout 5 head -n 1 "$file" 2>/dev/null); then
-            holder="$(timeout 5 sed -n 2p "$file") has held the maintenance lock since $(timeout 5 date -u -r "$file" +%FT%TZ)"
-            fail busy "run $other by $holder; wait for it, or end it with 'holdfast maintain --abort $other', adding --from-nodes on another machine"
-        fi
-    done
 }
 
 # From here until "sealed", a failure cleans up everything.
@@ -291,35 +238,38 @@ UNIT
 
 # ------------------------------------------------------------------ the rollback timer
 
-# arm GENERATION SECONDS
+# arm SECONDS LONGEST: starts the timer. No later step can move its deadline beyond LONGEST seconds from now.
 arm() {
+    read -r uptime _ </proc/uptime || fail arm 'the rollback timer needs /proc/uptime'
+    set_deadline "$((${uptime%.*} + $1))" "$((${uptime%.*} + $2))"
     if under_systemd; then
-        timeout 20 systemd-run --quiet --collect --unit="holdfast-guard-$R-$1" --description="holdfast: rollback of run $R" \
-            --on-active="$2" --timer-property=AccuracySec=100ms /bin/sh "$S/rollback" guard || fail arm 'systemd-run did not start the rollback timer'
-        systemctl is-active --quiet "holdfast-guard-$R-$1.timer" || fail arm 'the rollback timer is not running'
+        # This is a service, because each daemon-reload would restart a timer unit. An incomplete rollback exits with 1.
+        timeout 20 systemd-run --quiet --collect --unit="holdfast-guard-$R-1" --description="holdfast: rollback of run $R" \
+            --property=Restart=on-failure --property=RestartSec=1 --property=SuccessExitStatus=1 \
+            /bin/sh "$S/timer" || fail arm 'systemd-run did not start the rollback timer'
     else
-        # The timer exits when its PID file is removed, so no process has to be killed by PID.
-        setsid /bin/sh -c 'echo $$ >"$1/guard.$3.pid"; n=0; while [ "$n" -lt "$2" ]; do sleep 1; [ -e "$1/guard.$3.pid" ] || exit 0; n=$((n + 1)); done; exec /bin/sh "$1/rollback" guard' "$S" "$S" "$2" "$1" </dev/null >/dev/null 2>&1 &
-        n=0
-        until [ -s "$S/guard.$1.pid" ]; do
-            n=$((n + 1))
-            [ "$n" -lt 50 ] || fail arm 'the rollback timer did not start'
-            sleep 0.1
-        done
+        setsid /bin/sh "$S/timer" </dev/null >/dev/null 2>&1 &
     fi
-    printf '@armed %s %s\n' "$1" "$2"
+    n=0
+    until [ -s "$S/guard.1.pid" ]; do
+        n=$((n + 1))
+        [ "$n" -lt 400 ] || fail arm 'the rollback timer did not start'
+        sleep 0.05
+    done
+    printf '@armed %s\n' "$1"
 }
 
-# disarm [GENERATION]: stops one timer, or all timers of this run. RUN does not stop the timers of RUN-cluster.
-disarm() {
-    if under_systemd; then
-        if [ $# -gt 0 ]; then timers=holdfast-guard-$R-$1.timer; else
-            timers=$(systemctl list-units --all --plain --no-legend "holdfast-guard-$R-[0-9].timer" | awk '{ print $1 }')
-        fi
-        for timer in $timers; do timeout 20 systemctl stop "$timer"; done
-    fi
-    if [ $# -gt 0 ]; then rm -f "$S/guard.$1.pid"; else rm -f "$S"/guard.*.pid; fi
+# rearm SECONDS: moves the deadline to this many seconds from now, as far as arm has allowed.
+rearm() {
+    decided
+    read -r _ latest <"$S/deadline" && read -r uptime _ </proc/uptime || fail arm 'the deadline of the rollback timer cannot be read'
+    deadline=$((${uptime%.*} + $1))
+    [ "$deadline" -lt "$latest" ] || deadline=$latest
+    set_deadline "$deadline" "$latest"
+    printf '@armed %s\n' "$((deadline - ${uptime%.*}))"
 }
+
+set_deadline() { printf '%s %s\n' "$1" "$2" >"$S/.deadline.new" && mv -T "$S/.deadline.new" "$S/deadline" || fail_write "$S"; }
 
 # Blocks the rollback from the decision to write until the write completes; otherwise it would miss the write.
 hold_back() {

@@ -1,7 +1,6 @@
 package holdfast.operation.fix.plan;
 
 import holdfast.audit.check.Check;
-import holdfast.audit.result.Finding;
 import holdfast.model.accounts.PlannedLoss;
 import holdfast.remote.probe.Source;
 import holdfast.remote.remedy.Change;
@@ -12,7 +11,7 @@ import java.util.List;
  * A failed check that a plan fixes, and that verifies the plan.
  *
  * @param check the check
- * @param finding its result before the fix
+ * @param problem the message of its result before the fix
  * @param node the inventory name of the node where it failed
  * @param guarded whether its remedy can cut off access
  * @param evaluatedFirst whether it can be evaluated before anything takes effect
@@ -23,7 +22,7 @@ import java.util.List;
  */
 public record PlannedCheck(
         Check<?> check,
-        Finding finding,
+        String problem,
         String node,
         boolean guarded,
         boolean evaluatedFirst,
@@ -31,6 +30,13 @@ public record PlannedCheck(
         List<Change> changes,
         List<PlannedLoss> losses,
         List<Source> members) {
+
+    /** Returns a check of a change that is already written, so that only its verification remains. */
+    public static PlannedCheck toVerify(
+            Check<?> check, String node, boolean guarded, Duration settle, List<Change> changes) {
+        return new PlannedCheck(
+                check, "", node, guarded, /* evaluatedFirst= */ false, settle, changes, List.of(), List.of());
+    }
 
     /** Whether the check must pass afterward. */
     public boolean isComplete() {

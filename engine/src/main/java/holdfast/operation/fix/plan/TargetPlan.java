@@ -155,6 +155,28 @@ public record TargetPlan(
         return sum.compareTo(MAX_EXTENSION) < 0 ? sum : MAX_EXTENSION;
     }
 
+    /** Returns the time that the rollback timer allows for the effect of the fixes that cannot cut off access. */
+    public Duration settlingTime() {
+        return checks.stream()
+                .filter(check -> !check.guarded())
+                .map(PlannedCheck::settle)
+                .max(Duration::compareTo)
+                .orElse(Duration.ZERO);
+    }
+
+    /**
+     * Returns the longest time for which the change can stay unconfirmed, counted from before its first write.
+     *
+     * @param confirm the time for all steps that have no time limit of their own
+     */
+    public Duration longestUnconfirmed(Duration confirm) {
+        Duration ofOtherCommands = commands.stream()
+                .filter(command -> !command.guarded())
+                .map(PlannedCommand::limit)
+                .reduce(Duration.ZERO, Duration::plus);
+        return confirm.plus(ofOtherCommands).plus(timerExtension()).plus(settlingTime());
+    }
+
     /** Whether an undo of this plan would be refused, because none of its commands can be reversed. */
     public boolean isIrreversible() {
         return isIrreversible(entry(Instant.EPOCH));

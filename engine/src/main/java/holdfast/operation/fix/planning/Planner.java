@@ -416,7 +416,7 @@ public final class Planner {
         Remedy.Steps steps = proposal.steps();
         return new PlannedCheck(
                 check,
-                proposal.finding(),
+                proposal.finding().message(),
                 proposal.node(),
                 steps.risk() == FixRisk.GUARDED,
                 steps.evaluatedBeforeReload(),

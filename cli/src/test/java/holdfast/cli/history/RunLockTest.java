@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("integration")
-final class MaintenanceLockTest {
+final class RunLockTest {
 
     @TempDir
     private Path state;
@@ -19,7 +19,7 @@ final class MaintenanceLockTest {
     /** Another process, which prints whether the lock is held, and then tests it until its input has data. */
     static final class Reader {
         public static void main(String[] args) throws IOException {
-            MaintenanceLock lock = new MaintenanceLock(Path.of(args[0]), args[1]);
+            RunLock lock = new RunLock(Path.of(args[0]), args[1]);
             System.out.println(lock.isHeld());
             while (System.in.available() == 0) {
                 lock.isHeld();
@@ -29,11 +29,11 @@ final class MaintenanceLockTest {
         private Reader() {}
     }
 
-    private MaintenanceLock lock(String origin) {
-        return new MaintenanceLock(state.resolve("maintenance.lock"), origin);
+    private RunLock lock(String origin) {
+        return new RunLock(state.resolve("maintenance.lock"), origin);
     }
 
-    private static Process reader(MaintenanceLock lock) throws IOException {
+    private static Process reader(RunLock lock) throws IOException {
         return new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-cp",
@@ -52,7 +52,7 @@ final class MaintenanceLockTest {
 
     @Test
     void testingTheLockDoesNotReleaseIt() throws IOException {
-        MaintenanceLock lock = lock("run");
+        RunLock lock = lock("run");
         assertThat(lock.acquire()).isTrue();
         assertThat(lock("run").isHeld()).isTrue();
         assertThat(lock("other").isHeld()).isFalse();
@@ -69,7 +69,7 @@ final class MaintenanceLockTest {
 
     @Test
     void testingTheLockNeverMakesAResumeFail() throws IOException {
-        MaintenanceLock lock = lock("run");
+        RunLock lock = lock("run");
         Process reader = reader(lock);
         try {
             assertThat(firstLine(reader)).isEqualTo("false");

@@ -16,20 +16,22 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * The file lock of the process that works on a maintenance. The system releases it when the process dies.
+ * The file lock of the process that works on a run. The system releases it when the process dies.
  *
- * <p>Each maintenance has two bytes of the file. The first excludes other processes. The second is for readers, which
+ * <p>Each run has two bytes of the file. The first excludes other processes. The second is for readers, which
  * can test a lock only by taking it, and would otherwise make a concurrent resume fail.
+ *
+ * @param origin the run's ID; for a maintenance, that of the run that began it
  */
-public record MaintenanceLock(Path file, String origin) {
+public record RunLock(Path file, String origin) {
 
     private static final long FOR_READERS = 1L << 32;
 
     /** Closing any channel of a file releases all locks of the process on it, so a holder must not open another. */
-    private static final Map<MaintenanceLock, FileChannel> HELD = new HashMap<>();
+    private static final Map<RunLock, FileChannel> HELD = new HashMap<>();
 
-    public static MaintenanceLock of(Environment environment, String origin) {
-        return new MaintenanceLock(environment.state().resolve("maintenance.lock"), origin);
+    public static RunLock of(Environment environment, String origin) {
+        return new RunLock(environment.state().resolve("maintenance.lock"), origin);
     }
 
     /** Returns the maintenances among these runs, of which those with a held lock are running. */
@@ -83,7 +85,7 @@ public record MaintenanceLock(Path file, String origin) {
             try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
                 return channel.tryLock(FOR_READERS + position(), 1, true) == null;
             } catch (IOException e) {
-                // No maintenance can run with a file that is missing or cannot be locked.
+                // No run can be in progress with a file that is missing or cannot be locked.
                 return false;
             }
         }

@@ -1,27 +1,27 @@
-package holdfast.cli.maintain;
+package holdfast.cli.operation;
 
 import holdfast.base.text.Reasons;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.history.MaintenanceLock;
+import holdfast.cli.history.RunLock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
-/** Keeps two processes on this machine from working on the same maintenance, which the cluster's lock would admit. */
-final class RunGuard implements AutoCloseable {
+/** Keeps two processes on this machine from working on the same run, which the nodes' locks would admit. */
+public final class RunGuard implements AutoCloseable {
 
-    private final MaintenanceLock lock;
+    private final RunLock lock;
     private boolean isAcquired;
 
-    private RunGuard(MaintenanceLock lock) {
+    private RunGuard(RunLock lock) {
         this.lock = lock;
     }
 
-    static RunGuard of(Environment environment, String origin) {
-        return new RunGuard(MaintenanceLock.of(environment, origin));
+    public static RunGuard of(Environment environment, String origin) {
+        return new RunGuard(RunLock.of(environment, origin));
     }
 
-    void acquire() {
+    public void acquire() {
         try {
             isAcquired = isAcquired || lock.acquire();
             if (!isAcquired) {

@@ -1,0 +1,103 @@
+package holdfast.model.record;
+
+import holdfast.base.text.Shell;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Optional;
+
+/**
+ * A change on a node that is neither confirmed nor rolled back yet.
+ *
+ * @param directory the name of the run's directory on the node, which is the run's ID with the suffix of its stage
+ * @param member the node's name in its cluster
+ * @param deadline when the node rolls the change back at the latest, by this machine's clock; empty if that is unknown
+ * @param isInQuorum whether the node belongs to the part of its cluster that has quorum
+ */
+public record PendingChange(
+        String directory,
+        String operator,
+        String controller,
+        String member,
+        State state,
+        Optional<Instant> deadline,
+        boolean isInQuorum,
+        ChangeReach reach) {
+
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss 'UTC'").withZone(ZoneOffset.UTC);
+
+    /** What the node is doing about the change. */
+    public enum State {
+        /** The rollback timer is running. */
+        WAITING,
+        /** The rollback has begun. Without quorum, it can last for any time. */
+        ROLLING_BACK,
+        /** Neither the timer nor the rollback is running. The next boot would roll the change back. */
+        STALLED,
+        /** The lock file names no run. */
+        INVALID
+    }
+
+    /** Returns the ID of the run. */
+    public String run() {
+        return directory.replaceFirst("-(account|cluster)$", "");
+    }
+
+    /** Whether no other run may change another member now. A node without quorum, or past its deadline, blocks only itself. */
+    public boolean blocksCluster() {
+        return state == State.WAITING && isInQuorum;
+    }
+
+    /** Whether the change can affect a result of the node that it is pending on. */
+    public boolean affectsNode(String check) {
+        return state != State.INVALID && (reach.runsCommands() || reach.filesAffect(check));
+    }
+
+    /** Whether it can affect a result of the cluster. */
+    public boolean affectsCluster(String check) {
+        return state == State.WAITING ? affectsNode(check) : isOfItsAreas(check) || check.startsWith("config.");
+    }
+
+    /** Whether it can affect a result of another member. */
+    public boolean affectsOtherMembers(String check) {
+        return reach.isShared() && (state == State.WAITING ? reach.filesAffect(check) : isOfItsAreas(check));
+    }
+
+    private boolean isOfItsAreas(String check) {
+        return reach.areas().contains(ChangeReach.areaOf(check));
+    }
+
+    /** Names the run, its operator and the deadline. */
+    public String description() {
+        String change =
+                "run %s by %s on %s has an unconfirmed change on %s".formatted(run(), operator, controller, member);
+        String when = deadline.map(time -> "by " + TIME.format(time)).orElse("when its timer expires");
+        return switch (state) {
+            case WAITING -> "%s, which is rolled back %s unless that run confirms it".formatted(change, when);
+            case ROLLING_BACK -> change + ", which is being rolled back";
+            case STALLED -> change + ", and its rollback timer is no longer running";
+            case INVALID -> "%s/lock on %s is not a valid holdfast lock file".formatted(NodeWork.BASE, member);
+        };
+    }
+
+    /** Says what lets a command proceed. */
+    public String advice() {
+        String files = NodeWork.BASE + "/" + directory;
+        return switch (state) {
+            case WAITING -> "try again after that";
+            case ROLLING_BACK ->
+                "try again when the rollback has ended; if it waits, %s/restore.log on that node says why"
+                        .formatted(files);
+            case STALLED ->
+                "roll it back with 'holdfast undo %s', or with 'sh %s/rollback' on that node, then try again"
+                        .formatted(Shell.word(run()), files);
+            case INVALID -> "inspect it, then remove it";
+        };
+    }
+
+    /** Returns the description and the advice. */
+    public String explanation() {
+        return description() + "; " + advice();
+    }
+}

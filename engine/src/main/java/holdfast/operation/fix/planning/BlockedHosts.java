@@ -1,0 +1,131 @@
+package holdfast.operation.fix.planning;
+
+import holdfast.audit.result.ClusterResult;
+import holdfast.audit.result.Finding;
+import holdfast.audit.result.NodeResult;
+import holdfast.audit.scan.Scan;
+import holdfast.model.record.NodeWork;
+import holdfast.model.record.PendingChange;
+import holdfast.operation.fix.guard.KeyRemovals;
+import holdfast.operation.fix.plan.Plan;
+import holdfast.operation.fix.plan.Refusal;
+import holdfast.operation.fix.plan.TargetPlan;
+import holdfast.remote.remedy.Remedy;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The hosts that a fix must leave alone, because another run has an unconfirmed change on them or in their cluster.
+ * Only the removal of a key, which may be stolen, still runs on the other members.
+ *
+ * @param byHost the change that blocks each of them
+ * @param changing those on which the change itself is pending
+ */
+public record BlockedHosts(Map<String, PendingChange> byHost, Set<String> changing) {
+
+    public static BlockedHosts of(Scan.Result scan) {
+        Map<String, NodeWork> read = new LinkedHashMap<>();
+        for (Scan.Seen seen : scan.seen()) {
+            seen.source()
+                    .then(NodeWork.PROBE::read)
+                    .ifKnown(work -> read.put(seen.assignment().target().name(), work));
+        }
+        Map<String, PendingChange> ofCluster = new HashMap<>();
+        for (ClusterResult cluster : scan.clusters()) {
+            List<NodeWork> members = cluster.members().stream()
+                    .flatMap(host -> Stream.ofNullable(read.get(host)))
+                    .toList();
+            NodeWork.pendingAmong(members).stream()
+                    .filter(PendingChange::blocksCluster)
+                    .findFirst()
+                    .ifPresent(change -> cluster.members().forEach(host -> ofCluster.put(host, change)));
+        }
+        Map<String, PendingChange> byHost = new LinkedHashMap<>();
+        Set<String> changing = new HashSet<>();
+        read.forEach((host, work) -> {
+            work.own().or(() -> Optional.ofNullable(ofCluster.get(host))).ifPresent(change -> byHost.put(host, change));
+            work.own().ifPresent(_ -> changing.add(host));
+        });
+        return new BlockedHosts(byHost, changing);
+    }
+
+    /** Returns the findings that may be planned. A node with a pending change is left out, as if it were not selected. */
+    public Scan.Result withheld(Scan.Result scan) {
+        if (byHost.isEmpty()) {
+            return scan;
+        }
+        Scan.Result others = scan.without(changing);
+        List<NodeResult> nodes = others.nodes().stream()
+                .map(node -> node.withFindings(withheld(node.findings(), blocking(List.of(node.name())))))
+                .toList();
+        List<ClusterResult> clusters = others.clusters().stream()
+                .map(cluster -> cluster.withFindings(withheld(cluster.findings(), blocking(cluster.members()))))
+                .toList();
+        return new Scan.Result(nodes, clusters, others.seen(), others.aliases(), others.uses());
+    }
+
+    private static List<Finding> withheld(List<Finding> findings, Optional<PendingChange> change) {
+        return change.isEmpty()
+                ? findings
+                : findings.stream()
+                        .map(finding -> mustWait(finding)
+                                ? finding.unsettled(change.get().explanation())
+                                : finding)
+                        .toList();
+    }
+
+    private static boolean mustWait(Finding finding) {
+        boolean editsKeys = finding.remedy().orElse(null) instanceof Remedy.Steps steps
+                && KeyRemovals.editsKeyFile(steps.changes());
+        return finding.remedy().isPresent() && !editsKeys;
+    }
+
+    private Optional<PendingChange> blocking(List<String> hosts) {
+        return hosts.stream()
+                .flatMap(host -> Stream.ofNullable(byHost.get(host)))
+                .findFirst();
+    }
+
+    /**
+     * Returns the plan without its remaining changes to these hosts, and with a refusal for each fix that has to wait.
+     *
+     * @param scan the findings before any was withheld
+     */
+    public Plan appliedTo(Plan plan, Scan.Result scan) {
+        if (byHost.isEmpty()) {
+            return plan;
+        }
+        List<TargetPlan> targets = plan.targets().stream()
+                .filter(target ->
+                        !byHost.containsKey(target.executor().target().name()) || KeyRemovals.isOnlyPurposeOf(target))
+                .toList();
+        List<Refusal> refusals = new ArrayList<>(plan.refusals());
+        scan.nodes().forEach(node -> refuse(node.name(), List.of(node.name()), node.findings(), targets, refusals));
+        for (ClusterResult cluster : scan.clusters()) {
+            refuse("cluster " + cluster.name(), cluster.members(), cluster.findings(), targets, refusals);
+        }
+        return new Plan(targets, refusals, plan.aliases());
+    }
+
+    private void refuse(
+            String place, List<String> hosts, List<Finding> findings, List<TargetPlan> kept, List<Refusal> refusals) {
+        List<String> planned = kept.stream()
+                .flatMap(target -> target.checks().stream())
+                .filter(check -> hosts.contains(check.node()))
+                .map(check -> check.check().id())
+                .toList();
+        blocking(hosts)
+                .ifPresent(change -> findings.stream()
+                        .filter(finding -> finding.fixable() && !planned.contains(finding.check()))
+                        .map(finding ->
+                                new Refusal(place, finding.check(), change.description(), List.of(change.advice())))
+                        .forEach(refusals::add));
+    }
+}
