@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.base.text.Shell;
 import holdfast.lab.container.ExecOutcome;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -71,6 +72,36 @@ public final class Pipeline {
 
     /** Runs a job, and requires its exit code. Returns its log. */
     public String run(int code, Map<String, String> variables, String... words) {
+        ProcessBuilder job = job(variables, words);
+        ExecOutcome outcome = cluster.workspace().run(job, "");
+
+        Workspace checkout = new Workspace(job.directory().toPath());
+        for (String file : ARTIFACTS) {
+            if (Files.exists(checkout.directory().resolve(file))) {
+                artifacts.put(file, checkout.read(file));
+            }
+        }
+        String log = outcome.out() + outcome.err();
+        assertThat(outcome.exit()).as(log).isEqualTo(code);
+        assertThat(log).as("files that a job has edited").doesNotContain("to commit:");
+        return log;
+    }
+
+    /** Starts a job, and kills its processes after the wait, as the loss of its runner does. */
+    public void runUntil(Runnable wait, String... words) throws IOException {
+        Process process = job(Map.of(), words)
+                .redirectErrorStream(true)
+                .redirectOutput(home.directory().resolve("killed-job.log").toFile())
+                .start();
+        try {
+            wait.run();
+        } finally {
+            process.descendants().forEach(ProcessHandle::destroyForcibly);
+            process.destroyForcibly().onExit().join();
+        }
+    }
+
+    private ProcessBuilder job(Map<String, String> variables, String... words) {
         Workspace checkout = new Workspace(home.directory().resolve("job-" + ++jobs));
         git("clone", "-q", ".", checkout.directory().toString());
         artifacts.forEach(checkout::write);
@@ -88,17 +119,7 @@ public final class Pipeline {
             environment.put("SSH_KEY", cluster.privateKey().toString());
         }
         environment.putAll(variables);
-        ExecOutcome outcome = cluster.workspace().run(job, "");
-
-        for (String file : ARTIFACTS) {
-            if (Files.exists(checkout.directory().resolve(file))) {
-                artifacts.put(file, checkout.read(file));
-            }
-        }
-        String log = outcome.out() + outcome.err();
-        assertThat(outcome.exit()).as(log).isEqualTo(code);
-        assertThat(log).as("files that a job has edited").doesNotContain("to commit:");
-        return log;
+        return job;
     }
 
     private static Path script() {

@@ -43,6 +43,7 @@ final class ChangeReport {
     private DifferenceView differences = DifferenceView.NONE;
     private Optional<PlanDocument> document = Optional.empty();
     private final Map<PendingChange, List<String>> blocked = new LinkedHashMap<>();
+    private boolean removesKeys;
     private final List<String> warnings = new ArrayList<>();
 
     ChangeReport(JournaledRun journaled, RunOptions options, FixOptions fixing, CheckRegistry registry) {
@@ -85,17 +86,21 @@ final class ChangeReport {
     }
 
     /** Takes the hosts that the fix leaves alone, each with the other run's change that is the reason. */
-    void waitFor(Map<String, PendingChange> byHost) {
+    void waitFor(Map<String, PendingChange> byHost, Plan plan) {
+        removesKeys = plan.changing().stream()
+                .anyMatch(
+                        target -> byHost.containsKey(target.executor().target().name()));
         byHost.forEach((host, change) ->
                 blocked.computeIfAbsent(change, _ -> new ArrayList<>()).add(host));
     }
 
-    /** Names those hosts and runs. This is printed last, because it explains the exit code. */
-    void showWaiting() {
-        blocked.forEach((change, hosts) -> journaled
-                .fleet()
-                .notices()
-                .error("cannot fix %s now: %s".formatted(Plural.list(hosts, 10), change.explanation())));
+    /** Returns a sentence for each of those runs. */
+    List<String> waiting() {
+        String what = removesKeys ? "the other fixes" : "fixes";
+        List<String> lines = new ArrayList<>();
+        blocked.forEach((change, hosts) ->
+                lines.add("%s on %s must wait: %s".formatted(what, Plural.list(hosts, 10), change.explanation())));
+        return lines;
     }
 
     /** Lets the suggested commands select the hosts that were given as arguments. */

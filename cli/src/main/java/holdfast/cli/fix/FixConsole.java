@@ -123,7 +123,7 @@ record FixConsole(
                 request.inventory(), before, Shell.word(ProgramName.asTyped()), inventory.policyCommandOptions());
         report.place(entries);
         report.name(unchanged);
-        report.waitFor(planned.blocked().byHost());
+        report.waitFor(planned.blocked().byHost(), plan);
         Inventory shared = inventory.withoutExtraVars(request.inventory());
         AnsibleConfig config = inventory.options.ansible.ofAnsible();
         Function<List<TargetPlan>, AnsibleAdvice> ansible =
@@ -131,6 +131,7 @@ record FixConsole(
         AnsibleAdvice forAnsible = ansible.apply(plan.changing());
         OperatorConsole operator = fixing.operatorConsole(fleet, planned.outside());
         List<PlanLine> advice = new ArrayList<>(operator.summary());
+        report.waiting().forEach(line -> advice.add(new PlanLine("blocked", line)));
         notProxmox(plan, before).ifPresent(advice::add);
         securityKey(before).ifPresent(advice::add);
         advice.addAll(forAnsible.summary(options.verbose()));
@@ -231,7 +232,8 @@ record FixConsole(
                 archive,
                 files,
                 () -> print(shown, before, result));
-        report.showWaiting();
+        // These lines come last, because they explain the exit code.
+        report.waiting().forEach(fleet.notices()::error);
         shown.saved().ifPresent(fleet.notices());
         savedPlan.filter(plan -> !shown.differs()).ifPresent(plan -> plan.rest().forEach(fleet.notices()));
         shown.ansible().apply(shown.confirmed()).notices().forEach(fleet.notices());

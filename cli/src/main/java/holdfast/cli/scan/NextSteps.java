@@ -47,6 +47,10 @@ record NextSteps(TypedCommand typed, boolean verbose) {
             // Neither init nor most fixes work without it.
             return List.of("next: repair the cluster file system with the steps above, then scan again");
         }
+        if (run.findings().anyMatch(Finding::isUnsettled)) {
+            // A fix, a waiver and an approval would all be refused.
+            return List.of("next: when that change is confirmed or rolled back, run this command again");
+        }
         if (crowded) {
             return forManyFailures(run, fixable, isShard);
         }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.TestFactory;
 final class HardeningScenarioTest extends Scenario {
 
     /** These fixes can install updates or microcode, change the boot loader, or set the clock. */
-    private static final String HARMLESS_FIXES = "--checks=*,!updates.*,!time.*,!host.boots,!host.cpu-vulnerabilities";
+    static final String HARMLESS_FIXES = "--checks=*,!updates.*,!time.*,!host.boots,!host.cpu-vulnerabilities";
 
     /** A waiver for one of these would hide a fix that did not work. */
     private static final String MUST_BE_FIXED = "(sshd|firewall|pveproxy|certificate)\\..*|host\\.admin-account";

@@ -59,6 +59,10 @@ class FixFaultsTest {
             "health check/2",
             "confirm");
 
+    /** A timer fires when it loses its deadline. */
+    private static final String FIRE_TIMER =
+            "rm -f /var/lib/holdfast/@RUN@/deadline; while systemctl is-active --quiet holdfast-guard-@RUN@-1; do sleep 0.2; done";
+
     private RealCluster cluster;
     private RealFix fix;
 
@@ -198,9 +202,7 @@ class FixFaultsTest {
     private static void settle(RealNode node, RealFix.Run run) {
         // A rollback in progress stops the timers itself.
         awaitRollback(node, run);
-        node.sh(
-                "for t in $(systemctl list-units --plain --no-legend 'holdfast-guard-%1$s-*.timer' | awk '{ print $1 }'); do systemctl start --wait \"${t%%.timer}.service\"; done"
-                        .formatted(run.id));
+        node.sh(FIRE_TIMER.replace("@RUN@", run.id));
         awaitRollback(node, run);
     }
 
@@ -315,7 +317,7 @@ class FixFaultsTest {
             fault(
                     "verification outlasts the rollback timer",
                     "confirm",
-                    "systemctl start --wait holdfast-guard-@RUN@-2.service",
+                    FIRE_TIMER,
                     ":",
                     "confirm: ",
                     "the rollback timer expired and the node has rolled back"));
@@ -612,7 +614,7 @@ class FixFaultsTest {
     }
 
     private static void stopRollbackTimer(RealNode node, RealFix.Run run) {
-        node.sh("systemctl stop 'holdfast-guard-%s-*.timer'".formatted(run.id));
+        node.sh("systemctl stop 'holdfast-guard-%s-*'".formatted(run.id));
     }
 
     @Test
@@ -678,7 +680,7 @@ class FixFaultsTest {
             // Must run immediately: the lock exists only until the node has rolled back.
             assertThat(fix.run().one(plan).message()).contains(dead.id);
             assertThat(NodeState.leftovers(node))
-                    .contains(dead.directory() + "/guard.2.pid")
+                    .contains(dead.directory() + "/guard.1.pid")
                     .noneMatch(line -> line.startsWith("holdfast-guard-"));
             node.await("rolled back automatically", "[ -e %s/restored ]".formatted(dead.directory()));
             settle(node, dead);

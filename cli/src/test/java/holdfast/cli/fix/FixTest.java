@@ -529,11 +529,8 @@ final class FixTest extends OwnState {
                             "operator=eve\ncontroller=desk\nrun=" + dead + "\nsince=1767225600\n")
                     .file("/var/lib/holdfast/" + dead + "/files/000/began", "");
             Invocation run = fix(cluster, "--checks", "sshd.*");
-            assertThat(run.out())
-                    .contains(
-                            "run %s by eve on desk has held a stale lock since 2026-01-01T00:00:00Z".formatted(dead),
-                            "sh /var/lib/holdfast/%s/rollback".formatted(dead));
-            assertThat(run.code()).isEqualTo(1);
+            assertThat(run.err()).contains(dead, "eve", "desk", "sh /var/lib/holdfast/%s/rollback".formatted(dead));
+            assertThat(run.code()).isEqualTo(3);
         }
     }
 
@@ -716,7 +713,8 @@ final class FixTest extends OwnState {
         try (SimulatedCluster cluster = SimulatedCluster.start(1).withDemoFaults()) {
             Map.of("3", 180, "10", 300, "10 --confirm-timeout 20", 20).forEach((options, seconds) -> {
                 Invocation plan = dry(cluster, ("--checks sshd.root-login --time-factor " + options).split(" ", -1));
-                assertThat(plan.out().replaceAll("\\s+", " ")).contains("rolls back after %d s".formatted(seconds));
+                assertThat(plan.out().replaceAll("\\s+", " "))
+                        .contains("rolls back after at most %d s".formatted(seconds));
             });
         }
     }

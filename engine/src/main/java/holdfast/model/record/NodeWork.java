@@ -115,7 +115,9 @@ public record NodeWork(
         Optional<Instant> deadline = fires.isPresent() && uptime.isPresent()
                 ? Optional.of(observer.now().plusSeconds(fires.get() - uptime.get()))
                 : announcedDeadline(holder);
-        return state.map(pending -> change(holder, observer.name(), pending, deadline, observer));
+        boolean isOverdue = deadline.filter(observer.now()::isAfter).isPresent();
+        return state.map(pending -> pending == State.WAITING && isOverdue ? State.ROLLING_BACK : pending)
+                .map(pending -> change(holder, observer.name(), pending, deadline, observer));
     }
 
     private static Optional<PendingChange> announcement(String member, Map<String, String> holder, Observer observer) {

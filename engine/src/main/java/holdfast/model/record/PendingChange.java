@@ -31,7 +31,7 @@ public record PendingChange(
     public enum State {
         /** The rollback timer is running. */
         WAITING,
-        /** The rollback has begun. Without quorum, it can last for any time. */
+        /** The rollback has begun, or is due. Without quorum, it can last for any time. */
         ROLLING_BACK,
         /** Neither the timer nor the rollback is running. The next boot would roll the change back. */
         STALLED,

@@ -206,7 +206,7 @@ public record FixWorkflow(
                 .overwriting(new ManualEdits.Overwriting(request.overwritten(), request.reconciles()));
         Scan.Result findings = blocked.withheld(permitted.findings());
         Plan planned = permitted.disputes().addTo(planner.plan(findings, logins, permitted.endedAccess()));
-        Plan plan = blocked.appliedTo(planned, permitted.findings());
+        Plan plan = blocked.appliedTo(planned);
         // Only the finished plan shows which keys are removed. This adds notes on where they would still work.
         return new KeyRemovals(sessions, request.changeForks(), request.operator(), request.ignoreQuorum(), retry)
                 .describe(plan, before);

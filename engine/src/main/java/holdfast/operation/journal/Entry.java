@@ -267,6 +267,17 @@ public sealed interface Entry {
     }
 
     /**
+     * A fix has completely written its change to a target, and is about to verify it.
+     *
+     * @param values what a resume needs to make the same verification
+     */
+    record Written(
+            @JsonProperty("at") Instant at,
+            @JsonProperty("target") String target,
+            @JsonProperty("values") JsonNode values)
+            implements Entry {}
+
+    /**
      * The step that maintenance is about to start on a target, and what is needed to resume or abort it.
      *
      * @param target a node name; empty for the run itself

@@ -83,6 +83,7 @@ final class LineCodec {
                 case "started" -> MAPPER.treeToValue(json, Entry.Started.class);
                 case "planned" -> MAPPER.treeToValue(json, Entry.Planned.class);
                 case "step" -> MAPPER.treeToValue(json, Entry.Step.class);
+                case "written" -> MAPPER.treeToValue(json, Entry.Written.class);
                 case "checkpoint" -> MAPPER.treeToValue(json, Entry.Checkpoint.class);
                 case "finished" -> MAPPER.treeToValue(withConstant((ObjectNode) json), Entry.Finished.class);
                 case "ended" -> MAPPER.treeToValue(json, Entry.Ended.class);
@@ -129,6 +130,7 @@ final class LineCodec {
             case Entry.Started started -> "started";
             case Entry.Planned planned -> "planned";
             case Entry.Step step -> "step";
+            case Entry.Written _ -> "written";
             case Entry.Checkpoint checkpoint -> "checkpoint";
             case Entry.Finished finished -> "finished";
             case Entry.Ended ended -> "ended";

@@ -633,7 +633,8 @@ final class Applier {
             return;
         }
         try {
-            journal.add(WrittenChange.of(attempt, access, time.instant()).entry(time.instant()));
+            Instant now = time.instant();
+            journal.add(WrittenChange.of(attempt, access, now).entry(now, attempt.plan.target()));
         } catch (JournalException e) {
             throw new StepFailedException(false, e.why());
         }

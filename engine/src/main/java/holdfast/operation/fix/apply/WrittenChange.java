@@ -31,7 +31,6 @@ import tools.jackson.databind.json.JsonMapper;
  * @param accessBefore the accounts before a change that can alter them
  */
 record WrittenChange(
-        String target,
         Instant deadline,
         List<WrittenChange.Check> checks,
         Map<String, List<HealthItem>> healthy,
@@ -39,8 +38,6 @@ record WrittenChange(
         List<String> workingUsers,
         ApiState api,
         Optional<String> accessBefore) {
-
-    private static final String STEP = "written";
 
     /**
      * One {@link PlannedCheck}.
@@ -79,7 +76,6 @@ record WrittenChange(
                 .forEach(
                         node -> required.put(node.target().name(), node.policy().get(PolicyKeys.SSHD_BREAK_GLASS)));
         return new WrittenChange(
-                attempt.plan.target(),
                 now.plus(attempt.left()),
                 attempt.plan.checks().stream().map(Check::of).toList(),
                 healthy,
@@ -89,18 +85,16 @@ record WrittenChange(
                 access.flatMap(AccountChanges.Start::text));
     }
 
-    Entry.Checkpoint entry(Instant at) {
-        return new Entry.Checkpoint(at, "", STEP, JsonMapper.shared().valueToTree(this));
+    Entry.Written entry(Instant at, String target) {
+        return new Entry.Written(at, target, JsonMapper.shared().valueToTree(this));
     }
 
     /** Returns empty if the run did not get that far on the target. */
     static Optional<WrittenChange> in(RecordedRun run, String target) {
         for (Entry entry : run.entries()) {
-            if (entry instanceof Entry.Checkpoint point
-                    && point.step().equals(STEP)
-                    && point.values().path("target").asString("").equals(target)) {
+            if (entry instanceof Entry.Written written && written.target().equals(target)) {
                 try {
-                    return Optional.of(JsonMapper.shared().treeToValue(point.values(), WrittenChange.class));
+                    return Optional.of(JsonMapper.shared().treeToValue(written.values(), WrittenChange.class));
                 } catch (JacksonException _) {
                     // A verification that this version does not understand cannot be repeated.
                     return Optional.empty();

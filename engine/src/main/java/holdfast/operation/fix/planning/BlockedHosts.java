@@ -8,10 +8,8 @@ import holdfast.model.record.NodeWork;
 import holdfast.model.record.PendingChange;
 import holdfast.operation.fix.guard.KeyRemovals;
 import holdfast.operation.fix.plan.Plan;
-import holdfast.operation.fix.plan.Refusal;
 import holdfast.operation.fix.plan.TargetPlan;
 import holdfast.remote.remedy.Remedy;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -93,39 +91,12 @@ public record BlockedHosts(Map<String, PendingChange> byHost, Set<String> changi
                 .findFirst();
     }
 
-    /**
-     * Returns the plan without its remaining changes to these hosts, and with a refusal for each fix that has to wait.
-     *
-     * @param scan the findings before any was withheld
-     */
-    public Plan appliedTo(Plan plan, Scan.Result scan) {
-        if (byHost.isEmpty()) {
-            return plan;
-        }
+    /** Returns the plan without its remaining changes to these hosts, such as the switch of their login. */
+    public Plan appliedTo(Plan plan) {
         List<TargetPlan> targets = plan.targets().stream()
                 .filter(target ->
                         !byHost.containsKey(target.executor().target().name()) || KeyRemovals.isOnlyPurposeOf(target))
                 .toList();
-        List<Refusal> refusals = new ArrayList<>(plan.refusals());
-        scan.nodes().forEach(node -> refuse(node.name(), List.of(node.name()), node.findings(), targets, refusals));
-        for (ClusterResult cluster : scan.clusters()) {
-            refuse("cluster " + cluster.name(), cluster.members(), cluster.findings(), targets, refusals);
-        }
-        return new Plan(targets, refusals, plan.aliases());
-    }
-
-    private void refuse(
-            String place, List<String> hosts, List<Finding> findings, List<TargetPlan> kept, List<Refusal> refusals) {
-        List<String> planned = kept.stream()
-                .flatMap(target -> target.checks().stream())
-                .filter(check -> hosts.contains(check.node()))
-                .map(check -> check.check().id())
-                .toList();
-        blocking(hosts)
-                .ifPresent(change -> findings.stream()
-                        .filter(finding -> finding.fixable() && !planned.contains(finding.check()))
-                        .map(finding ->
-                                new Refusal(place, finding.check(), change.description(), List.of(change.advice())))
-                        .forEach(refusals::add));
+        return new Plan(targets, plan.refusals(), plan.aliases());
     }
 }

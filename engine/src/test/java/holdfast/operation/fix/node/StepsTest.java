@@ -378,11 +378,11 @@ final class StepsTest {
     // ------------------------------------------------------------------ locking
 
     @Test
-    void secondRunReportsLockHolder() {
+    void secondRunLeavesLockToItsHolder() {
         assertThat(sh(lock(RUN)).exit()).isZero();
         ShellResult second = sh(lock(OTHER));
         assertThat(second.exit()).isEqualTo(1);
-        assertThat(second.output()).contains("@locked alive", "@holder operator=eve", "@holder run=" + RUN, "@now ");
+        assertThat(second.output()).contains("@failed locked ", "(waiting)");
         assertThat(state(OTHER)).doesNotExist();
         assertThat(base().resolve("lock")).content().contains("run=" + RUN);
     }
@@ -425,7 +425,7 @@ final class StepsTest {
         put(RUN, 0, file, Optional.of("b\n"));
         ShellResult second = sh(lock(OTHER));
         assertThat(second.exit()).isEqualTo(1);
-        assertThat(second.output()).contains("@locked dead");
+        assertThat(second.output()).contains("@failed locked ", "(stalled)");
         assertThat(rollback(RUN).output()).contains("@outcome undone");
         assertThat(sh(lock(OTHER)).exit()).isZero();
     }
@@ -448,7 +448,7 @@ final class StepsTest {
         Files.createDirectories(base());
         Files.writeString(base().resolve("lock"), content);
         ShellResult result = sh(lock(RUN));
-        assertThat(result.output()).contains("@locked foreign");
+        assertThat(result.output()).contains("@failed locked ", "(invalid)");
         assertThat(result.exit()).isEqualTo(1);
         assertThat(base().resolve("lock")).content().isEqualTo(content);
     }
@@ -487,7 +487,7 @@ final class StepsTest {
         assertThat(result).filteredOn(one -> one.exit() == 0).hasSize(1);
         assertThat(result)
                 .filteredOn(one -> one.exit() != 0)
-                .allMatch(one -> one.output().contains("@locked alive"));
+                .allMatch(one -> one.output().contains("(waiting)"));
         String winner = "2026-%02d"
                 .formatted(result.indexOf(result.stream()
                         .filter(one -> one.exit() == 0)
@@ -808,7 +808,7 @@ final class StepsTest {
         Path stopped = stopTimers();
         Path file = Files.writeString(node.resolve("etc/x"), "a\n");
         prepare(RUN, file);
-        assertThat(sh(script(RUN).call("arm", "1", "1")).output()).isEqualTo("@armed 1 1\n");
+        assertThat(sh(script(RUN).call("arm", "2", "2")).output()).isEqualTo("@armed 2\n");
         assertThat(sh(script(RUN).call("status")).output()).contains("@guard alive");
         put(RUN, 0, file, Optional.of("b\n"));
         Files.delete(stopped);
@@ -818,21 +818,44 @@ final class StepsTest {
     }
 
     @Test
-    void disarmedTimerDoesNotRollBack() throws Exception {
-        Path stopped = stopTimers();
+    void deadlineCannotMoveBeyondTheLongestTime() throws Exception {
+        prepare(RUN);
+        sh(script(RUN).call("arm", "600", "6000"));
+        String timer = Files.readString(state(RUN).resolve("guard.1.pid"));
+        String latest = Files.readString(state(RUN).resolve("deadline")).strip().split(" ")[1];
+
+        assertThat(sh(script(RUN).call("rearm", "900")).output()).isEqualTo("@armed 900\n");
+        sh(script(RUN).call("rearm", "7000"));
+
+        assertThat(state(RUN).resolve("deadline")).hasContent(latest + " " + latest);
+        sh(script(RUN).call("abandon"));
+        Await.processEnded(timer);
+    }
+
+    @Test
+    void timerRollsBackIfItsDeadlineIsLost() throws Exception {
         Path file = Files.writeString(node.resolve("etc/x"), "a\n");
         prepare(RUN, file);
-        sh(script(RUN).call("arm", "1", "1").call("arm", "2", "6000"));
-        String first = Files.readString(state(RUN).resolve("guard.1.pid"));
-        String second = Files.readString(state(RUN).resolve("guard.2.pid"));
-        sh(script(RUN).call("disarm", "1"));
+        sh(script(RUN).call("arm", "6000", "6000"));
         put(RUN, 0, file, Optional.of("b\n"));
-        Files.delete(stopped);
-        Await.processEnded(first);
-        assertThat(file).content().isEqualTo("b\n");
+
+        Files.writeString(state(RUN).resolve("deadline"), "");
+
+        Await.until("the files are restored", () -> Files.exists(state(RUN).resolve("restored")));
+        assertThat(file).content().isEqualTo("a\n");
+    }
+
+    @Test
+    void confirmationEndsTheTimer() throws Exception {
+        Path file = Files.writeString(node.resolve("etc/x"), "a\n");
+        prepare(RUN, file);
+        sh(script(RUN).call("arm", "6000", "6000"));
+        String timer = Files.readString(state(RUN).resolve("guard.1.pid"));
+        put(RUN, 0, file, Optional.of("b\n"));
         assertThat(sh(script(RUN).call("status")).output()).contains("@outcome open", "@guard alive");
         sh(script(RUN).call("confirm"));
-        Await.processEnded(second);
+        Await.processEnded(timer);
+        assertThat(file).content().isEqualTo("b\n");
         assertThat(sh(script(RUN).call("status")).output())
                 .contains("@outcome confirmed")
                 .doesNotContain("@guard");
