@@ -14,9 +14,12 @@ import holdfast.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -98,9 +101,9 @@ final class PendingChangeTest {
         return FixBench.newest(cluster).id();
     }
 
-    private static void fireTimer(SimulatedNode node, String directory) throws Exception {
+    private static void fireTimer(SimulatedNode node, String directory) {
         node.file("/var/lib/holdfast/%s/deadline".formatted(directory), "0 0\n");
-        Await.until("the node has rolled back", () -> !node.has(LOCK));
+        Await.within(Duration.ofMinutes(1), "the node has rolled back", () -> !node.has(LOCK));
     }
 
     @Test
@@ -111,6 +114,7 @@ final class PendingChangeTest {
         Invocation scan = expect(3, "scan --format json --checks sshd.max-auth-tries,time.skew -l pve1");
         assertThat(scan.with("unknown")).containsExactly("pve1 sshd.max-auth-tries");
         assertThat(scan.message("pve1", "sshd.max-auth-tries")).contains(dead, " UTC");
+        assertThat(expect(3, "firewall can 203.0.113.9 22 -l pve1").out()).contains(dead);
         assertThat(program.run("approve", "last", "--why", "test").code()).isEqualTo(2);
         assertThat(expect(2, "waive sshd.max-auth-tries --why test --until 30d").err())
                 .contains(dead);
@@ -250,6 +254,32 @@ final class PendingChangeTest {
             assertThat(member.has(DROP_IN)).isFalse();
             assertThat(member.read("/etc/pve/user.cfg")).contains("user:ann@pve:0:");
         }
+    }
+
+    @Test
+    void rollbackThatTheNodeCompletesLateIsReportedAsComplete() throws Exception {
+        start(1, "sshd: { max_auth_tries: 3 }");
+        SimulatedNode node = cluster.node(1);
+        Map<String, String> scripts = new ConcurrentHashMap<>();
+        Program failing = before("confirm", () -> {
+            String directory = node.read(LOCK).replaceFirst("(?s).*\nrun=(\\S+).*", "$1");
+            String script = "/var/lib/holdfast/%s/rollback".formatted(directory);
+            scripts.put(directory, node.read(script));
+            node.file(script, "echo '@undo-error too slow'; exit 1\n");
+        });
+        // The next login is that of the test after the last attempt.
+        Program late = failing.intercepting((method, _) -> {
+            if (method.startsWith("open") && node.has(LOCK)) {
+                scripts.forEach((directory, script) ->
+                        fireTimer(node.file("/var/lib/holdfast/%s/rollback".formatted(directory), script), directory));
+            }
+            return Optional.empty();
+        });
+
+        Invocation fix = run(late, FIX + TRIES);
+
+        assertThat(fix.code()).as(fix.out()).isEqualTo(4);
+        assertThat(node.has(DROP_IN)).isFalse();
     }
 
     @Test

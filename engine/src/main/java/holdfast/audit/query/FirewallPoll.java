@@ -1,5 +1,6 @@
 package holdfast.audit.query;
 
+import holdfast.audit.result.Causes;
 import holdfast.audit.scan.NodeReader;
 import holdfast.audit.scan.Progress;
 import holdfast.base.text.Cidr;
@@ -9,9 +10,11 @@ import holdfast.model.netfilter.ListeningSocket;
 import holdfast.model.netfilter.PacketFilter;
 import holdfast.model.netfilter.Reachability;
 import holdfast.model.netfilter.Transport;
+import holdfast.model.record.NodeWork;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.ProbeCommand;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.Source;
 import holdfast.remote.session.Sessions;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -100,12 +103,24 @@ public final class FirewallPoll {
 
     private List<Reading<PacketFilter>> read(List<Assignment> nodes, Probe<KernelRules> probe)
             throws InterruptedException {
-        List<ProbeCommand> commands = probe.commands().toList();
-        return reader.readAll(nodes, node -> commands).stream()
-                .map(node -> node.data()
-                        .then(results -> probe.read(results.readings()))
-                        .then(KernelRules::packetFilter))
+        List<ProbeCommand> commands = Stream.concat(NodeWork.PROBE.commands(), probe.commands())
+                .distinct()
                 .toList();
+        return reader.readAll(nodes, node -> commands).stream()
+                .map(node ->
+                        node.source().then(source -> lasting(probe, source)).then(KernelRules::packetFilter))
+                .toList();
+    }
+
+    /** Rules that a timer may still revert are unknown. */
+    private static Reading<KernelRules> lasting(Probe<KernelRules> probe, Source source) {
+        return NodeWork.PROBE
+                .read(source)
+                .then(work -> NodeWork.pendingAmong(List.of(work)).stream()
+                        .filter(change -> change.affects(work.member(), Causes.FIREWALL))
+                        .findFirst()
+                        .<Reading<KernelRules>>map(change -> new Reading.Unknown<>(change.explanation()))
+                        .orElseGet(() -> probe.read(source)));
     }
 
     private static FirewallResult result(Assignment node, Reading<PacketFilter> reading, FirewallQuery query) {

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 public final class Causes {
 
     private static final String ROOT_TOKENS = "access.root-tokens";
-    private static final String FIREWALL = "firewall.enabled";
+    public static final String FIREWALL = "firewall.enabled";
     public static final String FILE_SYSTEM = "cluster.filesystem";
     private static final String QUORUM = "cluster.quorum";
 

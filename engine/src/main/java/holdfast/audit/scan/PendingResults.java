@@ -39,11 +39,7 @@ record PendingResults(List<PendingChange> changes) {
                                 : finding)
                         .toList();
             case Reading.Known<NodeWork>(var work) ->
-                replace(
-                        findings,
-                        (change, check) -> change.member().equals(work.member())
-                                ? change.affectsNode(check)
-                                : change.affectsOtherMembers(check));
+                replace(findings, (change, check) -> change.affects(work.member(), check));
         };
     }
 

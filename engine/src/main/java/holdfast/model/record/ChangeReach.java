@@ -21,7 +21,7 @@ public record ChangeReach(Set<String> areas, boolean runsCommands, boolean isSha
     /** For the fixes of an area, the beginnings of the ids of the checks whose results cannot depend on their files. */
     private static final Map<String, String> UNAFFECTED = Map.of(
             "sshd",
-            OF_GUESTS + "access. certificate. pveproxy. time. updates.",
+            OF_GUESTS + "access. certificate. pveproxy. time.",
             "pveproxy",
             OF_GUESTS + "sshd. time. updates.",
             "access",

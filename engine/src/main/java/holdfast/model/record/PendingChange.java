@@ -49,8 +49,12 @@ public record PendingChange(
         return state == State.WAITING && isInQuorum;
     }
 
-    /** Whether the change can affect a result of the node that it is pending on. */
-    public boolean affectsNode(String check) {
+    /** Whether the change can affect the result of a check on this member of its cluster. */
+    public boolean affects(String node, String check) {
+        return node.equals(member) ? affectsNode(check) : affectsOtherMembers(check);
+    }
+
+    private boolean affectsNode(String check) {
         return state != State.INVALID && (reach.runsCommands() || reach.filesAffect(check));
     }
 
@@ -59,8 +63,7 @@ public record PendingChange(
         return state == State.WAITING ? affectsNode(check) : isOfItsAreas(check) || check.startsWith("config.");
     }
 
-    /** Whether it can affect a result of another member. */
-    public boolean affectsOtherMembers(String check) {
+    private boolean affectsOtherMembers(String check) {
         return reach.isShared() && (state == State.WAITING ? reach.filesAffect(check) : isOfItsAreas(check));
     }
 

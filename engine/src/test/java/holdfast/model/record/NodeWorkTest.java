@@ -119,9 +119,9 @@ final class NodeWorkTest {
     void changeThatDeclaresNothingAffectsEveryResultAndTheVote() {
         PendingChange change = locked(HOLDER, "waiting", 90).own().orElseThrow();
 
-        assertThat(change.affectsNode("time.skew")).isTrue();
+        assertThat(change.affects("pve1", "time.skew")).isTrue();
         assertThat(change.reach().risksVote()).isTrue();
-        assertThat(change.affectsOtherMembers("time.skew")).isFalse();
+        assertThat(change.affects("pve2", "time.skew")).isFalse();
     }
 
     @Test
@@ -129,8 +129,8 @@ final class NodeWorkTest {
         PendingChange change = locked(OF_SSHD, "waiting", 90).own().orElseThrow();
 
         assertThat(List.of("sshd.crypto", "cluster.member-login", "config.drift", "cis.sshd-banner", "mine.check"))
-                .allMatch(change::affectsNode);
-        assertThat(List.of("time.skew", "certificate.expiry")).noneMatch(change::affectsNode);
+                .allMatch(check -> change.affects("pve1", check));
+        assertThat(List.of("time.skew", "certificate.expiry")).noneMatch(check -> change.affects("pve1", check));
     }
 
     @Test

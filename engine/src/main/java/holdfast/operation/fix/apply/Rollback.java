@@ -38,6 +38,9 @@ public final class Rollback {
 
     private int failedAttempts;
 
+    /** Linux reports a write error only once, so a later attempt would seem to succeed. */
+    private boolean hasWriteError;
+
     /** Whether the node's own rollback, or its timer, was running at the last query. */
     private boolean isRunning;
 
@@ -66,7 +69,7 @@ public final class Rollback {
                     if (settled.isPresent()) {
                         return verified(settled.get(), session);
                     }
-                    if (failedAttempts == ATTEMPTS || System.nanoTime() > deadline) {
+                    if (hasWriteError || failedAttempts == ATTEMPTS || System.nanoTime() > deadline) {
                         return unfinished(session, why);
                     }
                 } catch (NodeException e) {
@@ -110,7 +113,7 @@ public final class Rollback {
     /** A slow node can complete its rollback while the logins are tested, so its outcome is read last. */
     private Outcome unfinished(RootSession session, String why) throws NodeException, InterruptedException {
         Outcome incomplete = verified(incomplete(why), session);
-        Optional<Outcome> settled = readOutcome(session, why);
+        Optional<Outcome> settled = hasWriteError ? Optional.empty() : readOutcome(session, why);
         return settled.isPresent() ? verified(settled.get(), session) : incomplete;
     }
 
@@ -194,8 +197,7 @@ public final class Rollback {
             failures = reported;
         }
         if (rolled.output().lines().anyMatch(line -> line.startsWith(FLUSH_ERROR))) {
-            // Linux reports a write error only once, so another attempt would seem to succeed.
-            failedAttempts = ATTEMPTS;
+            hasWriteError = true;
         } else if (rolled.output().lines().anyMatch(line -> line.startsWith(UNDO_ERROR))) {
             failedAttempts++;
         }
