@@ -24,9 +24,13 @@ import holdfast.inventory.Assignment;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
 import holdfast.inventory.Login;
+import holdfast.model.quorum.MemberWork;
 import holdfast.model.quorum.QuorumDecision;
+import holdfast.operation.maintenance.MaintenanceActivity;
+import holdfast.operation.maintenance.OperatorCommand;
 import holdfast.operation.maintenance.TaskWarnings;
 import holdfast.output.report.QuorumReport;
+import holdfast.remote.probe.Probe;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -155,8 +159,9 @@ public final class QuorumCommand implements Callable<Integer> {
                 : named.load(inventory, environment.builtInChecks().get());
         List<Host> hosts = inventory.selectMembers(loaded, notices);
         QuorumRun run = ssh.urgentlyOn(hosts, notices, (sessions, nodes, progress) -> {
-            QuorumPoll poll =
-                    new QuorumPoll(sessions, forks.reads(), ssh.options.askPassword, progress, RejoinObstacles.PROBE);
+            Probe<MemberWork> work = MemberWork.with(MaintenanceActivity.probe(callingMaintenance()));
+            QuorumPoll poll = new QuorumPoll(
+                    sessions, forks.reads(), ssh.options.askPassword, progress, RejoinObstacles.PROBE, work);
             outside = possibleMembers(loaded, hosts);
             List<Assignment> all =
                     Stream.concat(nodes.stream(), outside.stream()).toList();
@@ -180,6 +185,16 @@ public final class QuorumCommand implements Callable<Integer> {
             notices.accept("only the named hosts were queried; for a cluster, name every member");
         }
         return run.exitCode();
+    }
+
+    /**
+     * Returns the maintenance whose {@code --run} command is waiting for the cluster to be healthy. If that command asks
+     * about taking members down, its drained node counts as absent.
+     */
+    private Optional<String> callingMaintenance() {
+        return without.isEmpty() && !plan
+                ? Optional.ofNullable(System.getenv(OperatorCommand.RUN_VARIABLE))
+                : Optional.empty();
     }
 
     /** A HOST stands for its cluster, while {@code --limit} leaves the other members out. */

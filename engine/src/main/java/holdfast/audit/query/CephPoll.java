@@ -155,7 +155,7 @@ public final class CephPoll {
             Optional<MemberLoad> load = load(result, member.getKey());
             if (result.lost().contains(member.getKey())) {
                 lost = lost.and(listed);
-            } else if (state.inTransition().containsKey(member.getKey())
+            } else if (state.countedAsAbsent().contains(member.getKey())
                     || (load.isEmpty() && state.unseen().contains(member.getValue()))) {
                 down = down.and(listed);
             } else if (load.isPresent()) {

@@ -18,6 +18,7 @@ import holdfast.model.quorum.ClusterState.MemberView;
 import holdfast.model.quorum.ClusterState.QueryFailure;
 import holdfast.model.quorum.HostObstacles;
 import holdfast.model.quorum.MemberState;
+import holdfast.model.quorum.MemberWork;
 import holdfast.model.quorum.Rejoin;
 import holdfast.remote.node.Phase;
 import holdfast.remote.probe.Probe;
@@ -59,6 +60,7 @@ public final class QuorumPoll {
     private final int forks;
     private final boolean passwordLogin;
     private final Probe<HostObstacles> host;
+    private final Probe<MemberWork> work;
     private final List<ProbeCommand> commands;
     private final Progress progress;
 
@@ -74,9 +76,9 @@ public final class QuorumPoll {
      */
     private record Refusal(QueriedNode result, Duration pause, Instant until) {}
 
-    /** Creates a poll that reads nothing of the next boot but corosync's part. */
+    /** Creates a poll that reads nothing of the next boot but corosync's part, and ignores the runs of holdfast. */
     public QuorumPoll(Sessions sessions, int forks, boolean passwordLogin, Progress progress) {
-        this(sessions, forks, passwordLogin, progress, Probe.constant(HostObstacles.NONE));
+        this(sessions, forks, passwordLogin, progress, Probe.constant(HostObstacles.NONE), MemberWork.IGNORED);
     }
 
     /**
@@ -86,10 +88,17 @@ public final class QuorumPoll {
      * @param passwordLogin whether password authentication is used
      * @param progress receives each node's phases
      * @param host finds what else would keep a member from rejoining after a reboot
+     * @param work finds the runs of holdfast whose members count as absent
      */
     public QuorumPoll(
-            Sessions sessions, int forks, boolean passwordLogin, Progress progress, Probe<HostObstacles> host) {
+            Sessions sessions,
+            int forks,
+            boolean passwordLogin,
+            Progress progress,
+            Probe<HostObstacles> host,
+            Probe<MemberWork> work) {
         this.host = host;
+        this.work = work;
         this.sessions = sessions;
         this.forks = forks;
         this.passwordLogin = passwordLogin;
@@ -97,6 +106,7 @@ public final class QuorumPoll {
                         MemberState.PROBE.commands(),
                         CorosyncStart.PROBE.commands(),
                         host.commands(),
+                        work.commands(),
                         Machine.PROBE.commands(),
                         MemberLoad.WITH_MIGRATION.commands(),
                         LinkStatistics.PROBE.commands())
@@ -175,18 +185,20 @@ public final class QuorumPoll {
             Reading<MemberState> state,
             Reading<CorosyncStart> start,
             Reading<HostObstacles> host,
+            Reading<MemberWork> work,
             Reading<MemberLoad> load,
             Reading<LinkStatistics> links,
             Optional<Machine> machine,
             QueryFailure failure)
             implements Placement.Queried {
 
-        static QueriedNode of(NodeReader.NodeReading reading, Probe<HostObstacles> host) {
+        static QueriedNode of(NodeReader.NodeReading reading, Probe<HostObstacles> host, Probe<MemberWork> work) {
             return new QueriedNode(
                     reading.assignment(),
                     reading.data().then(done -> MemberState.PROBE.read(done.readings())),
                     reading.source().then(CorosyncStart.PROBE::read),
                     reading.source().then(host::read),
+                    reading.source().then(work::read),
                     reading.data().then(done -> MemberLoad.WITH_MIGRATION.read(done.readings())),
                     reading.data().then(done -> LinkStatistics.PROBE.read(done.readings())),
                     Machine.of(reading.assignment().target(), reading.data()),
@@ -277,12 +289,15 @@ public final class QuorumPoll {
     }
 
     private static Polled polled(Placement.Cluster<QueriedNode> cluster, Placement<QueriedNode> placement) {
-        ClusterState state = new ClusterState(cluster.nodes().stream()
+        Map<String, MemberWork> reports = new HashMap<>();
+        cluster.nodes().forEach(node -> node.work().ifKnown(work -> reports.put(node.name(), work)));
+        List<MemberView> views = cluster.nodes().stream()
                 .map(node -> Optional.ofNullable(
                                 placement.unreachable().placed().get(node.name()))
                         .map(match -> node.view(match.member()))
                         .orElseGet(() -> node.view().withAliases(placement.aliasesOf(node.name()))))
-                .toList());
+                .toList();
+        ClusterState state = new ClusterState(views, reports);
         Map<Integer, Reading<MemberLoad>> loads = new HashMap<>();
         Map<Integer, LinkStatistics> links = new HashMap<>();
         cluster.nodes()
@@ -358,7 +373,7 @@ public final class QuorumPoll {
     }
 
     private QueriedNode result(NodeReader.NodeReading reading, @Nullable Refusal before, Instant now) {
-        QueriedNode result = QueriedNode.of(reading, host);
+        QueriedNode result = QueriedNode.of(reading, host, work);
         Optional<Phase> refusedIn = reading.failure()
                 .map(NodeResult.NodeError::phase)
                 .filter(phase -> phase == Phase.AUTHENTICATE || phase == Phase.BECOME);
@@ -406,12 +421,14 @@ public final class QuorumPoll {
     /** Returns the pending nodes of clusters in which enough members have responded. */
     private List<String> dispensable(List<Assignment> due, List<NodeReader.NodeReading> responses) {
         Map<String, QueriedNode> results = new HashMap<>();
-        responses.forEach(reading -> results.put(reading.assignment().target().name(), QueriedNode.of(reading, host)));
+        responses.forEach(
+                reading -> results.put(reading.assignment().target().name(), QueriedNode.of(reading, host, work)));
         List<QueriedNode> all = due.stream()
                 .map(assignment -> results.getOrDefault(
                         assignment.target().name(),
                         new QueriedNode(
                                 assignment,
+                                Reading.unknown("no response yet"),
                                 Reading.unknown("no response yet"),
                                 Reading.unknown("no response yet"),
                                 Reading.unknown("no response yet"),

@@ -336,6 +336,11 @@ public record QuorumRun(
                 excluded.put(cluster.state().names().getOrDefault(id, ""), state.description());
             }
         });
+        for (int id : cluster.state().beingChanged()) {
+            if (!lost.contains(id)) {
+                excluded.putIfAbsent(cluster.state().names().getOrDefault(id, ""), "being changed by holdfast");
+            }
+        }
         return Headroom.of(going, staying, excluded, migration, starts);
     }
 }

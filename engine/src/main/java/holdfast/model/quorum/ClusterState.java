@@ -34,6 +34,7 @@ public final class ClusterState {
     private final List<RespondingMember> responding;
     private final Map<Integer, String> names;
     private final Map<String, Set<String>> addresses;
+    private final ClusterWork work;
 
     /**
      * One queried member.
@@ -210,11 +211,20 @@ public final class ClusterState {
     }
 
     /**
-     * Creates the cluster state.
+     * Creates the cluster state without the runs of holdfast.
      *
      * @param queried the queried members in inventory order, including unreachable ones
      */
     public ClusterState(List<MemberView> queried) {
+        this(queried, Map.of());
+    }
+
+    /**
+     * Creates the cluster state.
+     *
+     * @param reports what the members report about the runs of holdfast, by inventory name; empty to ignore those
+     */
+    public ClusterState(List<MemberView> queried, Map<String, MemberWork> reports) {
         this.former = List.copyOf(FormerMembers.among(queried));
         this.queried = queried.stream()
                 .filter(view -> former.stream().noneMatch(gone -> gone.node().equals(view.node())))
@@ -223,6 +233,7 @@ public final class ClusterState {
         List<MemberState> states = states().toList();
         this.names = Collections.unmodifiableMap(names(states));
         this.addresses = Collections.unmodifiableMap(addresses(states));
+        this.work = reports.isEmpty() ? ClusterWork.NONE : ClusterWork.of(responding, reports);
     }
 
     /** Returns the queried members in inventory order, including unreachable ones. */
@@ -471,6 +482,11 @@ public final class ClusterState {
                 : only(names, member -> member.equalsIgnoreCase(own.replaceFirst("\\..*", "")));
     }
 
+    /** Unlike {@link #idOf}, it accepts only the name in the cluster, which can be another member's inventory name. */
+    OptionalInt idOfMember(String name) {
+        return only(names, name::equalsIgnoreCase);
+    }
+
     private static OptionalInt only(Map<Integer, String> names, java.util.function.Predicate<String> wanted) {
         int[] ids = names.entrySet().stream()
                 .filter(entry -> wanted.test(entry.getValue()))
@@ -653,6 +669,26 @@ public final class ClusterState {
                     .ifPresent(state -> states.put(id, state));
         }
         return states;
+    }
+
+    public ClusterWork work() {
+        return work;
+    }
+
+    /** The members whose vote a run of holdfast puts at risk, whether they were queried or not. */
+    public Set<Integer> beingChanged() {
+        Set<Integer> ids = new TreeSet<>();
+        for (RunActivity activity : work.activities()) {
+            activity.member().orElse(Optional.empty()).map(this::idOfMember).ifPresent(id -> id.ifPresent(ids::add));
+        }
+        return ids;
+    }
+
+    /** The members that must not be relied on when another one is taken down, even if they still vote. */
+    public Set<Integer> countedAsAbsent() {
+        Set<Integer> ids = beingChanged();
+        ids.addAll(inTransition().keySet());
+        return ids;
     }
 
     /** Returns the members whose links reach none of the other members. */

@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * An order for taking down all members one at a time: the least loaded first, the HA master last.
@@ -53,17 +54,22 @@ public record MaintenanceOrder(List<Step> steps) {
 
     /** Returns the order for a cluster; unknown if its votes are unknown. */
     public static Reading<MaintenanceOrder> of(ClusterState cluster) {
-        return cluster.votes().map(votes -> of(votes, cluster.guests(), cluster.highAvailability()));
+        return cluster.votes()
+                .map(votes -> of(votes, cluster.beingChanged(), cluster.guests(), cluster.highAvailability()));
     }
 
-    static MaintenanceOrder of(Votes votes, Reading<List<Guest>> guests, Reading<HighAvailability> haState) {
+    /** @param changing the members that count as absent during each step */
+    static MaintenanceOrder of(
+            Votes votes, Set<Integer> changing, Reading<List<Guest>> guests, Reading<HighAvailability> haState) {
         Optional<HighAvailability> ha = haState.toOptional();
         List<Step> steps = new ArrayList<>();
         for (Votes.Voter voter : votes.voters()) {
+            Set<Integer> lost = new TreeSet<>(changing);
+            lost.add(voter.id());
             steps.add(new Step(
                     voter.name(),
                     voter.present(),
-                    votes.forOthers(Set.of(voter.id())),
+                    votes.forOthers(lost),
                     guests.toOptional().map(all -> (int) all.stream()
                             .filter(guest -> guest.node().equals(voter.name()))
                             .count()),

@@ -169,13 +169,17 @@ public final class QuorumAssessment {
             configurations();
             enough(reference.get(), votes);
             unresponsive(reference.get());
+            boolean lacksVotes;
             if (query.without().isEmpty()) {
                 margin(reference.get(), votes, arithmetic);
+                lacksVotes = votes.isPresent() && lacksMarginDuringWork(votes.get(), arithmetic);
             } else {
                 forecast = forecast(votes, arithmetic);
+                lacksVotes = forecast.filter(left -> !left.quorate()).isPresent();
             }
             absent(votes);
             transitions(forecast);
+            work(lacksVotes);
             cluster.former().forEach(former -> notes.add(former.describe()));
             cluster.queried()
                     .forEach(view -> view.aliases()
@@ -517,6 +521,28 @@ public final class QuorumAssessment {
         arithmetic.add("%s, %s%s".formatted(sum, spareVotes(count.margin()), shared));
     }
 
+    /** Applies the policy's margin to the votes of the members that holdfast is not changing. */
+    private boolean lacksMarginDuringWork(Votes votes, List<String> arithmetic) {
+        Set<Integer> changing = cluster.beingChanged();
+        boolean risksVote = votes.present().stream().map(Votes.Voter::id).anyMatch(changing::contains);
+        if (!risksVote || !votes.quorate() || votes.single()) {
+            return false;
+        }
+        Forecast left = votes.forOthers(changing);
+        int spare = left.votes() - left.needed();
+        String sentence = "without %s: %s".formatted(namesOf(changing), left.because());
+        if (!left.quorate()) {
+            against.add(sentence);
+        } else if (spare < query.minMargin()) {
+            against.add("%s: %s, but the policy requires a margin of %d (cluster.min_margin)"
+                    .formatted(sentence, spareVotes(spare), query.minMargin()));
+        } else {
+            arithmetic.add(sentence);
+            return false;
+        }
+        return true;
+    }
+
     /** If one member counts fewer votes than the others, its count applies. */
     private String conservativeCount(ClusterState.RespondingMember reference, int margin) {
         return cluster.responding().stream()
@@ -573,7 +599,7 @@ public final class QuorumAssessment {
             return Optional.empty();
         }
         Set<Integer> lost = new TreeSet<>(query.without());
-        lost.addAll(cluster.inTransition().keySet());
+        lost.addAll(cluster.countedAsAbsent());
         Forecast forecast = votes.get().forOthers(lost);
         String sentence = "without %s: %s".formatted(namesOf(lost), forecast.because());
         if (forecast.quorate()) {
@@ -615,6 +641,14 @@ public final class QuorumAssessment {
                 next.add("on %s: systemctl is-system-running".formatted(member.node()));
             }
         }
+    }
+
+    private void work(boolean lacksVotes) {
+        WorkAssessment work = new WorkAssessment(cluster, query, lacksVotes);
+        against.addAll(work.against);
+        unknown.addAll(work.unknown);
+        next.addAll(work.next);
+        notes.addAll(work.notes);
     }
 
     // ------------------------------------------------------------------ notes

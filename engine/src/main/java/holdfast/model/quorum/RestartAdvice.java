@@ -21,7 +21,7 @@ final class RestartAdvice {
 
     /** Returns the steps for a member whose file is valid. They restart it only if the others keep quorum. */
     static List<String> ofMember(ClusterState cluster, String node) {
-        Set<Integer> lost = new HashSet<>(cluster.inTransition().keySet());
+        Set<Integer> lost = new HashSet<>(cluster.countedAsAbsent());
         cluster.idOf(node).ifPresent(lost::add);
         boolean canFence = canFence(cluster);
         if (!cluster.votes().matches(votes -> votes.forOthers(lost).quorate())) {

@@ -55,7 +55,7 @@ public record NodeWork(
             Duration.ofSeconds(20),
             output -> Sections.parse(output.stdout()).finished());
 
-    private static final Probe<Sections> CLUSTER_LOCKS = Probe.command(
+    static final Probe<Sections> CLUSTER_LOCKS = Probe.command(
             "holdfast.cluster-locks",
             Sections.SHELL + ScriptFile.beside(NodeWork.class, "cluster-locks.sh"),
             Duration.ofSeconds(4),

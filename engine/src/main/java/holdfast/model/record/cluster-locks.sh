@@ -3,12 +3,14 @@
 for announcement in /etc/pve/priv/holdfast-change-*; do
     if [ -e "$announcement" ]; then small "change ${announcement##*/holdfast-change-}" "$announcement"; fi
 done
-for lock in /etc/pve/priv/holdfast-maintenance /var/lib/holdfast/maintenance/lock; do
-    [ -d "$lock" ] || continue
+if [ -d /etc/pve ]; then lock=/etc/pve/priv/holdfast-maintenance; else lock=/var/lib/holdfast/maintenance/lock; fi
+if [ -d "$lock" ]; then
     section maintenance printf %s "$lock"
     small maintenance-holder "$lock/holder"
-    small maintenance-progress "$lock/progress"
+    # The progress lists every guest, and the shell would read it one byte at a time.
+    contents maintenance-progress "$lock/progress"
     section maintenance-times stat -c %Y "$lock/holder" "$lock/progress"
     section now date +%s
-done
+fi
+if [ -d /etc/pve ] && ! [ -L /etc/pve/local ]; then section unmounted :; fi
 section finished :

@@ -10,8 +10,13 @@ import holdfast.model.proxmox.ClusterFiles;
 import holdfast.model.proxmox.HighAvailability;
 import holdfast.model.proxmox.MemberLoad;
 import holdfast.model.quorum.ClusterState;
+import holdfast.model.quorum.HostObstacles;
 import holdfast.model.quorum.MaintenanceOrder;
+import holdfast.model.quorum.MemberWork;
 import holdfast.model.quorum.QuorumDecision;
+import holdfast.model.record.MaintenanceHold;
+import holdfast.model.record.NodeWork;
+import holdfast.model.record.PendingChange;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Phase;
 import holdfast.remote.probe.Probe;
@@ -179,6 +184,40 @@ public final class ClusterQueries {
         };
     }
 
+    /** Reads the maintenance lock on the first member that can. The node itself comes last, because it may be down. */
+    Optional<MaintenanceHold> maintenanceLock(MaintainedNode node) throws NodeException {
+        List<NodeException> failures = new ArrayList<>();
+        for (String member : node.members().reversed()) {
+            try {
+                return known(member, read(member, MaintenanceHold.PROBE));
+            } catch (NodeException e) {
+                failures.add(e);
+            }
+        }
+        throw failures.getFirst();
+    }
+
+    /** Returns the node's own pending change, and those of other members that keep it from being changed. */
+    List<PendingChange> pendingChanges(MaintainedNode node) throws NodeException, InterruptedException {
+        List<NodeWork> members = NodeQueries.together(node.members(), member -> work(member, node));
+        String own = members.getFirst().member();
+        return NodeWork.pendingAmong(members).stream()
+                .filter(change -> change.member().equals(own) || change.blocksCluster())
+                .toList();
+    }
+
+    /** If another member cannot be read, its announcement counts instead. */
+    private List<NodeWork> work(String member, MaintainedNode node) throws NodeException {
+        try {
+            return List.of(read(member, NodeWork.PROBE));
+        } catch (NodeException e) {
+            if (member.equals(node.name())) {
+                throw e;
+            }
+            return List.of();
+        }
+    }
+
     StartPoll startPoll(MaintainedNode node) throws NodeException {
         return new StartPoll(sessions, members(node));
     }
@@ -218,7 +257,9 @@ public final class ClusterQueries {
             return List.of();
         }
         List<Assignment> members = members(node);
-        return reasons(new CephPoll(sessions, members).query(evaluate(poll(members), List.of(node.name()))));
+        QuorumPoll poll = new QuorumPoll(
+                sessions, FORKS, false, Progress.NONE, Probe.constant(HostObstacles.NONE), MemberWork.ONLY_CHANGES);
+        return reasons(new CephPoll(sessions, members).query(evaluate(poll.query(members), List.of(node.name()))));
     }
 
     /** Returns the status of a node without other members. */

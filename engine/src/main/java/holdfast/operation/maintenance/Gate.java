@@ -23,12 +23,19 @@ public record Gate(Operations operations, MaintenanceRequest request) {
     public static final String RUNNING = "updates.running";
     private static final String REPOSITORIES = "updates.possible";
 
+    /** The checks that decide whether a node may be taken down, and whether it is rebooted. */
+    static final Set<String> DECIDING = Set.of(BOOTS, COROSYNC, MEMBER_LOGIN, RUNNING);
+
     /** Returns the plan to show before a run. Tasks are not considered, because the run waits for them. */
     public NodePlan preview(MaintainedNode node, Consumer<String> progress) throws InterruptedException {
         try {
             Optional<String> holder = operations.lockHolder(node);
             if (holder.isPresent()) {
                 return NodePlan.refused(node, holder.get());
+            }
+            List<String> pending = operations.pendingChanges(node);
+            if (!pending.isEmpty()) {
+                return NodePlan.refused(node, pending.getFirst());
             }
             Simulation simulation = Simulation.NOTHING;
             if (request.upgrade()) {
@@ -302,9 +309,10 @@ public record Gate(Operations operations, MaintenanceRequest request) {
                 .or(() -> status.rebootRequested() ? Optional.of("/run/reboot-required exists") : Optional.empty());
     }
 
-    /** Describes the tasks that the run waits for. Only a reboot ends those of a Backup Server. */
+    /** Describes the fixes and tasks that the run waits for. Only a reboot ends those of a Backup Server. */
     public List<String> tasks(MaintainedNode node) throws NodeException, InterruptedException {
-        List<String> tasks = new ArrayList<>(operations.tasks(node));
+        List<String> tasks = new ArrayList<>(operations.pendingChanges(node));
+        tasks.addAll(operations.tasks(node));
         if (request.mayReboot()) {
             tasks.addAll(operations.backupServerTasks(node.name()));
         }

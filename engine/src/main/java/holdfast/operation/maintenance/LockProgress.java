@@ -92,6 +92,11 @@ public record LockProgress(String member, Checkpoint checkpoint) {
         }
     }
 
+    /** Explains a missing text, or one that {@link #parse} does not accept. */
+    static String whyUnreadable(Optional<String> text) {
+        return text.flatMap(LockProgress::refusal).orElse("the lock has no valid record of the progress");
+    }
+
     /** Returns what to do if a newer version has written the text. */
     static Optional<String> refusal(String text) {
         try {

@@ -1,6 +1,7 @@
 package holdfast.operation.maintenance;
 
 import holdfast.base.text.Shell;
+import holdfast.model.record.MaintenanceHold;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Phase;
 import holdfast.remote.session.Controller;
@@ -11,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -103,15 +103,14 @@ public final class LockTakeover {
                 .collect(Collectors.groupingBy(MaintainedNode::lane, LinkedHashMap::new, Collectors.toList()));
         for (List<MaintainedNode> lane : lanes.values()) {
             try {
-                String record =
-                        found.shell.onAnyMember(lane.getFirst(), "lock_record").output();
-                if (value(record, "lock").isPresent()) {
+                Optional<MaintenanceHold> hold = clusters.maintenanceLock(lane.getFirst());
+                if (hold.isPresent() && hold.get().isOf(run)) {
                     List<String> incomplete = selection.refused().stream()
                             .filter(plan -> lane.contains(plan.node()))
                             .flatMap(plan -> plan.refusals().stream())
                             .distinct()
                             .toList();
-                    found.locks.add(found.lock(lane, incomplete, record));
+                    found.locks.add(found.lock(lane, incomplete, hold.get()));
                 }
             } catch (NodeException e) {
                 found.unread.add("%s: %s".formatted(lane.getFirst().name(), e.why()));
@@ -120,8 +119,9 @@ public final class LockTakeover {
         return found;
     }
 
-    private Lock lock(List<MaintainedNode> lane, List<String> incomplete, String record) throws InterruptedException {
-        Optional<String> text = value(record, "progress");
+    private Lock lock(List<MaintainedNode> lane, List<String> incomplete, MaintenanceHold hold)
+            throws InterruptedException {
+        Optional<String> text = hold.progress();
         Optional<LockProgress> progress = text.flatMap(LockProgress::parse);
         Optional<MaintainedNode> node = lane.stream()
                 .filter(one -> one.cluster().isEmpty()
@@ -129,9 +129,7 @@ public final class LockTakeover {
                 .findFirst();
         List<String> refusals = new ArrayList<>();
         if (text.isEmpty() || (progress.isEmpty() && !text.get().isEmpty())) {
-            refusals.addAll(manualSteps(
-                    text.flatMap(LockProgress::refusal).orElse("the lock has no valid record of the progress") + "; ",
-                    record));
+            refusals.addAll(manualSteps(LockProgress.whyUnreadable(text) + "; ", hold));
         } else if (!incomplete.isEmpty()) {
             refusals.addAll(incomplete);
         } else if (node.isEmpty()) {
@@ -141,27 +139,20 @@ public final class LockTakeover {
             refusals.addAll(obstacles(node.get()));
         }
         if (!refusals.isEmpty() && (text.equals(Optional.of("")) || progress.isPresent())) {
-            refusals.addAll(manualSteps("if that is not possible, ", record));
+            refusals.addAll(manualSteps("if that is not possible, ", hold));
         }
         return new Lock(
-                node.orElse(lane.getFirst()),
-                value(record, "holder").orElse("?"),
-                age(record, "since"),
-                age(record, "updated"),
-                text.orElse(""),
-                refusals);
+                node.orElse(lane.getFirst()), hold.holder(), hold.age(), hold.idle(), text.orElse(""), refusals);
     }
 
-    private static List<String> manualSteps(String introduction, String record) {
-        boolean isShared = value(record, "lock").orElse("").startsWith("/etc/pve/");
+    private static List<String> manualSteps(String introduction, MaintenanceHold hold) {
         return List.of(
                 introduction + "abort the run on its own machine, or as root on the nodes:",
                 "1. make sure on every member that no job is running: systemctl list-units 'holdfast-job-*'",
                 "2. find the node in maintenance mode with 'ha-manager status', then: ha-manager crm-command node-maintenance disable NODE",
                 "3. find the OSDs with noout with 'ceph health detail', then: ceph osd unset-group noout OSD...",
                 "4. migrate or start the guests that belong on that node",
-                "5. release the lock: rm -r "
-                        + (isShared ? "/etc/pve/priv/holdfast-maintenance" : "/var/lib/holdfast/maintenance/lock"));
+                "5. release the lock: rm -r " + hold.directory());
     }
 
     private List<String> obstacles(MaintainedNode node) throws InterruptedException {
@@ -182,21 +173,6 @@ public final class LockTakeover {
             obstacles.add("every member must be up, because the run may be rebooting one: " + e.why());
         }
         return obstacles;
-    }
-
-    private static Optional<String> value(String record, String key) {
-        return record.lines()
-                .filter(line -> line.startsWith("@" + key + " "))
-                .map(line -> line.substring(key.length() + 2))
-                .findFirst();
-    }
-
-    private static Duration age(String record, String key) {
-        ToLongFunction<String> seconds = name -> value(record, name)
-                .filter(text -> text.matches("\\d{1,12}"))
-                .map(Long::parseLong)
-                .orElse(0L);
-        return Duration.ofSeconds(Math.max(0, seconds.applyAsLong("now") - seconds.applyAsLong(key)));
     }
 
     private Stream<Lock> possible() {

@@ -78,7 +78,10 @@ public interface Operations {
     /** Returns why quorum or Ceph would not survive without the node. Another absent member is also a reason. */
     List<String> obstacles(MaintainedNode node) throws NodeException, InterruptedException;
 
-    /** Describes the fixes, backups and migrations on any member, and all other tasks on the node itself. */
+    /** Explains each unconfirmed change of another run that keeps the node from being changed. */
+    List<String> pendingChanges(MaintainedNode node) throws NodeException, InterruptedException;
+
+    /** Describes the backups and migrations on any member, and all other tasks on the node itself. */
     List<String> tasks(MaintainedNode node) throws NodeException, InterruptedException;
 
     /** Runs the selected checks on the node and its cluster. */

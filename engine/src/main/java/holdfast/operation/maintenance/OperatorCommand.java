@@ -11,6 +11,9 @@ import java.util.concurrent.TimeoutException;
 /** Runs the command of {@code --run}, which may outlive holdfast, and finds it again. */
 public final class OperatorCommand {
 
+    /** The environment variable with the ID of the maintenance. */
+    public static final String RUN_VARIABLE = "HOLDFAST_RUN";
+
     /** The outer shell ends only with the command, even after Ctrl-C. Standard output is reserved for the report. */
     private static final String WRAPPER = "trap : HUP INT TERM; /bin/sh -c \"$1\" >&2 </dev/null; exit";
 

@@ -18,6 +18,7 @@ import holdfast.model.proxmox.GuestStarts;
 import holdfast.model.proxmox.HighAvailability;
 import holdfast.model.proxmox.MemberLoad;
 import holdfast.model.record.NodeRecord;
+import holdfast.model.record.PendingChange;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Phase;
 import holdfast.remote.probe.Perl;
@@ -25,7 +26,6 @@ import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import holdfast.remote.session.Controller;
-import holdfast.remote.session.RootSession;
 import holdfast.remote.session.Sessions;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -267,16 +267,20 @@ public final class SshOperations implements Operations {
     }
 
     @Override
+    public List<String> pendingChanges(MaintainedNode node) throws NodeException, InterruptedException {
+        return clusters.pendingChanges(node).stream()
+                .map(PendingChange::explanation)
+                .toList();
+    }
+
+    @Override
     public List<String> tasks(MaintainedNode node) throws NodeException, InterruptedException {
         return NodeQueries.together(
-                node.members(), member -> tasks(member, member.equals(node.name()), shell.call(member, "tasks")));
+                node.members(),
+                member -> tasks(member, member.equals(node.name()), shell.call(member, "active_tasks")));
     }
 
     public static List<String> tasks(String member, boolean all, String output) throws NodeException {
-        if (output.startsWith("fix ")) {
-            return List.of("run %s holds the lock on %s"
-                    .formatted(output.substring(4).lines().findFirst().orElse(""), member));
-        }
         return running(member, output, "", all ? CONSOLE.asMatchPredicate().negate() : CLUSTER_TASK.asMatchPredicate())
                 .stream()
                 .map(task -> "the task %s is running on %s".formatted(task, member))
@@ -331,6 +335,12 @@ public final class SshOperations implements Operations {
             findings.addAll(scanned.name().equals(node.name()) ? scanned.findings() : List.of());
         }
         result.clusters().forEach(cluster -> findings.addAll(cluster.findings()));
+        // The result says nothing about the node until the change has ended, so the caller must wait.
+        for (Finding finding : findings) {
+            if (finding.isUnsettled() && Gate.DECIDING.contains(finding.check())) {
+                throw new NodeException(Phase.PROBE, "%s", finding.message());
+            }
+        }
         return findings.stream().map(OpenFinding::of).flatMap(Optional::stream).toList();
     }
 
@@ -371,21 +381,27 @@ public final class SshOperations implements Operations {
 
     @Override
     public Optional<String> lockHolder(MaintainedNode node) throws NodeException {
-        return otherRun(shell.onAnyMember(node, "lock_holder"));
+        return clusters.maintenanceLock(node)
+                .filter(hold -> !hold.isOf(settings.origin()))
+                .map(hold -> hold.description() + "\n" + String.join("\n", hold.steps()));
     }
 
     @Override
     public Optional<String> lock(MaintainedNode node) throws NodeException {
-        return otherRun(shell.onAnyMember(
-                node,
-                "lock %s\n%s"
-                        .formatted(
-                                Shell.quote(settings.holder()),
-                                NodeRecord.note(
-                                        settings.origin(),
-                                        MaintenanceState.COMMAND,
-                                        NodeRecord.author(settings.by(), settings.why()),
-                                        settings.machine()))));
+        String note = NodeRecord.note(
+                settings.origin(),
+                MaintenanceState.COMMAND,
+                NodeRecord.author(settings.by(), settings.why()),
+                settings.machine());
+        String command = "lock %s\n%s".formatted(Shell.quote(settings.holder()), note);
+        if (shell.onAnyMember(node, command).ok()) {
+            return Optional.empty();
+        }
+        Optional<String> holder = lockHolder(node);
+        if (holder.isEmpty()) {
+            throw new NodeException(Phase.PROBE, "another run has just released the lock");
+        }
+        return holder;
     }
 
     @Override
@@ -396,21 +412,6 @@ public final class SshOperations implements Operations {
     @Override
     public boolean storeProgress(MaintainedNode node, String progress) throws NodeException {
         return shell.onAnyMember(node, "lock_progress " + Shell.quote(progress)).ok();
-    }
-
-    private static Optional<String> otherRun(RootSession.ScriptResult result) {
-        if (result.ok()) {
-            return Optional.empty();
-        }
-        List<String> lines = result.output().lines().toList();
-        List<String> holder = lines.subList(Math.max(0, lines.size() - 4), lines.size());
-        return Optional.of(
-                holder.size() == 4
-                                && holder.get(1).startsWith("/")
-                                && holder.get(2).matches("[\\w-]+")
-                        ? "run %1$s by %2$s has held the maintenance lock since %3$s; wait for it, or resume or abort it on that machine:\nholdfast maintain --resume %1$s\nholdfast maintain --abort %1$s\non another machine:\nholdfast maintain --abort %1$s --from-nodes"
-                                .formatted(holder.get(2), holder.get(3), holder.getFirst())
-                        : "the maintenance lock has no valid holder; if no maintenance is running, remove /etc/pve/priv/holdfast-maintenance");
     }
 
     @Override
@@ -462,10 +463,14 @@ public final class SshOperations implements Operations {
     public int runCommand(MaintainedNode node, String command, Pacing pacing)
             throws NodeException, InterruptedException {
         Map<String, String> variables = Map.of(
-                "HOLDFAST_NODE", node.name(),
-                "HOLDFAST_ADDRESS", clusters.assignment(node.name()).target().host(),
-                "HOLDFAST_CLUSTER", node.cluster(),
-                "HOLDFAST_RUN", settings.origin());
+                "HOLDFAST_NODE",
+                node.name(),
+                "HOLDFAST_ADDRESS",
+                clusters.assignment(node.name()).target().host(),
+                "HOLDFAST_CLUSTER",
+                node.cluster(),
+                OperatorCommand.RUN_VARIABLE,
+                settings.origin());
         try {
             return OperatorCommand.run(settings.origin(), command, settings.directory(), variables, pacing);
         } catch (IOException e) {

@@ -54,18 +54,7 @@ flush_lock() { error=$(flush_files "$LOCK/holder" "$LOCK/progress") || die "the 
 
 held() { [ -d "$LOCK" ] && [ "$(head -n 1 "$LOCK/holder")" = "$RUN" ]; }
 
-# Prints the time and the holder, and exits with 3, if another run has the lock.
-lock_holder() {
-    mounted
-    if [ -d "$LOCK" ] && ! held; then
-        date -u -r "$LOCK/holder" +%FT%TZ
-        printf '%s\n' "$LOCK"
-        cat "$LOCK/holder"
-        exit 3
-    fi
-}
-
-# lock DESCRIPTION: takes the lock, or fails like lock_holder.
+# lock DESCRIPTION: takes the lock, or exits with 3 if another run has it.
 lock() {
     mounted
     [ -d /etc/pve ] || directories
@@ -74,8 +63,7 @@ lock() {
     elif [ ! -d "$LOCK" ]; then
         write_failed "the lock cannot be created; does the node have quorum? $error"
     elif ! held; then
-        lock_holder
-        die 'another run has just released the lock'
+        exit 3
     fi
     flush_lock
 }
@@ -99,14 +87,6 @@ lock_progress() {
     replace progress "$1"
 }
 
-# Prints nothing unless this run has the lock.
-lock_record() {
-    mounted
-    held || return 0
-    printf '@lock %s\n@now %s\n@holder %s\n@since %s\n' "$LOCK" "$(date +%s)" "$(sed -n 2p "$LOCK/holder")" "$(date -r "$LOCK/holder" +%s)"
-    if [ -e "$LOCK/progress" ]; then printf '@updated %s\n@progress %s\n' "$(date -r "$LOCK/progress" +%s)" "$(cat "$LOCK/progress")"; fi
-}
-
 # lock_transfer PROGRESS RUN DESCRIPTION: gives this run's lock to another run. Exits with 3 if the progress has changed.
 lock_transfer() {
     lock_owned
@@ -125,12 +105,7 @@ test_write() {
     error=$(timeout 20 touch "$LOCK/written" 2>&1 && timeout 20 rm "$LOCK/written" 2>&1) || write_failed "$error"
 }
 
-# Prints the node's active tasks as JSON, preceded by the run of a fix that holds the node's lock.
-tasks() {
-    if [ -e "$BASE/lock" ]; then printf 'fix %s\n' "$(sed -n 's/^run=//p' "$BASE/lock")"; fi
-    active_tasks
-}
-
+# Prints the node's active tasks as JSON.
 active_tasks() { list /nodes/localhost/tasks --source active --limit 1000; }
 
 # Prints the running tasks of a Proxmox Backup Server as JSON. The command needs its proxy, and so do the tasks.

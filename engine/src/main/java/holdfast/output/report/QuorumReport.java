@@ -1,6 +1,7 @@
 package holdfast.output.report;
 
 import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_ABSENT;
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
 import static holdfast.output.report.json.JsonOutput.line;
 import static holdfast.output.report.json.JsonOutput.lines;
 import static holdfast.output.report.json.JsonOutput.word;
@@ -15,6 +16,7 @@ import holdfast.model.quorum.Forecast;
 import holdfast.model.quorum.Headroom;
 import holdfast.model.quorum.MaintenanceOrder;
 import holdfast.model.quorum.QuorumDecision;
+import holdfast.model.quorum.RunActivity;
 import holdfast.output.report.json.JsonOutput;
 import holdfast.remote.probe.Reading;
 import java.time.Instant;
@@ -66,8 +68,11 @@ public final class QuorumReport {
             Optional<ForecastJson> forecast,
             List<LossJson> losses,
             Optional<Order> plan,
+            @JsonInclude(NON_EMPTY) List<ActivityJson> work,
             @JsonInclude(NON_ABSENT) Optional<HeadroomJson> headroom,
             @JsonInclude(NON_ABSENT) Optional<CephJson> ceph) {}
+
+    private record ActivityJson(Optional<String> run, Optional<String> absent, String description) {}
 
     private record Votes(boolean quorate, int present, int expected, int configured, int needed, int margin) {}
 
@@ -160,10 +165,18 @@ public final class QuorumReport {
                 answer.forecast().map(QuorumReport::forecast),
                 answer.losses().stream().map(QuorumReport::loss).toList(),
                 cluster.order().flatMap(QuorumReport::known).map(QuorumReport::order),
+                cluster.cluster().state().work().activities().stream()
+                        .map(QuorumReport::activity)
+                        .toList(),
                 cluster.headroom().map(QuorumReport::headroom),
                 cluster.ceph()
                         .map(ceph ->
                                 new CephJson(word(ceph.decision()), lines(ceph.daemons()), lines(ceph.reasons()))));
+    }
+
+    private static ActivityJson activity(RunActivity activity) {
+        return new ActivityJson(
+                activity.run(), activity.member().orElse(Optional.empty()), line(activity.description()));
     }
 
     private static Votes votes(QuorumDecision.Count count) {

@@ -280,7 +280,7 @@ final class VotesTest {
                 2,
                 Votes.Rules.NONE);
         assertThat(votes.without(Set.of(2)).quorate()).isFalse();
-        assertThat(MaintenanceOrder.of(votes, Reading.unknown("not read"), Reading.unknown("not read"))
+        assertThat(MaintenanceOrder.of(votes, Set.of(), Reading.unknown("not read"), Reading.unknown("not read"))
                         .steps())
                 .noneMatch(MaintenanceOrder.Step::possible);
     }

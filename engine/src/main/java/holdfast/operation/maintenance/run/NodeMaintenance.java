@@ -154,6 +154,8 @@ final class NodeMaintenance {
 
     private boolean passGate() throws StopException, InterruptedException, NodeException {
         tracker.announce("check the node and its cluster");
+        // A fix announces itself before it looks for this run's lock, so at least one of the two sees the other.
+        tracker.await(() -> operations.pendingChanges(node));
         jobs.awaitEarlier(node.members());
         Simulation simulation = request.upgrade() ? upgrader.simulate() : Simulation.NOTHING;
         if (!tracker.retry(() -> gate.hasWork(node, simulation))) {

@@ -208,8 +208,6 @@ class NodeOutputTest {
                 .hasSize(1);
         assertThat(SshOperations.tasks("pve3", true, TASKS.replace("qmigrate", "vncproxy")))
                 .isEmpty();
-        assertThat(SshOperations.tasks("pve3", false, "fix run-1\n[]"))
-                .containsExactly("run run-1 holds the lock on pve3");
     }
 
     @Test

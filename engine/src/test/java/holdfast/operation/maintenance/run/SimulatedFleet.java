@@ -78,6 +78,9 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
         MEMBER_LOST
     }
 
+    /** Until this time, another run has a pending change in each cluster. */
+    Instant fixEndsAt = Instant.MIN;
+
     static final class Node {
         final String name;
         final String cluster;
@@ -711,6 +714,11 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
     @Override
     public List<PackageChange> upgraded(String node) throws NodeException {
         return operation(() -> reach(node).upgraded ? updates : List.of());
+    }
+
+    @Override
+    public List<String> pendingChanges(MaintainedNode node) {
+        return now().isBefore(fixEndsAt) ? List.of("run fix-1 has an unconfirmed change") : List.of();
     }
 
     @Override
