@@ -6,6 +6,7 @@ import holdfast.checks.cluster.Config;
 import holdfast.checks.host.RejoinObstacles;
 import holdfast.model.proxmox.CorosyncStart;
 import holdfast.model.quorum.ClusterState;
+import holdfast.model.quorum.IgnoredFault;
 import holdfast.model.quorum.MemberState;
 import holdfast.model.quorum.QuorumAssessment;
 import holdfast.model.quorum.QuorumDecision;
@@ -30,6 +31,7 @@ import java.util.TreeMap;
 final class RecordedCluster {
 
     private final Map<String, Map<String, Output>> outputs = new TreeMap<>();
+    private final List<IgnoredFault> ignored = new ArrayList<>();
 
     /** @param state such as {@code pve9/new-key} */
     RecordedCluster(String state) {
@@ -76,6 +78,12 @@ final class RecordedCluster {
         return this;
     }
 
+    /** {@code --ignore-fault} */
+    RecordedCluster ignoring(String node, String fault) {
+        ignored.add(new IgnoredFault(node, fault));
+        return this;
+    }
+
     private Map<String, FakeSource> sources() {
         Map<String, FakeSource> sources = new TreeMap<>();
         outputs.forEach((node, probes) -> {
@@ -118,6 +126,7 @@ final class RecordedCluster {
         for (Map.Entry<String, FakeSource> member : sources.entrySet()) {
             rejoin = rejoin.with(member.getKey(), RejoinObstacles.PROBE.read(member.getValue()));
         }
-        return QuorumAssessment.on(cluster, query, rejoin);
+        List<String> restarting = query.without().stream().map(id -> "pve" + id).toList();
+        return QuorumAssessment.on(cluster, query, rejoin.ignoring(ignored, restarting));
     }
 }

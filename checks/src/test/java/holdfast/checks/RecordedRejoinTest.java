@@ -71,8 +71,6 @@ final class RecordedRejoinTest {
             newer-local   | 10.9.0.33 for pve3               | on pve3: cp /etc/pve/corosync.conf /etc/corosync/corosync.conf
             lost-names    | c-pve1 does not resolve          | '10.9.0.11 c-pve1', '10.9.0.12 c-pve2'
             wrong-name    | c-pve1 resolves to 10.9.0.99     | '10.9.0.11 c-pve1'
-            loopback-name | pve3 resolves to 127.0.1.1       | /etc/hosts
-            masked        | corosync.service is masked       | systemctl unmask corosync.service
             """)
     void faultOfNamedMemberIsWarningUnlessAllMustBePresent(String state, String cause, String repair) {
         QuorumDecision reboot = in(state).beforeReboot();
@@ -87,6 +85,34 @@ final class RecordedRejoinTest {
         QuorumDecision takeDown = in(state).beforeRepair();
         assertThat(takeDown.decision()).isEqualTo(GO);
         assertThat(takeDown.notes()).anyMatch(note -> note.contains(cause));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"loopback-name, pve3 resolves to 127.0.1.1", "masked, corosync.service is masked"})
+    void faultOutsideCorosyncIsWarningBeforeRepair(String state, String cause) {
+        QuorumDecision takeDown = in(state).beforeRepair();
+
+        assertThat(takeDown.decision()).isEqualTo(GO);
+        assertThat(takeDown.notes()).anyMatch(note -> note.startsWith("pve3 would") && note.contains(cause));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "new-key, no-rejoin pve3 KEY",
+        "lost-names, no-rejoin pve3 LINK_NAME",
+        "unloaded-key, no-rejoin pve3 UNLOADED_KEY",
+        "invalid-debug, shared-file rejected"
+    })
+    void printedOptionPassesOverOnlyItsFaultOnItsNode(String state, String fault) {
+        assertThat(steps(in(state).beforeReboot())).contains("--ignore-fault 'pve3=%s'".formatted(fault));
+
+        assertThat(in(state).ignoring("pve3", fault).beforeReboot().decision()).isEqualTo(GO);
+        assertThat(in(state).ignoring("pve2", fault).beforeReboot().decision()).isEqualTo(NO_GO);
+        assertThat(in(state)
+                        .ignoring("pve3", "no-rejoin pve3 OWN_FILE")
+                        .beforeReboot()
+                        .decision())
+                .isEqualTo(NO_GO);
     }
 
     @ParameterizedTest
@@ -295,9 +321,9 @@ final class RecordedRejoinTest {
                 .isEqualTo(GO);
         assertThat(in("healthy")
                         .edit("pve3", "host.setup", "address 10.9.0.13", "address 10.9.0.33")
-                        .beforeReboot()
-                        .reasons())
-                .singleElement()
+                        .beforeRepair()
+                        .notes())
+                .first()
                 .asString()
                 .contains("/etc/network/interfaces", "the address of pve3");
     }

@@ -78,11 +78,7 @@ public final class Config implements Check.OfCluster<Config.Facts> {
         if (!cluster.divergences(Set.of()).isEmpty()) {
             ids.addAll(ids(cluster).toList());
         }
-        if (rejoin.isSharedFileRejected()) {
-            ids.add(FaultId.of(Rejoin.SHARED_KEY, "rejected"));
-        } else if (rejoin.has(RejoinFault.Cause.SHARED_FILE)) {
-            ids.add(FaultId.of(Rejoin.SHARED_KEY, "incompatible"));
-        }
+        rejoin.sharedFault().ifPresent(fault -> ids.add(FaultId.of(Rejoin.SHARED_KEY, fault)));
         for (RejoinFault fault : rejoin.faults()) {
             if (fault.cause() != RejoinFault.Cause.SHARED_FILE) {
                 ids.add(FaultId.of(Rejoin.MEMBER_KEY, fault.node(), fault.cause()));

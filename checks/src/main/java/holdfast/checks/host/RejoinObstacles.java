@@ -4,15 +4,15 @@ import holdfast.audit.check.BootFaultKind;
 import holdfast.audit.check.Severity;
 import holdfast.model.quorum.HostObstacles;
 import holdfast.remote.probe.Probe;
-import holdfast.remote.remedy.Advice;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
 /**
- * The faults of {@code host.boots} that keep a member out of its cluster and are quick to read, for {@code holdfast
- * quorum}. The kernel, the boot loader and sshd's configuration are left out.
+ * The faults of {@code host.boots} that keep a member out of its cluster and are quick to read, for the warnings of
+ * {@code holdfast quorum}. The kernel, the boot loader and sshd's configuration are left out. Before a reboot, that
+ * command runs the complete check instead.
  */
 public final class RejoinObstacles {
 
@@ -37,15 +37,7 @@ public final class RejoinObstacles {
             }
         }
         return new HostObstacles(
-                fatal.stream().map(BootFault::message).toList(),
-                fatal.stream()
-                        .flatMap(fault -> fault.remedy().advice().stream())
-                        .map(Advice::toString)
-                        .distinct()
-                        .toList(),
-                warnings,
-                host.unrecognized(),
-                isCertain);
+                fatal.stream().map(BootFault::message).toList(), warnings, host.unrecognized(), isCertain);
     }
 
     private static List<BootFault> fatalFaults(HostSetup host) {

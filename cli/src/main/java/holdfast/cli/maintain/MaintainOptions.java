@@ -4,6 +4,7 @@ import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.Choice;
 import holdfast.cli.options.DurationConverter;
+import holdfast.cli.options.IgnoreFaultOption;
 import holdfast.operation.maintenance.MaintenanceRequest;
 import holdfast.operation.maintenance.MaintenanceRequest.Pause;
 import holdfast.operation.maintenance.MaintenanceRequest.Reboot;
@@ -17,6 +18,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options that say what maintenance does. */
@@ -83,6 +85,9 @@ final class MaintainOptions {
             description = "Allow a reboot although only your own script mounts this mount point at boot (repeatable)")
     @NotRepeated
     private List<String> assumedMounts = List.of();
+
+    @Mixin
+    private IgnoreFaultOption ignored = new IgnoreFaultOption();
 
     @Option(
             names = "--allow-removal",
@@ -192,6 +197,7 @@ final class MaintainOptions {
                 List.of(),
                 inPlace,
                 List.of(),
+                List.of(),
                 List.of());
     }
 
@@ -230,6 +236,9 @@ final class MaintainOptions {
                 Stream.concat(
                                 base.assumedMounts().stream(),
                                 assumedMounts.stream().map(MaintainOptions::mountPoint))
+                        .distinct()
+                        .toList(),
+                Stream.concat(base.ignoredFaults().stream(), ignored.faults().stream())
                         .distinct()
                         .toList());
         if (request.inPlace() && request.mayReboot()) {

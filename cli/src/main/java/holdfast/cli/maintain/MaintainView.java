@@ -207,6 +207,9 @@ final class MaintainView {
                             : step == Step.GATE
                                     ? (state.hasAbortedUpgrade(node) ? ALREADY_ABORTED : "not started")
                                     : (state.wasAborted() ? "abort at step " : "continue at step ") + step.label());
+            if (step != Step.DONE && !state.wasAborted()) {
+                request.ignoredFaultsOf(node).forEach(ignored -> line("warning", ignored.description()));
+            }
         }
         deadline();
     }

@@ -1,5 +1,6 @@
 package holdfast.cli.quorum;
 
+import holdfast.audit.query.BootPoll;
 import holdfast.audit.query.CephPoll;
 import holdfast.audit.query.QuorumPoll;
 import holdfast.audit.query.QuorumRun;
@@ -7,6 +8,7 @@ import holdfast.audit.query.StartPoll;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Names;
+import holdfast.checks.host.Boots;
 import holdfast.checks.host.RejoinObstacles;
 import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
@@ -17,6 +19,7 @@ import holdfast.cli.options.Connections;
 import holdfast.cli.options.DurationConverter;
 import holdfast.cli.options.ForksOption;
 import holdfast.cli.options.FormatOption;
+import holdfast.cli.options.IgnoreFaultOption;
 import holdfast.cli.options.InventoryLoader;
 import holdfast.cli.options.ScreenOptions;
 import holdfast.cli.scan.HostArguments;
@@ -24,6 +27,7 @@ import holdfast.inventory.Assignment;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
 import holdfast.inventory.Login;
+import holdfast.model.quorum.HostObstacles;
 import holdfast.model.quorum.MemberWork;
 import holdfast.model.quorum.QuorumDecision;
 import holdfast.operation.maintenance.MaintenanceActivity;
@@ -108,7 +112,7 @@ public final class QuorumCommand implements Callable<Integer> {
     @Option(
             names = "--all-present",
             description =
-                    "Also report NO-GO while any other member is down, shutting down or booting, or if a member of --without would not rejoin; use before a reboot")
+                    "Also report NO-GO while any other member is down, shutting down or booting, or if a member of --without would not boot, accept logins or rejoin; use before a reboot")
     @NotRepeated
     private boolean allPresent;
 
@@ -120,6 +124,9 @@ public final class QuorumCommand implements Callable<Integer> {
     @NotRepeated
     @Nullable
     private Duration wait;
+
+    @Mixin
+    private IgnoreFaultOption ignored = new IgnoreFaultOption();
 
     @Mixin
     private ForksOption forks = new ForksOption();
@@ -152,6 +159,7 @@ public final class QuorumCommand implements Callable<Integer> {
         // Keep empty names so that they are rejected. Dropping an unset shell variable would change the query.
         without = lists.stream().flatMap(list -> Stream.of(list.split(",", -1))).toList();
         validate();
+        QuorumRun.Request request = new QuorumRun.Request(without, allPresent, plan, guests, false, ignored.faults());
         ssh.options.validate();
         Notices notices = new Notices(environment, view.quiet);
         Inventory loaded = named.words().isEmpty()
@@ -159,13 +167,20 @@ public final class QuorumCommand implements Callable<Integer> {
                 : named.load(inventory, environment.builtInChecks().get());
         List<Host> hosts = inventory.selectMembers(loaded, notices);
         QuorumRun run = ssh.urgentlyOn(hosts, notices, (sessions, nodes, progress) -> {
+            // Before a reboot, BootPoll reports the same faults, and more.
+            Probe<HostObstacles> host =
+                    request.precedesReboot() ? Probe.constant(HostObstacles.NONE) : RejoinObstacles.PROBE;
             Probe<MemberWork> work = MemberWork.with(MaintenanceActivity.probe(callingMaintenance()));
-            QuorumPoll poll = new QuorumPoll(
-                    sessions, forks.reads(), ssh.options.askPassword, progress, RejoinObstacles.PROBE, work);
+            QuorumPoll poll = new QuorumPoll(sessions, forks.reads(), ssh.options.askPassword, progress, host, work);
             outside = possibleMembers(loaded, hosts);
             List<Assignment> all =
                     Stream.concat(nodes.stream(), outside.stream()).toList();
-            Polls polls = new Polls(poll, new StartPoll(sessions, all), new CephPoll(sessions, all));
+            Polls polls = new Polls(
+                    request,
+                    poll,
+                    new StartPoll(sessions, all),
+                    new BootPoll(sessions, all, new Boots()),
+                    new CephPoll(sessions, all));
             QuorumRun last = maxWait.isPresent() ? untilGo(polls, nodes, maxWait.get(), notices) : query(polls, nodes);
             TaskWarnings tasks = new TaskWarnings(sessions, all);
             // The result has no notes for a standalone node.
@@ -211,19 +226,16 @@ public final class QuorumCommand implements Callable<Integer> {
                 .toList();
     }
 
-    private record Polls(QuorumPoll quorum, StartPoll starts, CephPoll ceph) {}
+    private record Polls(
+            QuorumRun.Request request, QuorumPoll quorum, StartPoll starts, BootPoll boots, CephPoll ceph) {}
 
     private QuorumRun query(Polls polls, List<Assignment> nodes) throws InterruptedException {
         Instant queriedAt = environment.now();
         long start = System.nanoTime();
         QuorumPoll.Result polled = polls.quorum().query(nodes, outside);
-        return polls.ceph()
-                .query(polls.starts()
-                        .query(QuorumRun.of(
-                                queriedAt,
-                                Duration.ofNanos(System.nanoTime() - start).toMillis(),
-                                new QuorumRun.Request(without, allPresent, plan, guests, false),
-                                polled)));
+        long millis = Duration.ofNanos(System.nanoTime() - start).toMillis();
+        QuorumRun votes = QuorumRun.of(queriedAt, millis, polls.request(), polled);
+        return polls.ceph().query(polls.boots().query(polls.starts().query(votes)));
     }
 
     /** Polls until the result is GO or the time is up, and returns the last result. */

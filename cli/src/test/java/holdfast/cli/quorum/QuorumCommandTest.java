@@ -97,6 +97,22 @@ final class QuorumCommandTest {
     }
 
     @Test
+    void faultOfTheNextBootIsNoGoUntilThePrintedOptionIsAdded() throws IOException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
+            cluster.node(3).file("/etc/ssh/sshd_not_to_be_run", "");
+            String fault = "pve3=sshd-not-to-be-run";
+
+            assertThat(reason(cluster, 1, "--without", "pve3", "--all-present"))
+                    .contains("rm /etc/ssh/sshd_not_to_be_run", "--ignore-fault '%s'".formatted(fault));
+            JsonNode passed = json(cluster, "--without", "pve3", "--all-present", "--ignore-fault", fault);
+            assertThat(passed.get("decision").asString()).isEqualTo("go");
+            assertThat(passed.get("notes").toString()).contains("sshd-not-to-be-run");
+            reason(cluster, 1, "--without", "pve3", "--all-present", "--ignore-fault", "pve2=sshd-not-to-be-run");
+            reason(cluster, 2, "--without", "pve3", "--all-present", "--ignore-fault", "pve3");
+        }
+    }
+
+    @Test
     void unparsableFileIsNoGoWithCorosyncsError() throws IOException {
         try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
             for (int id = 1; id <= 3; id++) {

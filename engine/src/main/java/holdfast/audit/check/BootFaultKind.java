@@ -66,6 +66,11 @@ public enum BootFaultKind {
         return Stream.of(values()).filter(kind -> kind.key().equals(key)).findFirst();
     }
 
+    /** Whether the node boots in spite of this fault. */
+    public static boolean isWarning(FaultEntry fault) {
+        return of(fault.key()).filter(kind -> kind.impact == Impact.WARNING).isPresent();
+    }
+
     public String key() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }

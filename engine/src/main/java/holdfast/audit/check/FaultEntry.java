@@ -38,6 +38,11 @@ public record FaultEntry(String key, Optional<String> value) {
         return value.map(text -> List.of(text.split(" ", -1))).orElse(List.of());
     }
 
+    /** Returns the entry as a waiver has it. */
+    public String subject() {
+        return (key + " " + value.orElse("")).strip();
+    }
+
     /** Returns the entry as a fingerprint has it. */
     @Override
     public String toString() {

@@ -9,6 +9,7 @@ import holdfast.model.quorum.CephCondition;
 import holdfast.model.quorum.CephLoss;
 import holdfast.model.quorum.ClusterState;
 import holdfast.model.quorum.Headroom;
+import holdfast.model.quorum.IgnoredFault;
 import holdfast.model.quorum.MaintenanceOrder;
 import holdfast.model.quorum.Migration;
 import holdfast.model.quorum.QuorumAssessment;
@@ -55,12 +56,24 @@ public record QuorumRun(
      * @param allPresent whether every configured vote must be present
      * @param plan whether to compute a maintenance order for all members
      * @param guests whether the guests of the lost members must fit elsewhere
-     * @param isForMaintenance whether the links and the next start are left to checks, whose failures can be waived
+     * @param isForMaintenance whether the links and the next start are left to checks
+     * @param ignoredFaults the false alarms about the members' next start
      */
     public record Request(
-            List<String> without, boolean allPresent, boolean plan, boolean guests, boolean isForMaintenance) {
+            List<String> without,
+            boolean allPresent,
+            boolean plan,
+            boolean guests,
+            boolean isForMaintenance,
+            List<IgnoredFault> ignoredFaults) {
         public Request {
             without = List.copyOf(without);
+            ignoredFaults = List.copyOf(ignoredFaults);
+        }
+
+        /** Whether the members that are lost must return by themselves. */
+        public boolean precedesReboot() {
+            return allPresent && !without.isEmpty();
         }
     }
 
@@ -92,6 +105,10 @@ public record QuorumRun(
                     order,
                     headroom,
                     Optional.of(loss));
+        }
+
+        ClusterQuorum with(QuorumDecision other) {
+            return new ClusterQuorum(cluster, other, lost, order, headroom, ceph);
         }
 
         /** Returns a copy with further notes, and the same decision. */
@@ -256,7 +273,8 @@ public record QuorumRun(
                                         : cluster.policy().get(PolicyKeys.CLUSTER_MIN_LINKS),
                                 !request.isForMaintenance(),
                                 cluster.policy().get(PolicyKeys.TIME_MAX_SKEW_MS)),
-                        cluster.rejoin())
+                        cluster.rejoin().ignoring(request.ignoredFaults(), hosts(cluster.state(), lost)))
+                .noting(ignoredFaults(cluster.state(), request))
                 .noting(slowLinks(cluster));
         Optional<Headroom> headroom =
                 lost.isEmpty() ? Optional.empty() : Optional.of(headroom(cluster, lost, Optional.empty(), starts));
@@ -278,6 +296,22 @@ public record QuorumRun(
                 request.plan() ? Optional.of(MaintenanceOrder.of(cluster.state())) : Optional.empty(),
                 headroom,
                 Optional.empty());
+    }
+
+    /** Returns the inventory names of those of the members that were queried. */
+    private static List<String> hosts(ClusterState cluster, Set<Integer> ids) {
+        return ids.stream()
+                .flatMap(id -> cluster.queried(id).stream())
+                .map(ClusterState.MemberView::node)
+                .toList();
+    }
+
+    private static List<String> ignoredFaults(ClusterState cluster, Request request) {
+        List<String> members = hosts(cluster, cluster.names().keySet());
+        return request.ignoredFaults().stream()
+                .filter(ignored -> members.contains(ignored.node()))
+                .map(IgnoredFault::description)
+                .toList();
     }
 
     /** A slow link is only a note: the votes are present. */

@@ -4,17 +4,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Where the text of a step or message may be wrapped. A command or policy snippet comes last, after a colon or on its own,
  * and must stay as it is, so that it can be copied. This decides only the layout.
  *
  * @param instruction the instruction; empty if the command is self-explanatory
- * @param command a shell command for the node, a holdfast command, a firewall rule or a policy snippet; empty if there is none
+ * @param command a shell command for the node, a holdfast command or option, a firewall rule or a policy snippet; empty if there is none
  */
 public record AdviceLayout(String instruction, String command) {
 
     private static final Pattern POLICY = Pattern.compile("[a-z_]+: \\{[^{}]*}");
+
+    private static final Pattern OPTION = Pattern.compile("--[a-z-]+ '.*'");
 
     private static final Pattern RULE =
             Pattern.compile("IN (?:ACCEPT|DROP|\\w+\\(\\w+\\))(?: -[\\w-]+ [\\w.:/,+-]+)*+");
@@ -47,7 +50,9 @@ public record AdviceLayout(String instruction, String command) {
         }
         for (int at = 0; at >= 0; at = after(step, at)) {
             String rest = step.substring(at);
-            if (POLICY.matcher(rest).matches() || RULE.matcher(rest).matches() || isCommand(rest)) {
+            boolean isSnippet = Stream.of(POLICY, OPTION, RULE)
+                    .anyMatch(pattern -> pattern.matcher(rest).matches());
+            if (isSnippet || isCommand(rest)) {
                 return new AdviceLayout(at == 0 ? "" : step.substring(0, at - 2), rest);
             }
         }

@@ -6,6 +6,7 @@ import holdfast.remote.probe.Reading;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 
 /** The part of a {@link QuorumAssessment} that concerns corosync's configuration, and the members' return after a restart. */
 final class ConfigAssessment {
@@ -54,7 +55,6 @@ final class ConfigAssessment {
         List<RejoinFault> warnings =
                 rejoin.faults().stream().filter(fault -> !blocks(fault)).toList();
         against.addAll(rejoin.describeWithDifferences(blocking, cluster, query.without()));
-        blocking.stream().filter(fault -> fault.cause() == Cause.HOST).forEach(fault -> next.addAll(fault.steps()));
         boolean hasCorosyncFault = rejoin.faults().stream().anyMatch(fault -> fault.cause() != Cause.HOST);
         if (hasCorosyncFault
                 || rejoin.isSharedFileRejected()
@@ -62,6 +62,7 @@ final class ConfigAssessment {
             advice = Optional.of(new ConfigAdvice(cluster, rejoin));
             next.addAll(advice.get().steps());
         }
+        overrides(blocking).forEach(fault -> next.add(fault.advice()));
         notes.addAll(Rejoin.describe(warnings));
         if (!warnings.isEmpty() && against.isEmpty()) {
             String node = warnings.stream()
@@ -73,7 +74,28 @@ final class ConfigAssessment {
         }
     }
 
+    /** Returns the options that would pass over these faults, and over a fault of the shared file. */
+    private List<IgnoredFault> overrides(List<RejoinFault> blocking) {
+        List<IgnoredFault> overrides = new ArrayList<>();
+        if (query.without().isEmpty()) {
+            return overrides;
+        }
+        blocking.stream()
+                .filter(fault -> fault.cause() != Cause.SHARED_FILE)
+                .forEach(fault -> overrides.add(Rejoin.of(fault)));
+        if (rejoin.sharedFault().isPresent()) {
+            for (int id : new TreeSet<>(query.without())) {
+                cluster.queried(id).ifPresent(view -> overrides.add(rejoin.ofSharedFile(view.node())));
+            }
+        }
+        return overrides;
+    }
+
     private boolean blocks(RejoinFault fault) {
+        if (fault.cause() == Cause.HOST) {
+            // Before a reboot, the complete check host.boots decides.
+            return false;
+        }
         if (fault.cause() == Cause.SHARED_FILE) {
             return true;
         }
@@ -81,8 +103,7 @@ final class ConfigAssessment {
             // Without that option, a broken member can be taken down for its repair.
             return query.allPresent();
         }
-        return fault.isInFile()
-                || (fault.cause() != Cause.HOST && query.without().isEmpty());
+        return fault.isInFile() || query.without().isEmpty();
     }
 
     private void assessUnread() {
@@ -105,6 +126,9 @@ final class ConfigAssessment {
                         ? Optional.of("it was not queried")
                         : Optional.ofNullable(rejoin.unread().get(view.get().node()));
                 why.ifPresent(reason -> reportUnread(name, reason, isNamed && query.allPresent()));
+                if (why.isPresent() && hasResponded && isNamed && query.allPresent()) {
+                    next.add(Rejoin.ofUnread(view.orElseThrow().node()).advice());
+                }
                 view.map(known -> rejoin.unexamined().get(known.node()))
                         .ifPresent(line -> notes.add(
                                 "the next boot of %s was not fully examined, because a line was not recognized: %s"

@@ -35,6 +35,9 @@ public record Rejoin(
     /** The key of a fault of the shared file, which concerns every member. */
     public static final String SHARED_KEY = "shared-file";
 
+    /** The check that reports the faults of corosync's next start. */
+    public static final String CHECK = "cluster.config";
+
     /** For a decision that restarts no member. */
     static final Rejoin NOT_EXAMINED =
             new Rejoin(List.of(), Map.of(), Map.of(), List.of(), Reading.known(Optional.empty()));
@@ -63,14 +66,11 @@ public record Rejoin(
         switch (host) {
             case Reading.Unknown<HostObstacles>(var why) -> allUnread.putIfAbsent(node, why);
             case Reading.Known<HostObstacles>(var obstacles) -> {
-                List<String> steps = obstacles.steps().stream()
-                        .map(step -> "on %s, %s".formatted(node, step))
-                        .toList();
                 RejoinFault.Effect effect =
                         obstacles.isCertain() ? RejoinFault.Effect.NO_REJOIN : RejoinFault.Effect.UNCERTAIN;
                 obstacles
                         .reasons()
-                        .forEach(why -> allFaults.add(new RejoinFault(node, Cause.HOST, why, steps, effect)));
+                        .forEach(why -> allFaults.add(new RejoinFault(node, Cause.HOST, why, List.of(), effect)));
                 obstacles.warnings().forEach(why -> allWarnings.add("on %s, %s".formatted(node, why)));
                 if (!obstacles.unrecognized().isEmpty()) {
                     allUnexamined.put(node, Clean.line(obstacles.unrecognized().getFirst(), 200));
@@ -78,6 +78,48 @@ public record Rejoin(
             }
         }
         return new Rejoin(allFaults, allUnread, allUnexamined, allWarnings, sharedError);
+    }
+
+    /**
+     * Returns a copy without the false alarms.
+     *
+     * @param restarting the inventory names of the members that are taken down. A fault of the shared file must be
+     *     ignored for each of them
+     */
+    public Rejoin ignoring(List<IgnoredFault> ignored, List<String> restarting) {
+        boolean ignoresSharedFile = !restarting.isEmpty()
+                && restarting.stream().map(this::ofSharedFile).allMatch(ignored::contains);
+        List<RejoinFault> remaining = faults.stream()
+                .filter(fault -> fault.cause() == Cause.SHARED_FILE ? !ignoresSharedFile : !ignored.contains(of(fault)))
+                .toList();
+        Map<String, String> remainingUnread = new LinkedHashMap<>(unread);
+        remainingUnread.keySet().removeIf(node -> ignored.contains(ofUnread(node)));
+        Reading<Optional<String>> error = ignoresSharedFile ? sharedError.map(_ -> Optional.empty()) : sharedError;
+        return new Rejoin(remaining, remainingUnread, unexamined, warnings, error);
+    }
+
+    /** Returns the value of {@link #SHARED_KEY}; empty if the shared file has no fault. */
+    public Optional<String> sharedFault() {
+        if (isSharedFileRejected()) {
+            return Optional.of("rejected");
+        }
+        return has(Cause.SHARED_FILE) ? Optional.of("incompatible") : Optional.empty();
+    }
+
+    // These name each fault as the check does, so that one option works for quorum and for a maintenance.
+
+    IgnoredFault ofSharedFile(String node) {
+        return new IgnoredFault(node, SHARED_KEY + " " + sharedFault().orElse(""));
+    }
+
+    static IgnoredFault of(RejoinFault fault) {
+        return new IgnoredFault(
+                fault.node(),
+                "%s %s %s".formatted(MEMBER_KEY, fault.node(), fault.cause().name()));
+    }
+
+    static IgnoredFault ofUnread(String node) {
+        return new IgnoredFault(node, IgnoredFault.unknownResultOf(CHECK));
     }
 
     public boolean isSharedFileRejected() {

@@ -6,7 +6,9 @@
  * QuorumPoll: all members in parallel (MemberState.PROBE) -> grouped by CA
  * ClusterState: the members' views -> QuorumAssessment: NO-GO on a known fault, GO with enough responding members, otherwise unknown
  * CorosyncStart, HostObstacles -> Rejoin: each member's faults -> ConfigAssessment: which ones block     ConfigAdvice: the repair
+ * MemberWork -> ClusterWork: what holdfast's runs are doing -> WorkAssessment: whose votes count as absent
  * Votes.without(lost) -> Forecast     MaintenanceOrder: each member in turn
+ * BootPoll: host.boots before a reboot, except for each IgnoredFault
  * CephPoll: CephCondition and CephLoss     Headroom: guest placement     -> QuorumDecision -> console, JSON, exit code
  * }</pre>
  *

@@ -54,11 +54,9 @@ public record Blockers(
         if (!request.mayReboot() && simulation.changes().isEmpty()) {
             return List.of();
         }
-        List<String> reasons =
-                new ArrayList<>(request.mayReboot() ? Gate.bootObstacles(findings) : Gate.upgradeObstacles(findings));
-        for (OpenFinding finding : Gate.rejoinObstacles(node, findings)) {
-            reasons.add(finding.withRepair());
-        }
+        List<String> reasons = new ArrayList<>(
+                request.mayReboot() ? Gate.bootObstacles(node, findings) : Gate.upgradeObstacles(node, findings));
+        reasons.addAll(Gate.rejoinRefusals(node, findings));
         return reasons;
     }
 
@@ -153,12 +151,20 @@ public record Blockers(
                     .toList();
             if (finding.faults().stream()
                     .anyMatch(fault -> !concernsOnlyMoves(fault) && !concernsOnlyConsoles(fault))) {
-                reasons.add(finding.withRepair());
+                reasons.add(finding.refusal(node, this::refuses));
             } else if (!affected.isEmpty()) {
-                reasons.add("the plan moves %s, but %s".formatted(Plural.list(affected, 8), finding.withRepair()));
+                reasons.add("the plan moves %s, but %s"
+                        .formatted(Plural.list(affected, 8), finding.refusal(node, this::refuses)));
             }
         }
         return reasons;
+    }
+
+    /** Whether a fault of the members' logins is a reason to refuse this node. */
+    private boolean refuses(FaultEntry fault) {
+        return concernsOnlyMoves(fault)
+                ? guests.moves().stream().anyMatch(move -> prevents(fault, move))
+                : !concernsOnlyConsoles(fault);
     }
 
     /** An unknown result has no faults, and does not say which connection is affected. */

@@ -228,7 +228,10 @@ public final class ClusterQueries {
 
     private QuorumRun evaluate(QuorumPoll.Result polled, List<String> without) {
         return QuorumRun.of(
-                sessions.time().instant(), 0, new QuorumRun.Request(without, true, false, false, true), polled);
+                sessions.time().instant(),
+                0,
+                new QuorumRun.Request(without, true, false, false, true, List.of()),
+                polled);
     }
 
     /** Returns the reasons for anything but a GO for exactly one cluster. */

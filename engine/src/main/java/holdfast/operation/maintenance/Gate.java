@@ -1,8 +1,10 @@
 package holdfast.operation.maintenance;
 
+import holdfast.audit.check.BootFaultKind;
 import holdfast.audit.result.Causes;
 import holdfast.base.text.Plural;
 import holdfast.model.proxmox.HighAvailability;
+import holdfast.model.quorum.Rejoin;
 import holdfast.remote.node.NodeException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -13,12 +15,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** Decides whether a node may be maintained, and what happens to each of its guests. Changes nothing. */
 public record Gate(Operations operations, MaintenanceRequest request) {
 
     public static final String BOOTS = "host.boots";
-    public static final String COROSYNC = "cluster.config";
+    public static final String COROSYNC = Rejoin.CHECK;
     public static final String MEMBER_LOGIN = "cluster.member-login";
     public static final String RUNNING = "updates.running";
     private static final String REPOSITORIES = "updates.possible";
@@ -116,6 +119,7 @@ public record Gate(Operations operations, MaintenanceRequest request) {
                     + REPOSITORIES);
         }
         warnings.addAll(bootWarnings(findings));
+        request.ignoredFaultsOf(node).forEach(ignored -> warnings.add(ignored.description()));
         if (!hasWork(simulation, reboot)) {
             remarks.put(Remark.REBOOT_NEEDED, request.inPlace() ? pendingReboot(status, findings) : List.of());
             return new NodePlan(
@@ -218,8 +222,16 @@ public record Gate(Operations operations, MaintenanceRequest request) {
         return warnings;
     }
 
+    /** Runs the selected checks, and returns the findings that count for this maintenance. */
+    public List<OpenFinding> scan(MaintainedNode node, Predicate<String> checks)
+            throws NodeException, InterruptedException {
+        return operations.scan(node, checks).stream()
+                .flatMap(finding -> finding.during(request, node).stream())
+                .toList();
+    }
+
     public List<OpenFinding> readiness(MaintainedNode node) throws NodeException, InterruptedException {
-        return operations.scan(node, this::decidesPlan);
+        return scan(node, this::decidesPlan);
     }
 
     private boolean decidesPlan(String check) {
@@ -233,29 +245,29 @@ public record Gate(Operations operations, MaintenanceRequest request) {
 
     /** Runs the checks that say whether the node's services would start again, and whether it would rejoin its cluster. */
     public List<OpenFinding> beforeRestart(MaintainedNode node) throws NodeException, InterruptedException {
-        return operations.scan(node, Set.of(BOOTS, COROSYNC)::contains);
+        return scan(node, Set.of(BOOTS, COROSYNC)::contains);
     }
 
     /** Also says whether a reboot is needed. */
     public List<OpenFinding> beforeReboot(MaintainedNode node) throws NodeException, InterruptedException {
-        return operations.scan(node, Set.of(BOOTS, COROSYNC, RUNNING)::contains);
+        return scan(node, Set.of(BOOTS, COROSYNC, RUNNING)::contains);
     }
 
     /** Returns the reasons against a reboot. A boot loader that gets no updates still boots. */
-    public static List<String> bootObstacles(List<OpenFinding> findings) {
+    public static List<String> bootObstacles(MaintainedNode node, List<OpenFinding> findings) {
         return findings.stream()
                 .filter(finding -> finding.check().equals(BOOTS))
                 .filter(finding -> !OpenFinding.areAllWarnings(finding.faults()))
-                .map(OpenFinding::withRepair)
+                .map(finding -> finding.refusal(node, _ -> true))
                 .toList();
     }
 
     /** Returns the reasons against an upgrade, which can restart sshd and the other services. */
-    public static List<String> upgradeObstacles(List<OpenFinding> findings) {
+    public static List<String> upgradeObstacles(MaintainedNode node, List<OpenFinding> findings) {
         return findings.stream()
                 .filter(finding -> finding.check().equals(BOOTS))
                 .filter(finding -> finding.faults().stream().anyMatch(OpenFinding::preventsRestart))
-                .map(OpenFinding::withRepair)
+                .map(finding -> finding.refusal(node, OpenFinding::preventsRestart))
                 .toList();
     }
 
@@ -268,6 +280,13 @@ public record Gate(Operations operations, MaintenanceRequest request) {
                 .toList();
     }
 
+    /** Describes the results of {@link #rejoinObstacles}. */
+    public static List<String> rejoinRefusals(MaintainedNode node, List<OpenFinding> findings) {
+        return rejoinObstacles(node, findings).stream()
+                .map(finding -> finding.refusal(node, fault -> OpenFinding.preventsRejoin(fault, node.name())))
+                .toList();
+    }
+
     static boolean lacksProxmoxRepository(List<OpenFinding> findings) {
         return findings.stream()
                 .flatMap(finding -> finding.faults().stream())
@@ -275,7 +294,7 @@ public record Gate(Operations operations, MaintenanceRequest request) {
     }
 
     public static List<String> bootWarnings(List<OpenFinding> findings) {
-        return findings.stream().flatMap(finding -> finding.faults().stream()).anyMatch(OpenFinding::isWarning)
+        return findings.stream().flatMap(finding -> finding.faults().stream()).anyMatch(BootFaultKind::isWarning)
                 ? List.of(bootWarning("GRUB on the EFI system partition gets no updates; see the check " + BOOTS))
                 : List.of();
     }

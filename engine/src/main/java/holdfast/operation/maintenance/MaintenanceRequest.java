@@ -1,5 +1,8 @@
 package holdfast.operation.maintenance;
 
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
+import holdfast.model.quorum.IgnoredFault;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -20,6 +23,7 @@ import java.util.Optional;
  * @param inPlace whether the node is upgraded while its guests keep running
  * @param assumedStarts the IDs of the guests that the operator knows to start, whatever seems to be missing
  * @param assumedMounts the mount points that the operator knows to return after a reboot
+ * @param ignoredFaults the false alarms of the gate; a journal that lacks the field has none
  */
 public record MaintenanceRequest(
         boolean upgrade,
@@ -36,7 +40,8 @@ public record MaintenanceRequest(
         List<String> allowedRemovals,
         boolean inPlace,
         List<String> assumedStarts,
-        List<String> assumedMounts) {
+        List<String> assumedMounts,
+        @JsonSetter(nulls = Nulls.AS_EMPTY) List<IgnoredFault> ignoredFaults) {
 
     /** How long a service may take to restart. */
     public static final Duration RESTARTING = Duration.ofMinutes(1);
@@ -70,6 +75,12 @@ public record MaintenanceRequest(
 
     public boolean assumesStart(String guest) {
         return assumedStarts.contains(String.valueOf(Job.id(guest)));
+    }
+
+    public List<IgnoredFault> ignoredFaultsOf(MaintainedNode node) {
+        return ignoredFaults.stream()
+                .filter(ignored -> ignored.node().equals(node.name()))
+                .toList();
     }
 
     /** How long to wait for a condition that holds soon or not at all. */

@@ -225,7 +225,7 @@ public final class SshOperations implements Operations {
         return Simulation.rows(shell.call(node, "unfinished"), "Unfinished").keySet();
     }
 
-    /** A boot configuration that cannot be read is the concern of {@code host.boots}, which can be waived. */
+    /** A boot configuration that cannot be read is the concern of {@code host.boots}. */
     @Override
     public Kernels kernels(String node) throws NodeException {
         return clusters.read(node, Probe.attempt(settings.kernels())).orElse(new Kernels("", Optional.empty()));

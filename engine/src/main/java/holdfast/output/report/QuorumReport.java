@@ -14,6 +14,7 @@ import holdfast.model.proxmox.Guest;
 import holdfast.model.proxmox.HighAvailability;
 import holdfast.model.quorum.Forecast;
 import holdfast.model.quorum.Headroom;
+import holdfast.model.quorum.IgnoredFault;
 import holdfast.model.quorum.MaintenanceOrder;
 import holdfast.model.quorum.QuorumDecision;
 import holdfast.model.quorum.RunActivity;
@@ -51,7 +52,12 @@ public final class QuorumReport {
             List<Unplaced> unplaced,
             List<String> untold) {}
 
-    private record Question(List<String> without, boolean allPresent, boolean plan, boolean guests) {}
+    private record Question(
+            List<String> without,
+            boolean allPresent,
+            boolean plan,
+            boolean guests,
+            @JsonInclude(NON_EMPTY) List<String> ignoredFaults) {}
 
     private record Unplaced(String node, String error) {}
 
@@ -140,7 +146,12 @@ public final class QuorumReport {
                 SCHEMA,
                 run.queriedAt().truncatedTo(ChronoUnit.MILLIS),
                 run.millis(),
-                new Question(lines(request.without()), request.allPresent(), request.plan(), request.guests()),
+                new Question(
+                        lines(request.without()),
+                        request.allPresent(),
+                        request.plan(),
+                        request.guests(),
+                        request.ignoredFaults().stream().map(IgnoredFault::text).toList()),
                 word(run.decision()),
                 run.clusters().stream().map(QuorumReport::cluster).toList(),
                 lines(run.standalone()),

@@ -69,7 +69,8 @@ final class CheckpointUpgradeTest {
                         List.of("chrony"),
                         /* inPlace= */ false,
                         List.of(),
-                        List.of("/mnt/my nas")));
+                        List.of("/mnt/my nas"),
+                        List.of()));
     }
 
     @Test

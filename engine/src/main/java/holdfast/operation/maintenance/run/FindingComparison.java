@@ -1,21 +1,26 @@
 package holdfast.operation.maintenance.run;
 
+import holdfast.audit.check.BootFaultKind;
 import holdfast.audit.check.FaultEntry;
 import holdfast.base.text.Digests;
 import holdfast.base.text.Plural;
 import holdfast.model.proxmox.CephStatus;
 import holdfast.operation.maintenance.Checkpoint;
 import holdfast.operation.maintenance.CheckpointKey;
+import holdfast.operation.maintenance.Gate;
 import holdfast.operation.maintenance.MaintainedNode;
 import holdfast.operation.maintenance.MaintenanceRequest;
 import holdfast.operation.maintenance.OpenFinding;
 import holdfast.operation.maintenance.Operations;
+import holdfast.remote.node.NodeException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Compares the high and critical findings of a node and its cluster before and after the maintenance. */
@@ -26,16 +31,20 @@ record FindingComparison(MaintainedNode node, MaintenanceRequest request, Operat
 
     /** Scans before the maintenance. A severe check that is unknown is repeated, because the node is still busy. */
     List<OpenFinding> before() throws StopException, InterruptedException {
-        List<OpenFinding> findings = new ArrayList<>(tracker.retry(() -> operations.scan(node, check -> true)));
+        List<OpenFinding> findings = new ArrayList<>(tracker.retry(() -> scan(check -> true)));
         Set<String> unknown = severe(findings).stream()
                 .filter(finding -> !finding.failed())
                 .map(OpenFinding::check)
                 .collect(Collectors.toSet());
         if (!unknown.isEmpty()) {
             findings.removeIf(finding -> unknown.contains(finding.check()));
-            findings.addAll(tracker.retry(() -> operations.scan(node, unknown::contains)));
+            findings.addAll(tracker.retry(() -> scan(unknown::contains)));
         }
         return findings;
+    }
+
+    private List<OpenFinding> scan(Predicate<String> checks) throws NodeException, InterruptedException {
+        return new Gate(operations, request).scan(node, checks);
     }
 
     private static List<OpenFinding> severe(List<OpenFinding> findings) {
@@ -75,13 +84,17 @@ record FindingComparison(MaintainedNode node, MaintenanceRequest request, Operat
     void require() throws StopException, InterruptedException {
         tracker.announce("scan the node and its cluster");
         tracker.await(Collections.min(List.of(SETTLING, request.waitLimit())), () -> {
-            List<OpenFinding> findings = severe(operations.scan(node, check -> true));
+            List<OpenFinding> findings = severe(scan(check -> true));
             List<String> worse = new ArrayList<>();
+            Set<String> advice = new LinkedHashSet<>();
             for (OpenFinding finding : findings) {
-                worsening(finding).ifPresent(worse::add);
+                worsening(finding).ifPresent(description -> {
+                    worse.add(description);
+                    advice.addAll(advice(finding));
+                });
             }
             if (!worse.isEmpty()) {
-                worse.add("fix the cause, or accept the finding with 'holdfast waive', before you resume the run");
+                worse.addAll(advice);
                 return worse;
             }
             List<String> codes = findings.stream()
@@ -97,6 +110,18 @@ record FindingComparison(MaintainedNode node, MaintenanceRequest request, Operat
             }
             return List.of();
         });
+    }
+
+    private List<String> advice(OpenFinding finding) {
+        List<String> added = addedFaults(finding);
+        List<String> overrides = finding.overrides(node, fault -> added.contains(fault.toString()));
+        if (overrides.isEmpty() || request.inPlace()) {
+            return List.of("fix the cause, or accept the finding with 'holdfast waive', before you resume the run");
+        }
+        List<String> advice = new ArrayList<>(overrides);
+        advice.addFirst(
+                "fix the cause of %s before you resume the run; a waiver does not count".formatted(finding.check()));
+        return advice;
     }
 
     private static boolean isKeyMigration(OpenFinding finding, FaultEntry fault) {
@@ -134,7 +159,7 @@ record FindingComparison(MaintainedNode node, MaintenanceRequest request, Operat
                 // A stored digest may include the port. No upgrade can detect or remove that.
                 .filter(fault ->
                         !known.contains(digest(finding, withoutPort(fault))) && !known.contains(digest(finding, fault)))
-                .filter(fault -> !isKeyMigration(finding, fault) && !OpenFinding.isWarning(fault))
+                .filter(fault -> !isKeyMigration(finding, fault) && !BootFaultKind.isWarning(fault))
                 .map(FaultEntry::toString)
                 .toList();
     }

@@ -2,6 +2,7 @@ package holdfast.operation.maintenance.run;
 
 import holdfast.base.text.Shell;
 import holdfast.model.quorum.GuestNeed;
+import holdfast.model.quorum.IgnoredFault;
 import holdfast.operation.maintenance.ApprovedAction;
 import holdfast.operation.maintenance.CheckpointKey;
 import holdfast.operation.maintenance.ClusterQueries;
@@ -71,6 +72,9 @@ final class NodeMaintenance {
      */
     void run(BooleanSupplier mayStart) throws StopException, InterruptedException, NodeException {
         tracker.lock(request.waitLimit());
+        for (IgnoredFault ignored : request.ignoredFaultsOf(node)) {
+            tracker.report("warning: " + ignored.description());
+        }
         Step resumed = tracker.state().step();
         if (resumed.holdsNode()) {
             comparison.review();
@@ -237,7 +241,7 @@ final class NodeMaintenance {
 
     private void awaitSafeUpgrade() throws StopException, InterruptedException, NodeException {
         List<OpenFinding> readiness = tracker.retry(() -> gate.beforeRestart(node));
-        StopException.throwIfAny(Gate.upgradeObstacles(readiness));
+        StopException.throwIfAny(Gate.upgradeObstacles(node, readiness));
         requireRejoin(readiness);
         awaitSafe();
     }
@@ -246,14 +250,10 @@ final class NodeMaintenance {
     private void requireRejoin(List<OpenFinding> readiness) throws StopException, InterruptedException {
         List<OpenFinding> obstacles = Gate.rejoinObstacles(node, readiness);
         if (obstacles.stream().anyMatch(OpenFinding::failed)) {
-            StopException.throwIfAny(describe(obstacles));
+            StopException.throwIfAny(Gate.rejoinRefusals(node, readiness));
         } else if (!obstacles.isEmpty()) {
-            tracker.await(() -> describe(Gate.rejoinObstacles(node, gate.beforeRestart(node))));
+            tracker.await(() -> Gate.rejoinRefusals(node, gate.beforeRestart(node)));
         }
-    }
-
-    private static List<String> describe(List<OpenFinding> findings) {
-        return findings.stream().map(OpenFinding::withRepair).toList();
     }
 
     /** Repeats the essential part of the gate, because hours may have passed since. */
@@ -316,7 +316,7 @@ final class NodeMaintenance {
             return;
         }
         // The upgrade may have damaged the boot configuration.
-        StopException.throwIfAny(Gate.bootObstacles(readiness));
+        StopException.throwIfAny(Gate.bootObstacles(node, readiness));
         requireRejoin(readiness);
         warnOfBootLoader(readiness);
         Kernels kernels = tracker.retry(() -> operations.kernels(node.name()));

@@ -5,13 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import holdfast.audit.check.FaultEntry;
 import holdfast.audit.check.Severity;
-import holdfast.audit.result.Basis;
-import holdfast.audit.result.Finding;
 import holdfast.audit.result.Finding.Status;
-import holdfast.audit.result.Resolution;
-import holdfast.model.policy.Waiver;
 import holdfast.model.proxmox.MigrationPrecondition.Disk;
 import holdfast.model.proxmox.StartupOrder;
 import holdfast.model.quorum.MoveObstacle;
@@ -19,7 +14,6 @@ import holdfast.operation.maintenance.CephRecovery;
 import holdfast.operation.maintenance.Gate;
 import holdfast.operation.maintenance.GuestMove;
 import holdfast.operation.maintenance.GuestPlanner;
-import holdfast.operation.maintenance.MaintainedNode;
 import holdfast.operation.maintenance.OpenFinding;
 import holdfast.operation.maintenance.PackageChange;
 import holdfast.operation.maintenance.QuorumServer;
@@ -28,11 +22,9 @@ import holdfast.remote.node.NodeException;
 import holdfast.remote.probe.ScriptFile;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.time.LocalDate;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -233,38 +225,6 @@ class NodeOutputTest {
     }
 
     @Test
-    void waivedRejoinFaultStopsOnlyTheOtherMember() {
-        Waiver waiver =
-                new Waiver(Gate.COROSYNC, List.of("*"), "repair", "ops", LocalDate.MAX, List.of("no-rejoin pve3 KEY"));
-        Finding finding = new Finding(
-                Gate.COROSYNC,
-                "",
-                Severity.HIGH,
-                Status.FAIL,
-                "two keys",
-                Finding.Observation.NONE,
-                new Finding.Repair(
-                        List.of(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        false,
-                        Optional.of(new Finding.Triage(
-                                Resolution.DECISION,
-                                List.of(),
-                                List.of(FaultEntry.parse("no-rejoin=pve2 KEY"), FaultEntry.parse("no-rejoin=pve3 KEY")),
-                                ""))),
-                Optional.empty(),
-                "",
-                Basis.of(List.of("no-rejoin pve2 KEY", "no-rejoin pve3 KEY"), List.of(), List.of(waiver)));
-        List<OpenFinding> open = OpenFinding.of(finding).stream().toList();
-
-        assertThat(Gate.rejoinObstacles(new MaintainedNode("pve2", "pve2", "lab", List.of()), open))
-                .hasSize(1);
-        assertThat(Gate.rejoinObstacles(new MaintainedNode("pve3", "pve3", "lab", List.of()), open))
-                .isEmpty();
-    }
-
-    @Test
     void pendingRebootIsSeenDespiteWaiverOrPinnedChecks() {
         String pinned = "new and not counted, would fail: another kernel is selected";
         assertThat(Stream.of(
@@ -272,7 +232,7 @@ class NodeOutputTest {
                                 finding(Gate.RUNNING, Severity.HIGH, Status.SKIP, pinned),
                                 finding(Gate.RUNNING, Severity.HIGH, Status.SKIP, "does not apply"),
                                 finding(Gate.RUNNING, Severity.HIGH, Status.PASS, "current"),
-                                finding(Gate.BOOTS, Severity.HIGH, Status.WAIVED, "no initrd"))
+                                finding("sshd.crypto", Severity.HIGH, Status.WAIVED, "weak cipher"))
                         .flatMap(finding -> OpenFinding.of(finding).stream()))
                 .containsExactly(
                         SimulatedFleet.finding(Gate.RUNNING, true, false, "waived", List.of()),

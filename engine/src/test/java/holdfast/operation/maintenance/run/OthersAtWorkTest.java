@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The operator's Ceph flags, HA's load balancer and a Backup Server. */
+/** The operator's Ceph flags, other runs, HA's load balancer and a Backup Server. */
 @NullUnmarked
 class OthersAtWorkTest extends SimulatedRuns {
 
@@ -51,6 +51,45 @@ class OthersAtWorkTest extends SimulatedRuns {
         assertThat(plan(with(UPGRADE, "inPlace", true)))
                 .allMatch(plan -> plan.refusals().isEmpty());
         assertThat(statuses(run(state))).startsWith(command == null ? "DONE" : "REFUSED GATE");
+    }
+
+    @Test
+    void pendingChangeRefusesPlan() throws InterruptedException {
+        fleet.fixEndsAt = Instant.MAX;
+
+        assertThat(plan(plain()))
+                .allSatisfy(plan ->
+                        assertThat(plan.refusals()).singleElement().asString().contains("fix-1"));
+    }
+
+    @Test
+    void changeThatBeginsAfterThePlanIsAwaitedBeforeTheFirstScan() throws InterruptedException {
+        MaintenanceState state = confirmed(plain());
+        fleet.fixEndsAt = fleet.now().plusSeconds(300);
+        fleet.nodes.get("a1").afterFullScan = () -> assertThat(fleet.now()).isAfterOrEqualTo(fleet.fixEndsAt);
+
+        assertThat(statuses(run(state))).containsOnly("DONE");
+        assertThat(waits.getFirst()).singleElement().asString().contains("fix-1");
+    }
+
+    @Test
+    void changeThatStaysPendingLeavesNodeUnchangedAndReleasesLock() throws InterruptedException {
+        MaintenanceState state = confirmed(plain());
+        fleet.fixEndsAt = Instant.MAX;
+
+        assertThat(statuses(run(state))).startsWith("REFUSED GATE");
+        assertThat(fleet.nodes.values()).noneMatch(node -> node.upgraded);
+        assertRestored("");
+    }
+
+    @Test
+    void pendingChangeDoesNotDelayAbort() throws InterruptedException {
+        MaintenanceRequest pausing = with(plain(), "pause", "drained");
+        start(pausing);
+        fleet.fixEndsAt = Instant.MAX;
+
+        assertThat(statuses(resume(pausing, true))).startsWith("ABORTED");
+        assertRestored("");
     }
 
     @Test

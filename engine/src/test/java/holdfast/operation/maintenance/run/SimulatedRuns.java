@@ -70,6 +70,7 @@ abstract class SimulatedRuns {
                 List.of(),
                 false,
                 List.of(),
+                List.of(),
                 List.of());
     }
 
