@@ -316,9 +316,9 @@ final class RecordedRejoinTest {
     void networkMustKeepOwnAddressButOnlyOneLink() {
         assertThat(in("healthy")
                         .edit("pve3", "host.setup", "address 10.9.1.13", "address 10.9.1.33")
-                        .beforeReboot()
-                        .decision())
-                .isEqualTo(GO);
+                        .beforeRepair()
+                        .notes())
+                .isEmpty();
         assertThat(in("healthy")
                         .edit("pve3", "host.setup", "address 10.9.0.13", "address 10.9.0.33")
                         .beforeRepair()
