@@ -3,6 +3,6 @@ if grep -qF "role:$ROLE:" /etc/pve/user.cfg; then echo 'the grant is still activ
 readlink /etc/pve/local >/dev/null || { echo '/etc/pve is not mounted, so the timer stays'; exit 1; }
 flush_files /etc/pve/ || { echo '@note the timer stays, because the end of the grant could not be written to disk'; exit 0; }
 [ ! -e "/etc/systemd/system/$UNIT" ] || systemctl disable --now "$UNIT"
-rm -f "/etc/systemd/system/$UNIT" "$SCRIPT" || exit
+rm -f "/etc/systemd/system/$UNIT" "/run/$UNIT.deadline" "$SCRIPT" || exit
 rmdir "${SCRIPT%/*}" 2>/dev/null
 systemctl daemon-reload

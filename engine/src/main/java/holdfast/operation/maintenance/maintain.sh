@@ -314,9 +314,9 @@ result() {
     fi
 }
 
-# reboot_from BOOT_ID: the delay lets this session end first.
+# reboot_from BOOT_ID: the delay lets this session end first. A timer would start again at each daemon-reload.
 reboot_from() {
     if [ "$(cat /proc/sys/kernel/random/boot_id)" = "$1" ]; then
-        systemd-run --quiet --collect --on-active=2 --timer-property=AccuracySec=100ms systemctl reboot
+        systemd-run --quiet --collect /bin/sh -c 'sleep 2 && exec systemctl reboot'
     fi
 }

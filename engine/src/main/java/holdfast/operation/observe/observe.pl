@@ -2,8 +2,10 @@
 # the headers, so no packet is dropped or delayed, and netfilter is not involved. The arguments are the seconds to count,
 # and the limits for the entries of one port and of all ports. Requires sections.pl.
 my ($seconds, $port_limit, $limit) = @ARGV;
-my $start = time;
-my $end = $start + $seconds;
+# Unlike the time of day, the uptime is not moved by a clock step.
+sub uptime { return (slurp("/proc/uptime") // "") =~ /^([\d.]+)/ ? $1 : give_up("cannot read /proc/uptime") }
+my $started = uptime();
+sub elapsed { return int(uptime() - $started) }
 my (%counts, %entries, %full, %listening, %own, %links);
 my ($missed, $stopped) = (0, 0);
 local $SIG{TERM} = sub { $stopped = 1 };
@@ -85,7 +87,10 @@ sub save {
     my ($directory) = @_;
     # PACKET_STATISTICS: the copies that did not fit into a socket's buffer since the last call.
     $missed += unpack "x4 L", getsockopt($_->{handle}, 263, 6) for @sockets;
-    my $text = join "", "period $start ", time, " $end missed $missed\n", (map { "full $_\n" } sort keys %full),
+    my $now = time;
+    my $start = $now - elapsed();
+    my $end = $start + $seconds;
+    my $text = join "", "period $start $now $end missed $missed\n", (map { "full $_\n" } sort keys %full),
         map { "$_ $counts{$_}\n" } sort keys %counts;
     open(my $out, ">", "$directory/counts.new") or return;
     print {$out} $text;
@@ -99,10 +104,10 @@ for my $socket (@sockets) {
     vec($all, fileno $socket->{handle}, 1) = 1;
 }
 # The current counts are in memory. They are written to disk each hour and at the end.
-my ($shown, $stored) = (0, 0);
-while (!$stopped && time < $end) {
-    if (abs(time - $stored) >= 3600) { save($ENV{STATE_DIRECTORY}); $stored = time }
-    if (abs(time - $shown) >= 5) { refresh(); save($ENV{RUNTIME_DIRECTORY}); $shown = time }
+my ($show_at, $store_at) = (0, 0);
+while (!$stopped && (my $elapsed = elapsed()) < $seconds) {
+    if ($elapsed >= $store_at) { save($ENV{STATE_DIRECTORY}); $store_at = $elapsed + 3600 }
+    if ($elapsed >= $show_at) { refresh(); save($ENV{RUNTIME_DIRECTORY}); $show_at = $elapsed + 5 }
     next if select(my $ready = $all, undef, undef, 1) <= 0;
     for my $socket (@sockets) {
         for (1 .. 100) {

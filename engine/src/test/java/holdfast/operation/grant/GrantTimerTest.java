@@ -10,13 +10,17 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the timer's script in a directory, with a clock that only {@code sleep} advances. */
 class GrantTimerTest {
 
     private static final String STAND_INS = """
             now=1000
-            date() { echo $now; }
+            step=0
+            date() { echo $((now + step)); }
+            cut() { echo $((now - 900)); }
             sleep() { now=$((now + $1)); [ $now -lt 5000 ] || exit 9; [ $now -lt "$back" ] || recover; }
             logger() { :; }
             flush_files() { :; }
@@ -47,7 +51,9 @@ class GrantTimerTest {
         Path script = Files.writeString(
                 Files.createDirectory(root.resolve("grants")).resolve("1.sh"),
                 STAND_INS + "back=9999\n" + setup + "\n"
-                        + ScriptFile.beside(GrantTimer.class, "grant-timer.sh").replace("/etc/", "etc/"));
+                        + ScriptFile.beside(GrantTimer.class, "grant-timer.sh")
+                                .replace("/etc/", "etc/")
+                                .replace("/run/", ""));
         Process process = new ProcessBuilder("sh", script.toString(), "temporary", Integer.toString(end), "unit")
                 .directory(root.toFile())
                 .redirectErrorStream(true)
@@ -57,6 +63,7 @@ class GrantTimerTest {
         assertThat(root.resolve("etc/pve/user.cfg")).hasContent("acl:1:/:a@pve:Own:");
         assertThat(root.resolve("etc/systemd/system/unit")).doesNotExist();
         assertThat(root.resolve("grants")).doesNotExist();
+        assertThat(root.resolve("unit.deadline")).doesNotExist();
         return output;
     }
 
@@ -68,6 +75,28 @@ class GrantTimerTest {
     @Test
     void endsTheGrantImmediatelyAfterALateBoot() throws Exception {
         assertThat(run(500, "")).startsWith("1000 role delete");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {-3600, 3600})
+    void clockStepDoesNotMoveTheEnd(int step) throws Exception {
+        assertThat(run(1100, ": >unit.deadline; back=1010; recover() { step=%d; }".formatted(step)))
+                .startsWith("1100 role delete");
+    }
+
+    @Test
+    void restartedServiceKeepsItsDeadlineAfterAClockStep() throws Exception {
+        assertThat(run(1100, "echo 200 >unit.deadline; step=-3600")).startsWith("1100 role delete");
+    }
+
+    @Test
+    void clockThatWasBehindAtTheBootCountsOnceItIsCorrected() throws Exception {
+        assertThat(run(1100, "step=-3600; back=1010; recover() { step=0; }")).startsWith("1100 role delete");
+    }
+
+    @Test
+    void clockThatIsSetBackAfterARebootDoesNotExtendTheGrant() throws Exception {
+        assertThat(run(1100, "back=1010; recover() { step=-3600; }")).startsWith("1100 role delete");
     }
 
     @Test

@@ -165,6 +165,16 @@ class NodeFunctionsTest {
     }
 
     @Test
+    void rebootIsDelayedByAServiceBecauseAReloadRestartsATimer() throws IOException {
+        program("systemd-run", "while [ \"${1#--}\" != \"$1\" ]; do echo \"$1\"; shift; done; \"$@\"");
+        program("sleep", "echo slept $1");
+
+        String output = call("reboot_from \"$(cat /proc/sys/kernel/random/boot_id)\" && echo rebooted", "reboot");
+
+        assertThat(output).endsWith("slept 2\nrebooted\n").doesNotContain("--on-");
+    }
+
+    @Test
     void unreadableFiguresAreQuotedWithoutUris() throws IOException {
         program("apt-get", "echo Summary; echo \"'https://me:SECRET@mirror.example/a.deb' a.deb 1\"");
 
