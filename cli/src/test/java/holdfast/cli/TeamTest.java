@@ -68,12 +68,12 @@ final class TeamTest {
             assertThat(run(bob, 0, "history --format json")).contains(series);
             assertThat(bob.resolve("known_hosts")).doesNotExist();
 
-            // A key of any type that the user has for the host takes precedence.
+            // The user's key for this address is that of another project's node.
             Files.writeString(
                     bob.resolve("known_hosts"),
                     "[127.0.0.1]:%d ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAANvLI4TGykabf83gXlLfG839noGc+YXDl9TEUkrvvw\n"
                             .formatted(cluster.node(1).port()));
-            run(bob, 3, scan);
+            run(bob, 0, scan);
         }
     }
 }

@@ -176,7 +176,7 @@ final class ChecksTestCommand implements Callable<Integer> {
         Notices notices = new Notices(environment, false);
         inventory.chosen().forEach(notices.once(false));
         Scan.Result result;
-        try (Sessions sessions = ssh.sessions(notices)) {
+        try (Sessions sessions = ssh.sessions(hosts, notices)) {
             result = new Scan(
                             sessions,
                             checks.stream().<Check<?>>map(DataCheck::check).toList(),

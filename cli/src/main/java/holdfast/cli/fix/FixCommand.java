@@ -196,7 +196,7 @@ public final class FixCommand implements Callable<Integer> {
         sources.validate(hosts, notices);
 
         // Run the workflow.
-        try (Sessions sessions = ssh.sessions(notices);
+        try (Sessions sessions = ssh.sessions(hosts, notices);
                 JournaledRun run = new JournaledRun(
                         new FleetContext(spec, screen, notices, inventory, ssh, store, hosts, sessions), "fix")) {
             List<Assignment> nodes = recorded.resolveKeys(ssh.assignments(read, notices, notes)).stream()

@@ -161,7 +161,7 @@ public final class UndoCommand implements Callable<Integer> {
         inventory.chosen().forEach(notices);
         loaded.notices(hosts).forEach(facts);
         Set<String> superseded = recorded.map(run -> announce(run, notices)).orElse(Set.of());
-        try (Sessions sessions = ssh.sessions(notices);
+        try (Sessions sessions = ssh.sessions(hosts, notices);
                 JournaledRun run = new JournaledRun(
                         new FleetContext(spec, screen, notices, inventory, ssh, store, hosts, sessions), "undo")) {
             // Use the entire inventory: a cluster-wide change is verified on the other members too.

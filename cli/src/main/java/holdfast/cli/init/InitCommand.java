@@ -56,6 +56,7 @@ public final class InitCommand implements Callable<Integer> {
         if (wantsNewTrustedProject && Controller.ifProxmox().isPresent()) {
             Trust.requireSafeUnderSudo(project.directory());
         }
+        options.ssh.options.useHostKeys(() -> project.hostKeys(Boolean.TRUE.equals(options.trust)));
         return new InitWorkflow(new InitContext(options, project, prompts, environment)).run();
     }
 }

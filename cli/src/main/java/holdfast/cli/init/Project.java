@@ -9,15 +9,18 @@ import holdfast.cli.console.UsageError;
 import holdfast.cli.settings.Setting;
 import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
+import holdfast.cli.settings.Trust;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
 import holdfast.inventory.discovery.Discovered;
+import holdfast.remote.node.ProjectKeyFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,6 +56,31 @@ record Project(Path directory) {
 
     Path sshConfig() {
         return directory.resolve("fleet.ssh_config").normalize();
+    }
+
+    /**
+     * Returns the host keys that this project has now. A project in a parent or in the working directory does not count.
+     *
+     * @param grantsTrust whether {@code --trust} was given
+     */
+    List<ProjectKeyFile> hostKeys(boolean grantsTrust) {
+        boolean isTrusted = grantsTrust || Trust.covers(directory) || Trust.covers(settings());
+        List<ProjectKeyFile> files = new ArrayList<>();
+        if (Files.isRegularFile(settings())) {
+            Settings.in(directory)
+                    .hostKeys()
+                    .forEach(file -> files.add(new ProjectKeyFile(file.path(), file.isTrusted() || isTrusted)));
+            return files;
+        }
+        // An interrupted run has written the keys, but not the settings.
+        if (Files.isRegularFile(knownHosts())) {
+            files.add(new ProjectKeyFile(knownHosts(), isTrusted));
+        }
+        Settings.ofProcess()
+                .get(SettingKey.KNOWN_HOSTS)
+                .filter(setting -> setting.level() != Setting.Level.PROJECT)
+                .ifPresent(setting -> files.add(new ProjectKeyFile(Path.of(setting.value()), /* isTrusted= */ true)));
+        return files;
     }
 
     Path knownHosts() {

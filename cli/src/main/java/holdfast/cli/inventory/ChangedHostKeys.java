@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Finds the nodes whose host key has changed, and decides which of the new keys the operator may confirm. */
@@ -30,11 +31,18 @@ final class ChangedHostKeys {
      * A host key that may replace the known ones.
      *
      * @param host the inventory entry at that address, if any
-     * @param witnesses the members that have the key on record; empty for a standalone node
+     * @param witnesses the members that have the key on record; without any, the user must compare its fingerprint
+     * @param pinned the keys that the project has for the node
      * @param files the user's own {@code known_hosts} files for the node
      */
     record Replacement(
-            String name, Optional<Host> host, String knownAs, HostKey key, List<String> witnesses, List<Path> files) {
+            String name,
+            Optional<Host> host,
+            String knownAs,
+            HostKey key,
+            List<String> witnesses,
+            Optional<HostKeyScanner.PinnedKeys> pinned,
+            List<Path> files) {
 
         boolean isOf(String inventoryName) {
             return host.filter(entry -> entry.name().equals(inventoryName)).isPresent();
@@ -51,9 +59,19 @@ final class ChangedHostKeys {
         }
     }
 
+    private static final List<String> ALL_TYPES =
+            List.of("ssh-ed25519", "ssh-rsa", "ecdsa-sha2-nistp256", "ecdsa-sha2-nistp384", "ecdsa-sha2-nistp521");
+
+    private static final String FROM_CONSOLE =
+            "if you cannot, show its fingerprint on its console with 'ssh-keygen -lf /etc/ssh/ssh_host_rsa_key.pub', and add: --fingerprint SHA256:FINGERPRINT";
+
     private final List<Replacement> replacements = new ArrayList<>();
     private final List<String> refusals = new ArrayList<>();
     private final Set<String> matched = new HashSet<>();
+
+    /** The records of the members that have presented a key of the project. */
+    private final List<Roster> pinnedRosters = new ArrayList<>();
+
     private final Sessions sessions;
     private final Inventory inventory;
     private final HostKeyFile shared;
@@ -66,7 +84,29 @@ final class ChangedHostKeys {
         this.changed = scan.seen().stream()
                 .filter(node -> node.failedWith(LoginFailure.HOST_KEY_CHANGED)
                         || (refusesLogin(node) && isOutdated(node.assignment().target())))
-                .toList();
+                .collect(Collectors.toCollection(ArrayList::new));
+    }
+
+    /** Takes the nodes that present a key with one of these fingerprints. No member needs to verify such a key. */
+    void confirm(List<String> fingerprints) {
+        if (fingerprints.isEmpty()) {
+            return;
+        }
+        for (Scan.Seen node : List.copyOf(changed)) {
+            Target target = node.assignment().target();
+            try {
+                Optional<HostKey> key = shown(target, ALL_TYPES).stream()
+                        .map(ScannedHostKeys.Shown::key)
+                        .filter(one -> fingerprints.contains(one.fingerprint()))
+                        .findFirst();
+                if (key.isPresent()) {
+                    add(target.name(), Optional.of(host(node)), target, key.get(), List.of());
+                    changed.remove(node);
+                }
+            } catch (NodeException e) {
+                // The comparison with the members reports the same error.
+            }
+        }
     }
 
     static boolean refusesLogin(Scan.Seen node) {
@@ -117,7 +157,11 @@ final class ChangedHostKeys {
         List<Roster> rosters = new ArrayList<>();
         try {
             for (Scan.Seen member : members) {
-                rosters.add(discovery.roster(member.assignment().target()));
+                Target target = member.assignment().target();
+                rosters.add(discovery.roster(target));
+                if (scanner().pinnedKeys(target).isPresent()) {
+                    pinnedRosters.add(rosters.getLast());
+                }
             }
         } catch (NodeException e) {
             changed.forEach(node -> matched.add(host(node).name()));
@@ -140,7 +184,7 @@ final class ChangedHostKeys {
             if (objection.isEmpty()) {
                 target.ifPresent(one -> compare(entry, one, node.map(this::host), rosters));
             } else if (node.isPresent()) {
-                refuse(entry.name(), objection.get());
+                refuse(entry.name(), "%s; restore the cluster first, or %s".formatted(objection.get(), FROM_CONSOLE));
             }
         }
     }
@@ -156,16 +200,18 @@ final class ChangedHostKeys {
                     .filter(one -> rosters.stream().allMatch(roster -> records(roster, entry.name(), one)))
                     .findFirst();
             if (key.isPresent()) {
-                add(
-                        entry.name(),
-                        host,
-                        target,
-                        key.get(),
-                        rosters.stream().map(Roster::self).toList());
+                // A member that only the user's own known_hosts identifies can be a node of another project.
+                boolean needsPinned = scanner().pinnedKeys(target).isPresent();
+                List<String> witnesses = rosters.stream()
+                        .filter(roster -> !needsPinned || pinnedRosters.contains(roster))
+                        .map(Roster::self)
+                        .toList();
+                add(entry.name(), host, target, key.get(), witnesses);
             } else {
                 refuse(
                         entry.name(),
-                        "the other members do not have the key that it presents, which could be a man-in-the-middle attack; if you reinstalled it, join it with 'pvecm add' or run 'pvecm updatecerts' on its console, then try again");
+                        "the other members do not have the key that it presents, which could be a man-in-the-middle attack; if you reinstalled it, join it with 'pvecm add' or run 'pvecm updatecerts' on its console, then try again; "
+                                + FROM_CONSOLE);
             }
         } catch (NodeException e) {
             // The plan for a missing member reports the same error.
@@ -173,7 +219,7 @@ final class ChangedHostKeys {
         }
     }
 
-    /** Handles the hosts that no cluster lists. Call it after all clusters were compared. */
+    /** Handles the hosts that no member that was read lists. Call it after all clusters were compared. */
     void compareStandalone() {
         for (Scan.Seen node : changed) {
             Host host = host(node);
@@ -181,14 +227,8 @@ final class ChangedHostKeys {
             if (matched.contains(host.name())) {
                 continue;
             }
-            if (!host.ringAddresses().isEmpty()) {
-                refuse(
-                        host.name(),
-                        "its entry is that of a cluster member, but no member that was read lists it; select all hosts of its cluster, or join it with 'pvecm add', then try again. If no other member is left, verify the fingerprint on its console, and remove the old key with ssh-keygen -R");
-                continue;
-            }
             try {
-                shown(target, List.of("ssh-ed25519", "ssh-rsa", "ecdsa-sha2-nistp256")).stream()
+                shown(target, ALL_TYPES.subList(0, 3)).stream()
                         .findFirst()
                         .map(ScannedHostKeys.Shown::key)
                         .ifPresent(key -> add(host.name(), Optional.of(host), target, key, List.of()));
@@ -202,7 +242,13 @@ final class ChangedHostKeys {
         try {
             String knownAs = scanner().endpoint(target, OptionalInt.empty()).knownAs();
             replacements.add(new Replacement(
-                    name, host, knownAs, key, witnesses, scanner().knownHostsFiles(target)));
+                    name,
+                    host,
+                    knownAs,
+                    key,
+                    witnesses,
+                    scanner().pinnedKeys(target),
+                    scanner().knownHostsFiles(target)));
         } catch (NodeException e) {
             refuse(name, e.why());
         }

@@ -50,7 +50,7 @@ public record MemberDiscovery(Connections ssh, AddressOption addresses, Notices 
     }
 
     private Discovered discover(Target first) throws NodeException, InterruptedException {
-        try (Sessions sessions = ssh.sessions(notices);
+        try (Sessions sessions = ssh.sessions(List.of(), notices);
                 LiveProgress live = notices.progress().start(1)) {
             Discovered found = new Discovery(
                             sessions, sessions.connector().scanner().orElseThrow(), FORKS, live, addresses.byNode())

@@ -17,6 +17,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -152,7 +153,13 @@ final class MovedMembers {
                         .formatted(host.name(), member.host(), member.name(), why));
     }
 
+    /** Returns the keys that identify a host. The user's key for its address can be that of another project's node. */
     List<HostKey> known(Target target) throws NodeException {
+        Optional<HostKeyScanner.PinnedKeys> pinned =
+                scanner.pinnedKeys(target).filter(found -> found.file().isTrusted());
+        if (pinned.isPresent()) {
+            return pinned.get().keys();
+        }
         String name = scanner.endpoint(target, OptionalInt.empty()).knownAs();
         return Stream.concat(
                         Stream.of(keys),

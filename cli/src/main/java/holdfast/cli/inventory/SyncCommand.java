@@ -21,7 +21,6 @@ import holdfast.cli.operation.ConfirmOptions;
 import holdfast.cli.options.Connections;
 import holdfast.cli.options.ForksOption;
 import holdfast.cli.options.InventoryLoader;
-import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
@@ -30,6 +29,7 @@ import holdfast.inventory.Login;
 import holdfast.inventory.discovery.Discovered;
 import holdfast.model.proxmox.Membership;
 import holdfast.remote.node.NodeException;
+import holdfast.remote.node.ProjectKeyFile;
 import holdfast.remote.node.Target;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.remedy.EditException;
@@ -68,7 +68,7 @@ import picocli.CommandLine.Option;
             "It changes nothing on the nodes, and does not log in to a new member. A member is added only if its host key matches the cluster's record.",
             "A member is followed to a new address if it presents its known host key there. For a standalone node, give the address with --address.",
             "An override in the policy that misses a member, or names no host, is corrected after a prompt.",
-            "The changed host key of a reinstalled node is replaced only after a prompt, even with --yes.",
+            "The changed host key of a reinstalled node is replaced only after a prompt or with --fingerprint, even with --yes.",
             "",
             "Examples:",
             "  holdfast inventory sync",
@@ -89,6 +89,14 @@ final class SyncCommand implements Callable<Integer> {
                     "Add the verified host keys to FILE (default: the known_hosts setting, or ~/.ssh/known_hosts)")
     @NotRepeated
     private @Nullable Path knownHosts;
+
+    @Option(
+            names = "--fingerprint",
+            paramLabel = "SHA256:HASH",
+            description =
+                    "Replace a changed host key without a prompt if the new key has this fingerprint (repeatable)")
+    @NotRepeated
+    private List<String> fingerprints = new ArrayList<>();
 
     @Option(
             names = "--restored",
@@ -122,6 +130,13 @@ final class SyncCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         ssh.options.validate();
         addresses.byNode();
+        for (String fingerprint : fingerprints) {
+            if (!fingerprint.matches("SHA256:[A-Za-z0-9+/]{43}")) {
+                throw new UsageError(
+                        "--fingerprint: '%s' is not a fingerprint; use the word that starts with SHA256: in the output of this command on the node: ssh-keygen -lf /etc/ssh/ssh_host_rsa_key.pub"
+                                .formatted(Clean.line(fingerprint, 80)));
+            }
+        }
         int code = sync(new Notices(environment, false), List.of());
         // A node with a new host key was reinstalled, so it has none of the fixes.
         if (isEdited || hasReplacedKey) {
@@ -157,11 +172,7 @@ final class SyncCommand implements Callable<Integer> {
         }
         inventory.chosen().forEach(notices);
         confirm.confirmation().requireTerminal(terminal, "change the inventory");
-        HostKeyFile keys = new HostKeyFile(OutputFile.shared(
-                "--known-hosts",
-                Optional.ofNullable(knownHosts)
-                        .or(() -> Settings.ofProcess().file(SettingKey.KNOWN_HOSTS))
-                        .orElseGet(() -> Path.of(System.getProperty("user.home", ""), ".ssh", "known_hosts"))));
+        HostKeyFile keys = new HostKeyFile(OutputFile.shared("--known-hosts", keyFile(hosts)));
         Found found = ssh.on(hosts, notices, (sessions, nodes, progress) -> {
             Scan.Result scan = new Scan(
                             sessions,
@@ -172,6 +183,7 @@ final class SyncCommand implements Callable<Integer> {
                     .run(nodes);
             progress.close();
             ChangedHostKeys changed = new ChangedHostKeys(sessions, loaded, keys, scan);
+            changed.confirm(fingerprints);
             List<Host> withoutAccount = withoutAccount(scan, loaded, replaced);
             List<SyncPlan> plans = plans(sessions, loaded, scan, keys, changed, notices);
             List<MovedStandalone.Move> moved = movedStandalone(
@@ -218,6 +230,20 @@ final class SyncCommand implements Callable<Integer> {
         return isIncomplete ? ExitCode.INCOMPLETE : differs ? ExitCode.NEGATIVE : ExitCode.OK;
     }
 
+    /** Returns the file for new keys. An untrusted project cannot choose it. */
+    private Path keyFile(List<Host> hosts) {
+        if (knownHosts != null) {
+            return knownHosts;
+        }
+        List<String> inventoryFiles =
+                hosts.stream().map(host -> host.where().file()).toList();
+        return Settings.hostKeysOf(inventoryFiles).stream()
+                .filter(ProjectKeyFile::isTrusted)
+                .map(ProjectKeyFile::path)
+                .findFirst()
+                .orElseGet(() -> Path.of(System.getProperty("user.home", ""), ".ssh", "known_hosts"));
+    }
+
     /** Returns whether the overrides now match the fleet. */
     private boolean repairOverrides(Inventory before, Scan.Result scan) {
         Inventory after = isEdited ? inventory.load() : before;
@@ -233,22 +259,18 @@ final class SyncCommand implements Callable<Integer> {
 
     /** Returns whether the operator confirmed the new key, and it was stored. */
     private boolean replace(ChangedHostKeys.Replacement change, HostKeyFile keys, SyncView view) {
-        view.replacement(change);
-        boolean isDryRun = confirm.confirmation().isDryRun();
-        if (isDryRun
-                || !terminal.canPrompt()
-                || !terminal.readLine("Type 'yes' to replace the host key: ").equals("yes")) {
+        String fingerprint = change.key().fingerprint();
+        boolean isGiven = fingerprints.contains(fingerprint);
+        view.replacement(change, isGiven);
+        if (confirm.confirmation().isDryRun() || !(isGiven || confirmsAtPrompt())) {
+            // Only a key that members have verified may be offered for pasting.
             view.line(
-                    "the host key was not replaced; --yes does not confirm this, so run the command in a terminal and confirm the key there");
+                    "the host key was not replaced, and --yes does not confirm it; confirm it in a terminal, or add: --fingerprint "
+                            + (change.witnesses().isEmpty() ? "SHA256:FINGERPRINT" : fingerprint));
             return false;
         }
-        Stream.concat(
-                        Stream.of(keys),
-                        change.files().stream().map(file -> new HostKeyFile(OutputFile.shared("known_hosts", file))))
-                .filter(file -> file.replace(change.line()))
-                .forEach(file -> view.line("replaced the host key of %s in %s"
-                        .formatted(change.name(), file.output().file())));
-        keys.add(List.of(change.line()));
+        HostKeyReplacer.store(change, keys)
+                .forEach(file -> view.line("replaced the host key of %s in %s".formatted(change.name(), file)));
         // The entry may also be another name for the same member.
         change.former()
                 .filter(host -> confirm.confirmation()
@@ -258,6 +280,11 @@ final class SyncCommand implements Callable<Integer> {
                                         .formatted(host.name(), change.name())))
                 .ifPresent(host -> remove(host, view));
         return true;
+    }
+
+    private boolean confirmsAtPrompt() {
+        return terminal.canPrompt()
+                && terminal.readLine("Type 'yes' to replace the host key: ").equals("yes");
     }
 
     /** Returns the restored hosts, and those with a replaced key, that refuse the login. A colleague may already have fixed the others. */

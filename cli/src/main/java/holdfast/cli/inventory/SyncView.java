@@ -93,12 +93,15 @@ record SyncView(Terminal terminal) {
                                 host.where()));
     }
 
-    void replacement(ChangedHostKeys.Replacement change) {
+    void replacement(ChangedHostKeys.Replacement change, boolean isConfirmed) {
         print(
                 "",
                 "the host key of %s at %s has changed to %s".formatted(change.name(), change.knownAs(), change.key()));
-        if (change.witnesses().isEmpty()) {
-            print("  ! ", "no cluster member can verify it; compare the fingerprint on the node's console:");
+        if (isConfirmed) {
+            print("  * ", "it matches the fingerprint that you have given");
+        } else if (change.witnesses().isEmpty()) {
+            print("  ! ", "no cluster member can verify it, and the address may lead to another machine");
+            print("  ! ", "compare the fingerprint on the node's console:");
             terminal.out().println("    for key in /etc/ssh/ssh_host_*.pub; do ssh-keygen -lf $key; done");
         } else {
             print("  * ", "it matches the cluster's record on " + Plural.list(change.witnesses(), 5));

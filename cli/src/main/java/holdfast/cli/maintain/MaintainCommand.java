@@ -209,7 +209,7 @@ public final class MaintainCommand implements Callable<Integer> {
         // A node's cluster is read whether its other members are selected or not.
         List<Assignment> members =
                 ssh.assignments(overSsh(inventory.selectFleet(loaded)), notices, notices.once(false));
-        try (Sessions sessions = ssh.sessions(notices);
+        try (Sessions sessions = ssh.sessions(hosts, notices);
                 JournaledRun run = new JournaledRun(
                         new FleetContext(spec, screen, notices, inventory, ssh, store, hosts, sessions),
                         MaintenanceState.COMMAND,

@@ -1,5 +1,6 @@
 package holdfast.cli.options;
 
+import holdfast.cli.arguments.Arguments;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.LiveProgress;
 import holdfast.cli.console.Notices;
@@ -12,6 +13,7 @@ import holdfast.remote.node.Connector;
 import holdfast.remote.node.Secret;
 import holdfast.remote.node.local.LocalConnector;
 import holdfast.remote.node.ssh.SshConnector;
+import holdfast.remote.node.ssh.config.ProjectKeys;
 import holdfast.remote.node.ssh.config.Prompter;
 import holdfast.remote.node.ssh.config.SshConfigException;
 import holdfast.remote.node.ssh.config.SshEnvironment;
@@ -25,13 +27,20 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
 
 /** Connects to nodes. A command that includes this class as a mixin gets the connection options. */
 public final class Connections {
 
     @Mixin
     public final SshOptionGroup options = new SshOptionGroup();
+
+    /** The command that connects; null if no command line was parsed for it. */
+    @Spec(Spec.Target.MIXEE)
+    private @Nullable CommandSpec command;
 
     private final Environment environment;
 
@@ -97,12 +106,17 @@ public final class Connections {
         return new LoginSecrets(environment, notices.progress(), confirmsHostKeys);
     }
 
-    /** Prompts for the sudo password, if needed, and sets up the connections. No node is contacted yet. */
-    public Sessions sessions(Notices notices) {
-        return sessions(notices, timeouts());
+    /**
+     * Prompts for the sudo password, if needed, and sets up the connections. No node is contacted yet.
+     *
+     * @param hosts their project supplies the host keys; without any, the project in the working directory does
+     */
+    public Sessions sessions(List<Host> hosts, Notices notices) {
+        return sessions(hosts, notices, timeouts());
     }
 
-    private Sessions sessions(Notices notices, Timeouts timeouts) {
+    private Sessions sessions(List<Host> hosts, Notices notices, Timeouts timeouts) {
+        options.useProjectOf(hosts);
         return sessions(notices, timeouts, SshEnvironment.ofThisProcess(), secrets(notices));
     }
 
@@ -158,7 +172,7 @@ public final class Connections {
 
     private <T> T on(List<Host> hosts, Notices notices, Timeouts timeouts, Work<T> work) throws InterruptedException {
         List<Assignment> nodes = assignments(hosts, notices, notices.once(false));
-        try (Sessions sessions = sessions(notices, timeouts);
+        try (Sessions sessions = sessions(hosts, notices, timeouts);
                 LiveProgress progress = notices.progress().start(hosts.size())) {
             return work.run(sessions, nodes, progress);
         }
@@ -168,12 +182,22 @@ public final class Connections {
         return environment.limits().ssh().scaled(options.timeoutScale());
     }
 
+    /** Returns the sync that reaches the same nodes. It has no limit, because the other members verify a new key. */
+    private String syncCommand() {
+        String sync = ProjectKeys.NONE.syncCommand();
+        // The files of a timer or a pod that has credentials exist only while it runs.
+        if (command == null || Credentials.ofProcess().directory().isPresent()) {
+            return sync;
+        }
+        return sync + Arguments.typed(command).targets().without("--limit").quoted();
+    }
+
     private SshConnector sshConnector(Notices notices, Timeouts timeouts, SshEnvironment process, Prompter prompter) {
         SshOptions ssh = SshOptions.of(process, notices)
                 .withTimeouts(timeouts)
                 .withAskPassword(options.askPassword)
                 .withHostKeys(options.hostKeys())
-                .withProjectKnownHosts(options.projectKnownHosts())
+                .withProjectKeys(new ProjectKeys(options.projectHostKeys(), syncCommand()))
                 .withPrompter(prompter);
         Optional<Path> configuration = options.configuration();
         if (configuration.isPresent()) {

@@ -11,20 +11,25 @@ import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
 import holdfast.inventory.Host;
 import holdfast.inventory.Login;
+import holdfast.remote.node.ProjectKeyFile;
 import holdfast.remote.node.ssh.config.HostKeys;
 import holdfast.remote.session.TimeFactor;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The connection options, and the settings that apply in their place. {@link Connections} connects with them. */
 public final class SshOptionGroup implements SettingsAware {
+
+    public static final String UNTRUSTED_KNOWN_HOSTS = "--untrusted-known-hosts";
 
     private static final int TIMEOUT = 10;
 
@@ -36,12 +41,27 @@ public final class SshOptionGroup implements SettingsAware {
     public @Nullable String user;
 
     /** Passes the setting on to a timer and to an undo. */
+    @Option(names = "--project-known-hosts", hidden = true, description = "Host keys that identify the nodes")
+    @Repeated(
+            value = ValueKind.FILE,
+            journal = Journal.UNDO,
+            timer = true,
+            hint = Hint.FIX_AFTER_SCAN,
+            unless = "--inventory")
+    private List<Path> projectKnownHosts = new ArrayList<>();
+
+    /** Passes the setting of an untrusted project on to a timer. */
     @Option(
-            names = "--project-known-hosts",
+            names = UNTRUSTED_KNOWN_HOSTS,
             hidden = true,
-            description = "Host keys for hosts that you have no key for")
-    @Repeated(value = ValueKind.FILE, journal = Journal.UNDO, timer = true, hint = Hint.FIX_AFTER_SCAN)
-    private @Nullable Path projectKnownHosts;
+            description = "Host keys that the nodes must present, in addition to a key that you know")
+    @Repeated(value = ValueKind.FILE, timer = true, hint = Hint.FIX_AFTER_SCAN)
+    private List<Path> untrustedKnownHosts = new ArrayList<>();
+
+    /** The files that list the hosts, once those are known. */
+    private List<String> inventoryFiles = List.of();
+
+    private Supplier<List<ProjectKeyFile>> configuredHostKeys = () -> Settings.hostKeysOf(inventoryFiles);
 
     @Option(
             names = {"-p", "--port"},
@@ -125,9 +145,35 @@ public final class SshOptionGroup implements SettingsAware {
         return inventoryUser.or(() -> Settings.ofProcess().get(SettingKey.USER).map(Setting::value));
     }
 
-    Optional<Path> projectKnownHosts() {
-        return Optional.ofNullable(projectKnownHosts)
-                .or(() -> Settings.ofProcess().get(SettingKey.KNOWN_HOSTS).map(setting -> Path.of(setting.value())));
+    /** Makes the host keys those of the project that these hosts belong to. */
+    void useProjectOf(List<Host> hosts) {
+        inventoryFiles =
+                hosts.stream().map(host -> host.where().file()).distinct().toList();
+    }
+
+    /** Replaces the host keys of the settings, for a project that is being set up. */
+    public void useHostKeys(Supplier<List<ProjectKeyFile>> files) {
+        configuredHostKeys = files;
+    }
+
+    /** Returns the files of host keys. An untrusted one comes first, so that no other file can hide its keys. */
+    public List<ProjectKeyFile> projectHostKeys() {
+        List<ProjectKeyFile> configured = configuredHostKeys.get();
+        List<Path> trusted = projectKnownHosts.isEmpty() ? paths(configured, true) : projectKnownHosts;
+        List<Path> untrusted = untrustedKnownHosts.isEmpty() ? paths(configured, false) : untrustedKnownHosts;
+        List<ProjectKeyFile> files = new ArrayList<>();
+        untrusted.stream()
+                .filter(file -> !trusted.contains(file))
+                .forEach(file -> files.add(new ProjectKeyFile(file, /* isTrusted= */ false)));
+        trusted.forEach(file -> files.add(new ProjectKeyFile(file, /* isTrusted= */ true)));
+        return files;
+    }
+
+    private static List<Path> paths(List<ProjectKeyFile> files, boolean areTrusted) {
+        return files.stream()
+                .filter(file -> file.isTrusted() == areTrusted)
+                .map(ProjectKeyFile::path)
+                .toList();
     }
 
     /** Reads the settings files, so call it once and not for each host. */
@@ -225,7 +271,7 @@ public final class SshOptionGroup implements SettingsAware {
                 "--ssh-config",
                 configuration(),
                 "--project-known-hosts",
-                projectKnownHosts());
+                Optional.of(paths(projectHostKeys(), true)));
     }
 
     public TimeFactor timeFactor() {

@@ -409,7 +409,7 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
             throws InterruptedException {
         LiveProgress progress = notices.progress();
         // Ctrl-C exits with 130. Reassure the user that the nodes are unaffected.
-        try (Sessions sessions = ssh.sessions(notices);
+        try (Sessions sessions = ssh.sessions(hosts, notices);
                 OnInterrupt interrupted = OnInterrupt.printing(() ->
                         progress.interrupt("holdfast: interrupted; scans are read-only, so nothing was changed"));
                 LiveProgress live = progress.start(hosts.size())) {

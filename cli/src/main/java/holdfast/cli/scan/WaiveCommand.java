@@ -531,7 +531,7 @@ public final class WaiveCommand implements Callable<Integer> {
     private Scan.Result scan(List<Check<?>> checks, Inventory loaded, List<Host> hosts, StoredScanCache past)
             throws InterruptedException {
         Notices notices = new Notices(environment, false);
-        try (Sessions sessions = ssh.sessions(notices)) {
+        try (Sessions sessions = ssh.sessions(hosts, notices)) {
             Scan.Result result = new Scan(
                             sessions,
                             checks,

@@ -24,6 +24,7 @@ import holdfast.cli.options.Credentials;
 import holdfast.cli.options.InventoryLoader;
 import holdfast.cli.options.ReportFile;
 import holdfast.cli.options.RunOptions;
+import holdfast.cli.options.SshOptionGroup;
 import holdfast.cli.options.StoreOptions;
 import holdfast.cli.options.VulnerabilityOptions;
 import holdfast.cli.scan.ScanCommand;
@@ -35,6 +36,7 @@ import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
 import holdfast.inventory.Login;
 import holdfast.output.schedule.Schedule;
+import holdfast.remote.node.ProjectKeyFile;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -133,7 +135,8 @@ record ScanArguments(List<ScanArguments.Word> words) {
                     ? mixin(parsed, "vulnerabilities", VulnerabilityOptions.class)
                             .isGiven()
                     : parsed.hasMatchedOption(key.option());
-            if (!isReplaced) {
+            // The host keys are those of the inventory's project, which is known below.
+            if (!isReplaced && key != SettingKey.KNOWN_HOSTS) {
                 settings.get(key).ifPresent(setting -> add(all, parsed, setting));
             }
         }
@@ -177,6 +180,13 @@ record ScanArguments(List<ScanArguments.Word> words) {
             DeclaredOption option = declared(parsed, SettingKey.BASELINE);
             Settings.ofInventory(sources, SettingKey.BASELINE)
                     .ifPresent(file -> all.addAll(List.of(new Word.Text(option.name()), word(option, file))));
+        }
+        for (ProjectKeyFile keys : Settings.hostKeysOf(sources)) {
+            String name = keys.isTrusted() ? SettingKey.KNOWN_HOSTS.option() : SshOptionGroup.UNTRUSTED_KNOWN_HOSTS;
+            if (!parsed.hasMatchedOption(name)) {
+                DeclaredOption option = DeclaredOption.of(parsed.commandSpec().findOption(name));
+                all.addAll(List.of(new Word.Text(name), word(option, keys.path().toString())));
+            }
         }
         boolean usesSudo = Settings.requestsSudo(sources)
                 || settings.get(SettingKey.BECOME).filter(Setting::isOn).isPresent();

@@ -110,7 +110,7 @@ record ScanInputs(Set<Input> all, Set<String> hostsWithoutUser) {
     private void addLogins(Connections ssh, List<Host> hosts, boolean hasKeyOption, Notices notices) {
         // Nothing logs in here.
         ssh.options.askBecomePassword = false;
-        try (Sessions sessions = ssh.sessions(notices)) {
+        try (Sessions sessions = ssh.sessions(hosts, notices)) {
             Login login = ssh.options.login();
             Optional<Path> keyOption = ssh.options.key();
             for (Host host : hosts) {

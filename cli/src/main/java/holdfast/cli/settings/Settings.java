@@ -1,6 +1,7 @@
 package holdfast.cli.settings;
 
 import holdfast.base.problem.Problems;
+import holdfast.remote.node.ProjectKeyFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,8 +26,8 @@ public final class Settings {
     public static final String PERSONAL = "holdfast.local.yml";
 
     /** No settings. */
-    public static final Settings NONE =
-            new Settings(Map.of(), Optional.empty(), Optional.empty(), List.of(), Map.of(), new Problems(), false);
+    public static final Settings NONE = new Settings(
+            Map.of(), Optional.empty(), Optional.empty(), List.of(), Map.of(), new Problems(), false, Optional.empty());
 
     private final Map<SettingKey, Setting> effective;
     private final Optional<Path> userFile;
@@ -35,6 +36,7 @@ public final class Settings {
     private final Map<Path, String> ignoredFiles;
     private final Problems errors;
     private final boolean trusted;
+    private final Optional<Path> untrustedHostKeys;
 
     /**
      * Creates the settings.
@@ -45,6 +47,7 @@ public final class Settings {
      * @param ignoredFiles the project files of which no setting applies, with the reason
      * @param errors the errors in the project's file
      * @param trusted whether that file may set any key
+     * @param untrustedHostKeys the file that its {@code known_hosts} names, if it may not
      */
     Settings(
             Map<SettingKey, Setting> effective,
@@ -53,7 +56,8 @@ public final class Settings {
             List<String> ignored,
             Map<Path, String> ignoredFiles,
             Problems errors,
-            boolean trusted) {
+            boolean trusted,
+            Optional<Path> untrustedHostKeys) {
         this.effective = effective.isEmpty() ? Map.of() : new EnumMap<>(effective);
         this.userFile = userFile;
         this.project = project;
@@ -61,6 +65,7 @@ public final class Settings {
         this.ignoredFiles = new LinkedHashMap<>(ignoredFiles);
         this.errors = errors;
         this.trusted = trusted;
+        this.untrustedHostKeys = untrustedHostKeys;
     }
 
     /**
@@ -118,6 +123,47 @@ public final class Settings {
                                                 .level()))
                 .map(Setting::value)
                 .findFirst();
+    }
+
+    /**
+     * Returns the host keys for the hosts in these inventory files. Those of the inventory's own project apply from any
+     * directory, and replace those of the project in the working directory.
+     */
+    public static List<ProjectKeyFile> hostKeysOf(List<String> inventoryFiles) {
+        Settings here = ofProcess();
+        if (inventoryFiles.isEmpty() || System.getProperty(PROPERTY, "").equals("none")) {
+            return here.hostKeys();
+        }
+        return inventoryFiles.stream()
+                .distinct()
+                .flatMap(file -> here.ownerOf(file).hostKeys().stream())
+                .distinct()
+                .toList();
+    }
+
+    private Settings ownerOf(String inventoryFile) {
+        if (inventoryFile.contains(",") || hasInventoryFile(inventoryFile)) {
+            return this;
+        }
+        Settings nearest = in(Path.of(real(List.of(inventoryFile)).getFirst()).resolveSibling("."));
+        boolean hasOwnKeys = nearest.untrustedHostKeys.isPresent()
+                || Stream.ofNullable(nearest.effective.get(SettingKey.KNOWN_HOSTS))
+                        .anyMatch(setting -> setting.level() == Setting.Level.PROJECT);
+        return hasOwnKeys || nearest.hasInventoryFile(inventoryFile) ? nearest : this;
+    }
+
+    private boolean hasInventoryFile(String file) {
+        return Stream.ofNullable(effective.get(SettingKey.INVENTORY))
+                .anyMatch(inventory -> includes(inventory.values(), file));
+    }
+
+    /** Returns the files of host keys that these settings name, an untrusted project's first. */
+    public List<ProjectKeyFile> hostKeys() {
+        List<ProjectKeyFile> files = new ArrayList<>();
+        untrustedHostKeys.ifPresent(file -> files.add(new ProjectKeyFile(file, /* isTrusted= */ false)));
+        get(SettingKey.KNOWN_HOSTS)
+                .ifPresent(setting -> files.add(new ProjectKeyFile(Path.of(setting.value()), /* isTrusted= */ true)));
+        return files;
     }
 
     /** Whether the settings that name exactly these inventory files request sudo. */

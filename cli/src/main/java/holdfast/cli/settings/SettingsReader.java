@@ -49,6 +49,9 @@ final class SettingsReader {
     /** The project files that others may have written, with the reason why they are ignored. */
     private final Map<Path, String> unsafe = new LinkedHashMap<>();
 
+    /** The host keys of an untrusted project. They can reject a host, but never vouch for one. */
+    private Optional<Path> untrustedHostKeys = Optional.empty();
+
     /** Whether an error hides which inventory a limit belongs to. */
     private boolean hasUnreadLimit;
 
@@ -88,7 +91,8 @@ final class SettingsReader {
                 ignored,
                 ignoredFiles,
                 isValidating ? new Problems() : problems,
-                trusted);
+                trusted,
+                untrustedHostKeys);
     }
 
     /** Reads every setting, trusted or not, and adds the errors to {@code errors}. */
@@ -237,6 +241,10 @@ final class SettingsReader {
                 .toList();
         if (!refused.isEmpty() && !isValidating) {
             ignored.add("%s is not trusted and cannot set %s; %s".formatted(file, String.join(", ", refused), remedy));
+            Optional<Path> hostKeys = Optional.ofNullable(settings.get(SettingKey.KNOWN_HOSTS))
+                    .map(setting -> Path.of(setting.value()))
+                    .filter(Files::isRegularFile);
+            untrustedHostKeys = untrustedHostKeys.or(() -> hostKeys);
             settings.keySet().removeIf(key -> !key.isHarmless());
         }
         return settings;

@@ -6,6 +6,7 @@ import holdfast.cli.Invocation;
 import holdfast.cli.OwnState;
 import holdfast.cli.console.OutputFile;
 import holdfast.lab.embedded.SimulatedCluster;
+import holdfast.remote.node.HostKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -199,6 +200,46 @@ final class SyncTest extends OwnState {
 
             assertThat(run(cluster, 1, "inventory sync", "yes").out()).contains("updatecerts");
             assertThat(known).content().doesNotContain(key(cluster, 3));
+        }
+    }
+
+    @Test
+    void onlyAPinnedMemberVouchesForTheNewKeyOfAPinnedNode() throws IOException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(2)) {
+            hosts(", ring0_addr: 192.0.2.1N", 1, 2);
+            String old = cluster.node(2).knownHostsLine().replace(key(cluster, 2), key(cluster, 1)) + "\n";
+            Path project = Files.writeString(directory.resolve("project"), old);
+            String sync = "inventory sync --yes --project-known-hosts " + project;
+            String fingerprint = new HostKey("ssh-ed25519", key(cluster, 2)).fingerprint();
+            assertThat(run(cluster, 1, sync).out()).contains("ssh-keygen -lf", "SHA256:FINGERPRINT");
+
+            Files.writeString(project, old + cluster.node(1).knownHostsLine());
+            assertThat(run(cluster, 1, sync).out()).doesNotContain("ssh-keygen -lf", "SHA256:FINGERPRINT");
+            run(cluster, 1, sync + " --fingerprint " + new HostKey("ssh-ed25519", key(cluster, 1)).fingerprint());
+            run(cluster, 1, sync + " --check --fingerprint " + fingerprint);
+            assertThat(project).content().doesNotContain(key(cluster, 2));
+
+            run(cluster, 0, sync + " --fingerprint " + fingerprint);
+            assertThat(project).content().contains(key(cluster, 2));
+        }
+    }
+
+    @Test
+    void membersOfAReinstalledClusterAreConfirmedByTheirFingerprints() throws IOException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(2)) {
+            hosts(", ring0_addr: 192.0.2.1N", 1, 2);
+            Path project = Files.write(
+                    directory.resolve("project"),
+                    List.of(
+                            cluster.node(1).knownHostsLine().replace(key(cluster, 1), key(cluster, 2)),
+                            cluster.node(2).knownHostsLine().replace(key(cluster, 2), key(cluster, 1))));
+
+            Invocation sync = run(cluster, 0, "inventory sync --project-known-hosts " + project, "yes", "yes");
+
+            assertThat(sync.out()).contains("ssh-keygen -lf");
+            assertThat(Files.readAllLines(project))
+                    .containsExactly(
+                            cluster.node(1).knownHostsLine(), cluster.node(2).knownHostsLine());
         }
     }
 

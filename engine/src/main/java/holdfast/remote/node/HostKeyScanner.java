@@ -3,6 +3,7 @@ package holdfast.remote.node;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
 
@@ -13,6 +14,14 @@ public interface HostKeyScanner {
     default List<Path> knownHostsFiles(Target target) throws NodeException {
         return List.of();
     }
+
+    /** Returns what the project has for a target; empty if it has neither a key nor a certificate authority. */
+    default Optional<PinnedKeys> pinnedKeys(Target target) throws NodeException {
+        return Optional.empty();
+    }
+
+    /** The keys of which a host must present one. The list is empty if the project has only an authority. */
+    record PinnedKeys(ProjectKeyFile file, List<HostKey> keys) {}
 
     /** Returns the files of the SSH configuration that a login to a target reads; none if that configuration is invalid. */
     default SshFiles filesOf(Target target) {

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.sshd.common.NamedFactory;
 import org.apache.sshd.common.NamedResource;
 import org.apache.sshd.common.cipher.BuiltinCiphers;
@@ -100,9 +101,6 @@ final class Algorithms {
                     defaults,
                     name -> NamedResource.findByName(name, String::compareTo, SIGNATURES),
                     notices);
-            if (!configured.get().startsWith("+") && !configured.get().startsWith("-")) {
-                return chosen;
-            }
             defaults = new ArrayList<>(chosen);
         }
         List<NamedFactory<Signature>> ordered = new ArrayList<>();
@@ -119,14 +117,21 @@ final class Algorithms {
         return ordered;
     }
 
-    /** The signature algorithms for one host key type, excluding certificates. */
-    static List<NamedFactory<Signature>> ofType(String type) {
-        return PLAIN.stream()
-                .filter(factory -> isKnown(factory.getName(), Set.of(type)))
+    /** Whether {@code HostKeyAlgorithms} lets a login use a key of this type. */
+    static boolean allows(Optional<String> configured, String type) {
+        Set<String> types = Set.of(type);
+        return hostKeys(types, configured, notice -> {}).stream()
+                .anyMatch(factory -> isKnown(factory.getName(), types));
+    }
+
+    /** The signature algorithms for these host key types. Certificates have the type {@code cert}. */
+    static List<NamedFactory<Signature>> ofTypes(Set<String> types) {
+        return Stream.concat(CERTIFICATES.stream(), PLAIN.stream())
+                .filter(factory -> isKnown(factory.getName(), types))
                 .toList();
     }
 
-    private static boolean isKnown(String algorithm, Set<String> types) {
+    static boolean isKnown(String algorithm, Set<String> types) {
         if (algorithm.contains("-cert-")) {
             return types.contains("cert");
         }

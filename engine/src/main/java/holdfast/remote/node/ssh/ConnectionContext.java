@@ -69,7 +69,7 @@ final class ConnectionContext {
         this.host = host;
         this.identities = List.of();
         this.password = Optional.empty();
-        this.knownTypes = Set.of(keyScan.type());
+        this.knownTypes = keyScan.types();
         this.authentication = new PausableDeadline(Duration.ZERO);
         this.keyScan = Optional.of(keyScan);
     }

@@ -4,26 +4,27 @@ import holdfast.base.text.Clean;
 import java.io.IOException;
 import java.security.PublicKey;
 import java.util.Arrays;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** A scan for one host key of a server. */
 final class HostKeyScan {
 
-    private final String type;
+    private final Set<String> types;
     private final CompletableFuture<PublicKey> key = new CompletableFuture<>();
     private volatile String offered = "";
 
     /**
      * Creates a scan.
      *
-     * @param type the requested key type
+     * @param types the key types of which the server is to present one
      */
-    HostKeyScan(String type) {
-        this.type = type;
+    HostKeyScan(Set<String> types) {
+        this.types = Set.copyOf(types);
     }
 
-    String type() {
-        return type;
+    Set<String> types() {
+        return types;
     }
 
     /** Completes with the key once the server has demonstrated possession of it. */
@@ -43,12 +44,10 @@ final class HostKeyScan {
         key.completeExceptionally(new IOException(reason));
     }
 
-    /** Whether the server advertised its host key algorithms and none is of this type. */
+    /** Whether the server advertised its host key algorithms and none is of these types. */
     boolean isAbsent() {
         return !offered.isEmpty()
-                && Arrays.stream(offered.split(",", -1))
-                        .noneMatch(name -> (name.startsWith("rsa-sha2-") && !name.contains("-cert-") ? "ssh-rsa" : name)
-                                .equals(type));
+                && Arrays.stream(offered.split(",", -1)).noneMatch(name -> Algorithms.isKnown(name, types));
     }
 
     /** The host key algorithms that the server advertised. */

@@ -4,9 +4,11 @@ import holdfast.base.text.Clean;
 import holdfast.base.text.Glob;
 import holdfast.base.text.Reasons;
 import holdfast.base.text.Shell;
+import holdfast.remote.node.ProjectKeyFile;
 import holdfast.remote.node.ScannedHostKeys;
 import holdfast.remote.node.ssh.config.HostKeys;
 import holdfast.remote.node.ssh.config.HostSettings;
+import holdfast.remote.node.ssh.config.ProjectKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,17 +27,26 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.sshd.common.config.keys.OpenSshCertificate;
 
-/** Decides which host keys are trusted, from the run's known_hosts files (read once) and the {@link HostKeys} mode. */
+/**
+ * Decides which host keys are trusted, from the run's known_hosts files (read once) and the {@link HostKeys} mode.
+ *
+ * <ol>
+ *   <li>A revoked key is always rejected.
+ *   <li>A host that has {@link Pins} must present one of them. In a trusted project, that is enough.
+ *   <li>Otherwise the user's own files decide, as in ssh.
+ * </ol>
+ */
 final class HostKeyVerifier {
 
     private final HostKeys mode;
-    private final Optional<Path> project;
+    private final ProjectKeys project;
     private final Map<Path, KnownHosts> files = new ConcurrentHashMap<>();
     private final Map<Path, RevokedKeys> revoked = new ConcurrentHashMap<>();
     private final Map<String, byte[]> unknownKeys = new ConcurrentHashMap<>();
+    private final Set<HostSettings> checkedSeparately = ConcurrentHashMap.newKeySet();
     private final ReentrantLock adding = new ReentrantLock();
 
-    HostKeyVerifier(HostKeys mode, Optional<Path> project) {
+    HostKeyVerifier(HostKeys mode, ProjectKeys project) {
         this.project = project;
         this.mode = mode;
     }
@@ -62,14 +73,61 @@ final class HostKeyVerifier {
         }
     }
 
-    /** Returns the types of a host's known keys in file order, certificates first. */
+    /** Returns the key types that a login asks for first. */
     Set<String> knownTypes(HostSettings host) throws UntrustedKeyException {
-        Set<String> types = new LinkedHashSet<>();
+        Set<String> pinned = pinnedLoginTypes(host);
+        return pinned.isEmpty() ? ownTypes(host) : pinned;
+    }
+
+    /** Returns the project's key types that a login can use. In an untrusted project, the user must know them too. */
+    private Set<String> pinnedLoginTypes(HostSettings host) throws UntrustedKeyException {
+        Optional<Pins> pins = pins(host);
+        if (pins.isEmpty()) {
+            return Set.of();
+        }
+        Set<String> types = types(pins.get().entries());
+        types.removeIf(type -> !Algorithms.allows(host.hostKeyAlgorithms(), type));
+        Set<String> own = pins.get().file().isTrusted() ? Set.of() : ownTypes(host);
+        if (!own.isEmpty()) {
+            types.retainAll(own);
+        }
+        return types;
+    }
+
+    /**
+     * Returns the project's key types if a login can use none of them. A key exchange has only one host key, so the
+     * host must then present the project's key in a separate one, and the user's key at the login.
+     */
+    Set<String> typesToCheckSeparately(HostSettings host) throws UntrustedKeyException {
+        Optional<Pins> pins = pins(host);
+        boolean isNeeded = pins.isPresent()
+                && !checkedSeparately.contains(host)
+                && pinnedLoginTypes(host).isEmpty();
+        return isNeeded ? types(pins.orElseThrow().entries()) : Set.of();
+    }
+
+    /** Verifies the result of that key exchange. The key is empty if the host has none of the types. */
+    void verifySeparately(HostSettings host, Optional<PublicKey> key) throws UntrustedKeyException {
+        Pins pins = pins(host).orElseThrow();
+        if (key.isEmpty()) {
+            throw notPinned(host, pins, "no key of that type", "");
+        }
+        refuseRevoked(host, key.get());
+        verifyPinned(host, pins, key.get());
+        checkedSeparately.add(host);
+    }
+
+    private Set<String> ownTypes(HostSettings host) throws UntrustedKeyException {
         List<KnownHosts.Entry> entries = entries(host, host.knownHostsName());
         if (entries.stream().noneMatch(entry -> entry.marker() == KnownHosts.Marker.PLAIN)) {
-            entries = new ArrayList<>(entries);
             entries.addAll(withoutPort(host));
         }
+        return types(entries);
+    }
+
+    /** Returns the types in file order, certificates first. */
+    private static Set<String> types(List<KnownHosts.Entry> entries) {
+        Set<String> types = new LinkedHashSet<>();
         for (KnownHosts.Entry entry : entries) {
             if (entry.marker() == KnownHosts.Marker.AUTHORITY) {
                 types.add("cert");
@@ -89,14 +147,95 @@ final class HostKeyVerifier {
      * @throws UntrustedKeyException if the key is unknown, changed or revoked
      */
     void verify(HostSettings host, PublicKey key) throws UntrustedKeyException {
+        refuseRevoked(host, key);
+        Optional<Pins> pins = pins(host);
+        if (pins.isPresent() && !checkedSeparately.contains(host)) {
+            verifyPinned(host, pins.get(), key);
+            if (pins.get().file().isTrusted()) {
+                return;
+            }
+        }
+        try {
+            verifyOwn(host, key);
+        } catch (UntrustedKeyException e) {
+            throw pins.filter(found -> !found.file().isTrusted())
+                    .map(found -> withTrustAdvice(e, found))
+                    .orElse(e);
+        }
+    }
+
+    private static UntrustedKeyException withTrustAdvice(UntrustedKeyException problem, Pins pins) {
+        return new UntrustedKeyException(
+                problem.isChanged,
+                "the host key matches %s, but that is enough only after you have reviewed the project and run 'holdfast config --trust' there; %s"
+                        .formatted(pins.file().path(), problem.why()));
+    }
+
+    private void verifyPinned(HostSettings host, Pins pins, PublicKey key) throws UntrustedKeyException {
+        byte[] blob = Blobs.of(Blobs.plain(key));
+        if (has(pins.entries(), KnownHosts.Marker.PLAIN, blob)) {
+            return;
+        }
+        if (key instanceof OpenSshCertificate certificate
+                && has(pins.entries(), KnownHosts.Marker.AUTHORITY, Blobs.of(certificate.getCaPubKey()))) {
+            verify(host, certificate);
+            return;
+        }
+        throw notPinned(host, pins, blob);
+    }
+
+    private UntrustedKeyException notPinned(HostSettings host, Pins pins, byte[] blob) {
+        String type = Blobs.typeOf(blob);
+        return notPinned(host, pins, type + " " + Blobs.fingerprint(blob), type);
+    }
+
+    private UntrustedKeyException notPinned(HostSettings host, Pins pins, String presented, String type) {
+        KnownHosts.Entry expected = expected(pins.entries(), type);
+        boolean isAuthority = expected.marker() == KnownHosts.Marker.AUTHORITY;
+        // A key under another name can belong to another host, so it must stay.
+        String otherHosts = isAuthority || !pins.name().equals(host.knownHostsName())
+                ? "add its key to that file as " + host.knownHostsName()
+                : "remove the old key (%s)".formatted(removal(expected, host));
+        return new UntrustedKeyException(
+                /* isChanged= */ true,
+                "host key changed for %s: the project expects %s%s in %s, got %s; check that this address leads to the right machine; for a host outside the inventory, verify the fingerprint, then %s; for a reinstalled node, run: %s"
+                        .formatted(
+                                host.alias(),
+                                isAuthority ? "a certificate from " : "",
+                                Blobs.fingerprint(expected.blob()),
+                                expected.place(),
+                                presented,
+                                otherHosts,
+                                project.syncCommand()));
+    }
+
+    /** Returns the entry that a message names: a key of the presented type, or else any key, or else an authority. */
+    private static KnownHosts.Entry expected(List<KnownHosts.Entry> entries, String type) {
+        List<KnownHosts.Entry> plain = plain(entries);
+        return plain.stream()
+                .filter(entry -> entry.type().equals(type))
+                .findFirst()
+                .orElse(plain.isEmpty() ? entries.getFirst() : plain.getFirst());
+    }
+
+    private static List<KnownHosts.Entry> plain(List<KnownHosts.Entry> entries) {
+        return entries.stream()
+                .filter(entry -> entry.marker() == KnownHosts.Marker.PLAIN)
+                .toList();
+    }
+
+    private static String removal(KnownHosts.Entry entry, HostSettings host) {
+        return "ssh-keygen -f %s -R %s"
+                .formatted(Shell.word(entry.file().toString()), Shell.quote(host.knownHostsName()));
+    }
+
+    private void verifyOwn(HostSettings host, PublicKey key) throws UntrustedKeyException {
         String name = host.knownHostsName();
         List<KnownHosts.Entry> entries = entries(host, name);
         List<KnownHosts.Entry> portless = withoutPort(host);
         byte[] blob = Blobs.of(Blobs.plain(key));
-        refuseRevoked(host, blob, entries, portless);
         if (key instanceof OpenSshCertificate certificate) {
             byte[] authority = Blobs.of(certificate.getCaPubKey());
-            refuseRevoked(host, authority, entries, portless);
             if (has(entries, KnownHosts.Marker.AUTHORITY, authority)) {
                 // A certificate without principals says nothing about this host, but the key itself may be known.
                 if (!principals(certificate).isEmpty() || !isKnown(blob, entries, portless)) {
@@ -123,9 +262,13 @@ final class HostKeyVerifier {
 
     /** Whether a host has no known key, and its SSH configuration lets the user add one at a prompt. */
     boolean needsConfirmation(HostSettings host) throws UntrustedKeyException {
+        boolean hasTrustedPins =
+                pins(host).filter(pins -> pins.file().isTrusted()).isPresent()
+                        && !pinnedLoginTypes(host).isEmpty();
         return mode == HostKeys.STRICT
                 && allowsNewKeys(host)
-                && knownTypes(host).isEmpty();
+                && !hasTrustedPins
+                && ownTypes(host).isEmpty();
     }
 
     /** A key that is not stored would be accepted again after it has been replaced. */
@@ -147,9 +290,20 @@ final class HostKeyVerifier {
         byte[] blob = Blobs.of(Blobs.plain(key));
         String type = Blobs.typeOf(blob);
         try {
+            refuseRevoked(host, blob);
+            Optional<Pins> pins = pins(host);
+            if (pins.isPresent()) {
+                List<KnownHosts.Entry> pinned = plain(pins.get().entries());
+                boolean isPinned = has(pinned, KnownHosts.Marker.PLAIN, blob);
+                if (!isPinned && types(pinned).contains(type)) {
+                    throw notPinned(host, pins.get(), blob);
+                }
+                if (pins.get().file().isTrusted()) {
+                    return isPinned ? new ScannedHostKeys.Known() : new ScannedHostKeys.NotKnown();
+                }
+            }
             List<KnownHosts.Entry> entries = entries(host, host.knownHostsName());
             List<KnownHosts.Entry> portless = withoutPort(host);
-            refuseRevoked(host, blob, entries, portless);
             if (has(entries, KnownHosts.Marker.PLAIN, blob)) {
                 return new ScannedHostKeys.Known();
             }
@@ -208,35 +362,34 @@ final class HostKeyVerifier {
                                 advice));
     }
 
-    private static void refuseChanged(HostSettings host, byte[] blob, List<KnownHosts.Entry> entries)
+    private void refuseChanged(HostSettings host, byte[] blob, List<KnownHosts.Entry> entries)
             throws UntrustedKeyException {
-        String type = Blobs.typeOf(blob);
-        List<KnownHosts.Entry> plain = entries.stream()
-                .filter(entry -> entry.marker() == KnownHosts.Marker.PLAIN)
-                .toList();
-        if (plain.isEmpty()) {
+        if (plain(entries).isEmpty()) {
             return;
         }
-        KnownHosts.Entry expected = plain.stream()
-                .filter(entry -> entry.type().equals(type))
-                .findFirst()
-                .orElse(plain.get(0));
+        String type = Blobs.typeOf(blob);
+        KnownHosts.Entry expected = expected(entries, type);
         throw new UntrustedKeyException(
                 /* isChanged= */ true,
-                "host key changed for %s: expected %s in known_hosts %s, got %s %s; for a reinstalled node in the inventory, run 'holdfast inventory sync'; for another host, verify the fingerprint on its console, then remove the old key: ssh-keygen -f %s -R '%s'"
+                "host key changed for %s: expected %s in known_hosts %s, got %s %s; for a host outside the inventory, verify the fingerprint on its console, then remove the old key (%s); for a reinstalled node, run: %s"
                         .formatted(
                                 host.alias(),
                                 Blobs.fingerprint(expected.blob()),
                                 expected.place(),
                                 type,
                                 Blobs.fingerprint(blob),
-                                expected.file(),
-                                host.knownHostsName()));
+                                removal(expected, host),
+                                project.syncCommand()));
     }
 
-    private void refuseRevoked(
-            HostSettings host, byte[] blob, List<KnownHosts.Entry> entries, List<KnownHosts.Entry> portless)
-            throws UntrustedKeyException {
+    private void refuseRevoked(HostSettings host, PublicKey key) throws UntrustedKeyException {
+        refuseRevoked(host, Blobs.of(Blobs.plain(key)));
+        if (key instanceof OpenSshCertificate certificate) {
+            refuseRevoked(host, Blobs.of(certificate.getCaPubKey()));
+        }
+    }
+
+    private void refuseRevoked(HostSettings host, byte[] blob) throws UntrustedKeyException {
         for (Path path : host.revokedHostKeys()) {
             if (revoked(path).has(blob)) {
                 throw new UntrustedKeyException(
@@ -244,14 +397,11 @@ final class HostKeyVerifier {
                                 .formatted(host.alias(), path, Blobs.typeOf(blob), Blobs.fingerprint(blob)));
             }
         }
-        for (List<KnownHosts.Entry> list : List.of(entries, portless)) {
-            for (KnownHosts.Entry entry : list) {
-                if (entry.marker() == KnownHosts.Marker.REVOKED && Arrays.equals(entry.blob(), blob)) {
-                    throw new UntrustedKeyException(
-                            "%s presented a key that is revoked in known_hosts %s: %s %s; do not log in to this host"
-                                    .formatted(
-                                            host.alias(), entry.place(), Blobs.typeOf(blob), Blobs.fingerprint(blob)));
-                }
+        for (KnownHosts.Entry entry : allEntries(host)) {
+            if (entry.marker() == KnownHosts.Marker.REVOKED && Arrays.equals(entry.blob(), blob)) {
+                throw new UntrustedKeyException(
+                        "%s presented a key that is revoked in known_hosts %s: %s %s; do not log in to this host"
+                                .formatted(host.alias(), entry.place(), Blobs.typeOf(blob), Blobs.fingerprint(blob)));
             }
         }
     }
@@ -305,34 +455,47 @@ final class HostKeyVerifier {
                 : entries(host, HostSettings.knownHostsName(host.host(), 22));
     }
 
-    /** A project can add plain keys, but can neither replace a key or authority of the user nor add another type. */
-    private List<KnownHosts.Entry> entries(HostSettings host, String name) throws UntrustedKeyException {
-        List<KnownHosts.Entry> entries = ownEntries(host, name);
-        if (project.isPresent() && !hasOwnKey(host)) {
-            file(project.get()).find(name).stream()
-                    .filter(entry -> entry.marker() == KnownHosts.Marker.PLAIN)
-                    .forEach(entries::add);
-        }
-        return entries;
-    }
-
-    private boolean hasOwnKey(HostSettings host) throws UntrustedKeyException {
-        List<KnownHosts.Entry> own = ownEntries(host, host.knownHostsName());
-        own.addAll(ownEntries(host, host.hostKeyAlias().orElse(HostSettings.knownHostsName(host.host(), 22))));
-        return own.stream().anyMatch(entry -> entry.marker() != KnownHosts.Marker.REVOKED);
-    }
-
-    private List<KnownHosts.Entry> ownEntries(HostSettings host, String name) throws UntrustedKeyException {
-        List<KnownHosts.Entry> entries = new ArrayList<>();
-        // As ssh does, skip a global file that only root can read, as on a Proxmox VE node.
-        List<Path> global =
-                host.globalKnownHosts().stream().filter(Files::isReadable).toList();
-        for (List<Path> paths : List.of(host.userKnownHosts(), global)) {
-            for (Path path : paths) {
-                entries.addAll(file(path).find(name));
+    Optional<Pins> pins(HostSettings host) throws UntrustedKeyException {
+        for (ProjectKeyFile file : project.files()) {
+            Optional<Pins> pins = Pins.find(host, file, file(file.path()));
+            if (pins.isPresent()) {
+                return pins;
             }
         }
+        return Optional.empty();
+    }
+
+    /** Returns the entries of all files, for every name under which a key could be accepted. */
+    private List<KnownHosts.Entry> allEntries(HostSettings host) throws UntrustedKeyException {
+        List<Path> paths = ownFiles(host);
+        project.files().forEach(file -> paths.add(file.path()));
+        List<KnownHosts.Entry> entries = new ArrayList<>();
+        for (String name : Pins.names(host)) {
+            entries.addAll(entries(paths, name));
+        }
         return entries;
+    }
+
+    /** Returns the entries that the user trusts. */
+    private List<KnownHosts.Entry> entries(HostSettings host, String name) throws UntrustedKeyException {
+        List<Path> paths = ownFiles(host);
+        project.files().stream().filter(ProjectKeyFile::isTrusted).forEach(file -> paths.add(file.path()));
+        return entries(paths, name);
+    }
+
+    private List<KnownHosts.Entry> entries(List<Path> paths, String name) throws UntrustedKeyException {
+        List<KnownHosts.Entry> entries = new ArrayList<>();
+        for (Path path : paths) {
+            entries.addAll(file(path).find(name));
+        }
+        return entries;
+    }
+
+    private static List<Path> ownFiles(HostSettings host) {
+        List<Path> paths = new ArrayList<>(host.userKnownHosts());
+        // As ssh does, skip a global file that only root can read, as on a Proxmox VE node.
+        host.globalKnownHosts().stream().filter(Files::isReadable).forEach(paths::add);
+        return paths;
     }
 
     private RevokedKeys revoked(Path path) throws UntrustedKeyException {

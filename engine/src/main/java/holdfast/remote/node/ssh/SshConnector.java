@@ -87,7 +87,7 @@ public final class SshConnector implements Connector, HostKeyScanner {
         this.proxies = new ProxyProcesses(options.environment());
         this.configs = configs;
         this.notices = notices;
-        this.trust = new HostKeyVerifier(options.hostKeys(), options.projectKnownHosts());
+        this.trust = new HostKeyVerifier(options.hostKeys(), options.projectKeys());
         this.prompter = new CachingPrompter(options.prompter());
         this.identities = new Identities(prompter, notices);
         this.jumps = new JumpHosts((host, via) ->
@@ -247,6 +247,21 @@ public final class SshConnector implements Connector, HostKeyScanner {
     }
 
     @Override
+    public Optional<PinnedKeys> pinnedKeys(Target target) throws NodeException {
+        HostSettings host = configured(target, () -> configs.resolve(target));
+        try {
+            return trust.pins(host).map(Pins::keys);
+        } catch (HostKeyVerifier.UntrustedKeyException e) {
+            throw distrusted(e);
+        }
+    }
+
+    private static NodeException distrusted(HostKeyVerifier.UntrustedKeyException problem) {
+        return new NodeException(problem, Phase.HOST_KEY, "%s", problem.why())
+                .causedBy(problem.isChanged ? Optional.of(LoginFailure.HOST_KEY_CHANGED) : Optional.empty());
+    }
+
+    @Override
     public SshFiles filesOf(Target target) {
         try {
             return configured(target, () -> {
@@ -315,9 +330,9 @@ public final class SshConnector implements Connector, HostKeyScanner {
         String address = "";
         for (String type : types) {
             try {
-                ScannedKey scanned = scanKey(host, via, type, progress);
+                ScannedKey scanned = scanKey(host, via, Set.of(type), progress);
                 address = scanned.address();
-                keys.put(type, scanned.result());
+                keys.put(type, scanResult(host, type, scanned.keyScan()));
             } catch (NodeException e) {
                 if (keys.isEmpty() || Thread.currentThread().isInterrupted()) {
                     throw e;
@@ -328,34 +343,35 @@ public final class SshConnector implements Connector, HostKeyScanner {
         return address;
     }
 
-    private ScannedHostKeys.HostKeyResult scanResult(HostSettings host, HostKeyScan keyScan) {
+    private ScannedHostKeys.HostKeyResult scanResult(HostSettings host, String type, HostKeyScan keyScan) {
         if (keyScan.isAbsent()) {
             return new ScannedHostKeys.Absent(keyScan.offered());
         }
         PublicKey key = keyScan.key().join();
         byte[] blob = Blobs.of(Blobs.plain(key));
-        return HostKey.of(keyScan.type(), blob)
+        return HostKey.of(type, blob)
                 .<ScannedHostKeys.HostKeyResult>map(known -> new ScannedHostKeys.Shown(known, trust.status(host, key)))
                 .orElseGet(() -> new ScannedHostKeys.Unknown("%s presented the wrong host key type: expected %s, got %s"
-                        .formatted(host.alias(), keyScan.type(), Clean.line(Blobs.typeOf(blob), 40))));
+                        .formatted(host.alias(), type, Clean.line(Blobs.typeOf(blob), 40))));
     }
 
-    /** The result for one key type, and the remote address that it came from. */
-    private record ScannedKey(String address, ScannedHostKeys.HostKeyResult result) {}
+    /** A completed scan, and the remote address that responded. */
+    private record ScannedKey(String address, HostKeyScan keyScan) {}
 
     /** Runs a key exchange until the host key is received. */
-    private ScannedKey scanKey(HostSettings host, JumpHosts.@Nullable Jump via, String type, Consumer<Phase> progress)
+    private ScannedKey scanKey(
+            HostSettings host, JumpHosts.@Nullable Jump via, Set<String> types, Consumer<Phase> progress)
             throws NodeException {
         Duration limit = limit(host);
         PausableDeadline deadline = new PausableDeadline(limit);
         ClientSession session = null;
         try {
             JumpHosts.Opened reached = reach(
-                    host, via, () -> new ConnectionContext(host, new HostKeyScan(type)), deadline, limit, progress);
+                    host, via, () -> new ConnectionContext(host, new HostKeyScan(types)), deadline, limit, progress);
             session = reached.session();
             progress.accept(Phase.HOST_KEY);
             HostKeyScan keyScan = awaitKeyScan(reached.context(), deadline, limit);
-            return new ScannedKey(text((InetSocketAddress) session.getConnectAddress()), scanResult(host, keyScan));
+            return new ScannedKey(text((InetSocketAddress) session.getConnectAddress()), keyScan);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new NodeException(e, Phase.CONNECT, "interrupted");
@@ -485,7 +501,7 @@ public final class SshConnector implements Connector, HostKeyScanner {
         } catch (KeyFile.Unusable e) {
             throw new NodeException(e, Phase.AUTHENTICATE, "%s", e.why());
         } catch (HostKeyVerifier.UntrustedKeyException e) {
-            throw new NodeException(e, Phase.HOST_KEY, "%s", e.why());
+            throw distrusted(e);
         }
     }
 
@@ -528,6 +544,7 @@ public final class SshConnector implements Connector, HostKeyScanner {
         ClientSession session = null;
         boolean done = false;
         try {
+            checkPinsSeparately(host, via, progress);
             Set<String> knownTypes = trust.knownTypes(host);
 
             phase = Phase.CONNECT;
@@ -547,7 +564,7 @@ public final class SshConnector implements Connector, HostKeyScanner {
             done = true;
             return new JumpHosts.Opened(session, context);
         } catch (HostKeyVerifier.UntrustedKeyException e) {
-            throw new NodeException(e, Phase.HOST_KEY, "%s", e.why());
+            throw distrusted(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new NodeException(e, phase, "interrupted");
@@ -555,6 +572,18 @@ public final class SshConnector implements Connector, HostKeyScanner {
             if (!done && session != null) {
                 session.close(true);
             }
+        }
+    }
+
+    private void checkPinsSeparately(HostSettings host, JumpHosts.@Nullable Jump via, Consumer<Phase> progress)
+            throws NodeException, HostKeyVerifier.UntrustedKeyException {
+        Set<String> types = trust.typesToCheckSeparately(host);
+        if (!types.isEmpty()) {
+            HostKeyScan keyScan = scanKey(host, via, types, progress).keyScan();
+            Optional<PublicKey> key = keyScan.isAbsent()
+                    ? Optional.empty()
+                    : Optional.of(keyScan.key().join());
+            trust.verifySeparately(host, key);
         }
     }
 

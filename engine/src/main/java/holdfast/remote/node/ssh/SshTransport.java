@@ -201,7 +201,7 @@ final class SshTransport extends SshClient {
             HostSettings host = context.host;
             session.setSignatureFactories(
                     context.keyScan.isPresent()
-                            ? Algorithms.ofType(context.keyScan.get().type())
+                            ? Algorithms.ofTypes(context.keyScan.get().types())
                             : Algorithms.hostKeys(context.knownTypes, host.hostKeyAlgorithms(), notices));
             host.kex().ifPresent(configured -> session.setKeyExchangeFactories(Algorithms.kex(configured, notices)));
             host.ciphers().ifPresent(configured -> session.setCipherFactories(Algorithms.ciphers(configured, notices)));

@@ -6,6 +6,7 @@ import holdfast.remote.node.Target;
 import holdfast.remote.node.ssh.config.HostKeys;
 import holdfast.remote.node.ssh.config.HostSettings;
 import holdfast.remote.node.ssh.config.MatchCommands;
+import holdfast.remote.node.ssh.config.ProjectKeys;
 import holdfast.remote.node.ssh.config.SshConfigContext;
 import holdfast.remote.node.ssh.config.SshConfigs;
 import holdfast.remote.node.ssh.config.SshEnvironment;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.sshd.client.session.ClientSession;
 import org.apache.sshd.common.io.IoConnectFuture;
@@ -48,10 +50,10 @@ final class DialerTest {
     @Test
     void connectionThatEndsBeforeTheCallerResumesKeepsItsSession() throws Exception {
         SshTransport transport =
-                SshTransport.start(new HostKeyVerifier(HostKeys.STRICT, Optional.empty()), notice -> {});
+                SshTransport.start(new HostKeyVerifier(HostKeys.STRICT, ProjectKeys.NONE), notice -> {});
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             SocketAddress address = server.getLocalSocketAddress();
-            ConnectionContext context = new ConnectionContext(hostAt(server), new HostKeyScan("ssh-ed25519"));
+            ConnectionContext context = new ConnectionContext(hostAt(server), new HostKeyScan(Set.of("ssh-ed25519")));
             IoConnector connector = (IoConnector) transport.service();
             IoConnectFuture connecting = connector.connect(address, context.attributes(), null);
             connecting.await();
@@ -81,14 +83,14 @@ final class DialerTest {
                 while (deadline.left().isPositive()) {
                     LockSupport.parkNanos(deadline.left().toNanos());
                 }
-                started[0] = SshTransport.start(new HostKeyVerifier(HostKeys.STRICT, Optional.empty()), notice -> {});
+                started[0] = SshTransport.start(new HostKeyVerifier(HostKeys.STRICT, ProjectKeys.NONE), notice -> {});
                 return started[0];
             });
 
             JumpHosts.Opened opened = dialer.dial(
                     host,
                     dialer.resolve(host),
-                    () -> new ConnectionContext(host, new HostKeyScan("ssh-ed25519")),
+                    () -> new ConnectionContext(host, new HostKeyScan(Set.of("ssh-ed25519"))),
                     deadline);
 
             assertThat(opened.session().isOpen()).isTrue();

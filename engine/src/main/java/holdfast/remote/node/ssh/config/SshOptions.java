@@ -2,7 +2,6 @@ package holdfast.remote.node.ssh.config;
 
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -10,7 +9,7 @@ import java.util.function.Consumer;
  *
  * @param configFiles the user's SSH configuration, then the system's; missing files are ignored
  * @param hostKeys how to treat unknown host keys
- * @param projectKnownHosts the keys of hosts for which the user has none
+ * @param projectKeys the keys that identify the hosts of a project
  * @param timeouts the timeouts per phase
  * @param askPassword {@code -k}: prompt for a password and allow password and keyboard-interactive authentication
  * @param prompter prompts the user
@@ -20,7 +19,7 @@ import java.util.function.Consumer;
 public record SshOptions(
         List<Path> configFiles,
         HostKeys hostKeys,
-        Optional<Path> projectKnownHosts,
+        ProjectKeys projectKeys,
         Timeouts timeouts,
         boolean askPassword,
         Prompter prompter,
@@ -36,7 +35,7 @@ public record SshOptions(
         return new SshOptions(
                 defaultConfigFiles(environment),
                 HostKeys.STRICT,
-                Optional.empty(),
+                ProjectKeys.NONE,
                 Timeouts.standard(),
                 false,
                 Prompter.none(),
@@ -50,31 +49,26 @@ public record SshOptions(
     }
 
     public SshOptions withConfigFiles(List<Path> files) {
-        return new SshOptions(
-                files, hostKeys, projectKnownHosts, timeouts, askPassword, prompter, environment, notices);
+        return new SshOptions(files, hostKeys, projectKeys, timeouts, askPassword, prompter, environment, notices);
     }
 
     public SshOptions withHostKeys(HostKeys mode) {
-        return new SshOptions(
-                configFiles, mode, projectKnownHosts, timeouts, askPassword, prompter, environment, notices);
+        return new SshOptions(configFiles, mode, projectKeys, timeouts, askPassword, prompter, environment, notices);
     }
 
     public SshOptions withTimeouts(Timeouts limits) {
-        return new SshOptions(
-                configFiles, hostKeys, projectKnownHosts, limits, askPassword, prompter, environment, notices);
+        return new SshOptions(configFiles, hostKeys, projectKeys, limits, askPassword, prompter, environment, notices);
     }
 
     public SshOptions withAskPassword(boolean enabled) {
-        return new SshOptions(
-                configFiles, hostKeys, projectKnownHosts, timeouts, enabled, prompter, environment, notices);
+        return new SshOptions(configFiles, hostKeys, projectKeys, timeouts, enabled, prompter, environment, notices);
     }
 
     public SshOptions withPrompter(Prompter other) {
-        return new SshOptions(
-                configFiles, hostKeys, projectKnownHosts, timeouts, askPassword, other, environment, notices);
+        return new SshOptions(configFiles, hostKeys, projectKeys, timeouts, askPassword, other, environment, notices);
     }
 
-    public SshOptions withProjectKnownHosts(Optional<Path> file) {
-        return new SshOptions(configFiles, hostKeys, file, timeouts, askPassword, prompter, environment, notices);
+    public SshOptions withProjectKeys(ProjectKeys keys) {
+        return new SshOptions(configFiles, hostKeys, keys, timeouts, askPassword, prompter, environment, notices);
     }
 }
