@@ -128,6 +128,18 @@ final class ProjectHostKeysTest {
 
     @Test
     @Tag("exhaustive")
+    void syncLeavesAnUntrustedProjectAloneIfOnlyTheUsersKeyIsOld() throws Exception {
+        write("known_hosts", otherLine);
+
+        String sync =
+                run("right", 0, "inventory sync --yes --known-hosts ../known_hosts --fingerprint " + fingerprint());
+
+        assertThat(sync).doesNotContain("right/fleet.known_hosts");
+        assertThat(home.resolve("known_hosts")).hasContent(nodeLine);
+    }
+
+    @Test
+    @Tag("exhaustive")
     void syncKeepsTheUsersKeyOfAnotherProjectsNode() throws Exception {
         trustAll();
         String thirdLine = otherLine.replace("rvvw", "rvvx");

@@ -54,7 +54,7 @@ final class PolicyQuestions {
         Survey found = onNode.map(questions -> questions.asOperator(surveyed, options.namesAccount()))
                 .orElse(surveyed);
         for (String error : found.errors()) {
-            println(Clean.line(error, 400) + (found.waived().contains(error) ? " (offline and waived)" : ""));
+            println(Clean.line(error, 1000) + (found.waived().contains(error) ? " (offline and waived)" : ""));
         }
         // The operator's own access must also reach a cluster that is down during the first run.
         Predicate<Survey> isCommon =

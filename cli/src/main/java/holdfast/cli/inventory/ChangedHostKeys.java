@@ -32,7 +32,7 @@ final class ChangedHostKeys {
      *
      * @param host the inventory entry at that address, if any
      * @param witnesses the members that have the key on record; without any, the user must compare its fingerprint
-     * @param pinned the keys that the project has for the node
+     * @param pinned the keys that the project has for the node, if they are outdated
      * @param files the user's own {@code known_hosts} files for the node
      */
     record Replacement(
@@ -247,11 +247,24 @@ final class ChangedHostKeys {
                     knownAs,
                     key,
                     witnesses,
-                    scanner().pinnedKeys(target),
+                    outdatedPins(target),
                     scanner().knownHostsFiles(target)));
         } catch (NodeException e) {
             refuse(name, e.why());
         }
+    }
+
+    /** Returns empty if the node still has all keys of the project, so that only the user's own file is outdated. */
+    private Optional<HostKeyScanner.PinnedKeys> outdatedPins(Target target) throws NodeException {
+        Optional<HostKeyScanner.PinnedKeys> pinned = scanner().pinnedKeys(target);
+        List<HostKey> keys = pinned.map(HostKeyScanner.PinnedKeys::keys).orElse(List.of());
+        if (keys.isEmpty()) {
+            return pinned;
+        }
+        List<String> types = keys.stream().map(HostKey::type).distinct().toList();
+        List<HostKey> presented =
+                shown(target, types).stream().map(ScannedHostKeys.Shown::key).toList();
+        return presented.containsAll(keys) ? Optional.empty() : pinned;
     }
 
     private void refuse(String name, String why) {

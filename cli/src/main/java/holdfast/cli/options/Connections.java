@@ -25,8 +25,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -52,6 +54,9 @@ public final class Connections {
 
     /** The administrator accounts in each host's policy. */
     private final Map<String, List<Admin>> admins = new ConcurrentHashMap<>();
+
+    /** The addresses of the hosts for which connections were last set up. */
+    private Set<String> addresses = Set.of();
 
     private boolean confirmsHostKeys;
 
@@ -117,6 +122,9 @@ public final class Connections {
 
     private Sessions sessions(List<Host> hosts, Notices notices, Timeouts timeouts) {
         options.useProjectOf(hosts);
+        addresses = hosts.stream()
+                .map(host -> host.access().host().orElse(host.name()))
+                .collect(Collectors.toSet());
         return sessions(notices, timeouts, SshEnvironment.ofThisProcess(), secrets(notices));
     }
 
@@ -197,7 +205,7 @@ public final class Connections {
                 .withTimeouts(timeouts)
                 .withAskPassword(options.askPassword)
                 .withHostKeys(options.hostKeys())
-                .withProjectKeys(new ProjectKeys(options.projectHostKeys(), syncCommand()))
+                .withProjectKeys(new ProjectKeys(options.projectHostKeys(), addresses, syncCommand()))
                 .withPrompter(prompter);
         Optional<Path> configuration = options.configuration();
         if (configuration.isPresent()) {

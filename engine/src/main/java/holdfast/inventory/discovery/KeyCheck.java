@@ -69,7 +69,7 @@ public record KeyCheck(State state, List<HostKey> keys, List<String> remarks, bo
                     List<HostKey> known = ofType(entry.known(), type);
                     List<HostKey> own = ofType(entry.own(), type);
                     if (status instanceof ScannedHostKeys.Refused(var why, var isChanged)) {
-                        wrong.add(Clean.line(why, 600));
+                        wrong.add(Clean.line(why, 1000));
                     } else if (!known.isEmpty() && !known.contains(key)) {
                         wrong.add(changed(entry, key, known));
                     } else if (!own.isEmpty() && !own.contains(key)) {

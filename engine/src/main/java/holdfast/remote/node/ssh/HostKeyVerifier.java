@@ -192,21 +192,27 @@ final class HostKeyVerifier {
     private UntrustedKeyException notPinned(HostSettings host, Pins pins, String presented, String type) {
         KnownHosts.Entry expected = expected(pins.entries(), type);
         boolean isAuthority = expected.marker() == KnownHosts.Marker.AUTHORITY;
-        // A key under another name can belong to another host, so it must stay.
-        String otherHosts = isAuthority || !pins.name().equals(host.knownHostsName())
-                ? "add its key to that file as " + host.knownHostsName()
-                : "remove the old key (%s)".formatted(removal(expected, host));
         return new UntrustedKeyException(
                 /* isChanged= */ true,
-                "host key changed for %s: the project expects %s%s in %s, got %s; check that this address leads to the right machine; for a host outside the inventory, verify the fingerprint, then %s; for a reinstalled node, run: %s"
+                "host key changed for %s: the project expects %s%s in %s, got %s; check your VPN and jump host; %sfor a reinstalled node, run: %s"
                         .formatted(
                                 host.alias(),
                                 isAuthority ? "a certificate from " : "",
                                 Blobs.fingerprint(expected.blob()),
                                 expected.place(),
                                 presented,
-                                otherHosts,
+                                project.nodes().contains(host.alias()) ? "" : adviceWithoutSync(host, pins, expected),
                                 project.syncCommand()));
+    }
+
+    private static String adviceWithoutSync(HostSettings host, Pins pins, KnownHosts.Entry expected) {
+        // An authority, or a key under another name, can belong to another host and must stay.
+        boolean isOwnLine =
+                expected.marker() == KnownHosts.Marker.PLAIN && pins.name().equals(host.knownHostsName());
+        String step = isOwnLine
+                ? "remove the old key (%s), and add the new one to that file".formatted(removal(expected, host))
+                : "add its key to that file as " + host.knownHostsName();
+        return "for a host outside the inventory, verify the fingerprint, then %s; ".formatted(step);
     }
 
     /** Returns the entry that a message names: a key of the presented type, or else any key, or else an authority. */

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -101,6 +102,15 @@ final class PinsTest {
     }
 
     @Test
+    void adviceForANodeIsTheSyncAndNeverTheRemovalOfTheProjectsKey() throws Exception {
+        write("HOST OTHER", "HOST ED", "");
+
+        assertThat(failure(options(true), ssh.target()).orElseThrow().why())
+                .endsWith(": holdfast inventory sync")
+                .doesNotContain("ssh-keygen");
+    }
+
+    @Test
     void acceptNewStoresOnlyAKeyThatTheProjectHas() throws Exception {
         SshOptions acceptNew = options(false).withHostKeys(HostKeys.ACCEPT_NEW);
         write("HOST OTHER", "", "");
@@ -124,7 +134,8 @@ final class PinsTest {
         String config = "Host jump\nHostName localhost\nPort %d\nHostKeyAlias jump\nHost 127.0.0.1\nProxyJump jump"
                 .formatted(ssh.port);
         write("HOST ED;jump OTHER", "jump ED", config);
-        assertThat(failure(options(true), ssh.target()).orElseThrow().why()).contains("host key changed for jump");
+        assertThat(failure(options(true), ssh.target()).orElseThrow().why())
+                .contains("host key changed for jump", "-R 'jump'");
 
         write("HOST ED;jump RSA", "jump OTHER", config);
         assertThat(outcome(options(true), ssh.target())).isEqualTo("login");
@@ -163,7 +174,7 @@ final class PinsTest {
 
     private SshOptions options(boolean isTrusted) {
         List<ProjectKeyFile> files = List.of(new ProjectKeyFile(ssh.path("project"), isTrusted));
-        return ssh.options().withProjectKeys(new ProjectKeys(files, "sync"));
+        return ssh.options().withProjectKeys(new ProjectKeys(files, Set.of("127.0.0.1"), "holdfast inventory sync"));
     }
 
     private static String outcome(SshOptions options, Target target) throws Exception {
