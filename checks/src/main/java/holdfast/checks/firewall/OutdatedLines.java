@@ -3,13 +3,11 @@ package holdfast.checks.firewall;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
-import holdfast.base.text.Shell;
 import holdfast.checks.firewall.FirewallFile.Rule;
 import holdfast.model.accounts.AccessEffect;
 import holdfast.model.policy.PolicyEntry;
 import holdfast.model.policy.PolicyKeys;
 import holdfast.model.proxmox.Membership;
-import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
 import java.util.ArrayList;
 import java.util.List;
@@ -198,23 +196,12 @@ record OutdatedLines(List<FirewallFile.Entry> entries, List<Rule> rules, List<Ke
         return entries.isEmpty() && kept.isEmpty() && rules.stream().allMatch(rule -> Mark.PING.isOn(rule.text()));
     }
 
-    /** Adds what the comparison of ports does not show: ping, and the runs of other operators. */
+    /** Adds what the comparison of ports does not show: ping. */
     Remedy.Steps namedIn(Remedy.Steps plain) {
         Remedy.Steps steps = plain;
         for (Rule rule : rules) {
             if (Mark.PING.isOn(rule.text())) {
                 steps = steps.describing(AccessEffect.granting(describe(rule)).reversed());
-            }
-        }
-        for (FirewallFile.Entry entry : entries) {
-            Cidr network = entry.network().orElseThrow();
-            if (!Mark.MEMBER.isOn(entry.text())) {
-                String added = new FirewallEdit.Entry(network, Mark.comment(entry.text())).line();
-                steps = steps.given(Change.Precondition.ends(
-                                "access from %s, which another operator added".formatted(network.shortest()),
-                                "added_by_other %s 'if your policy lacks that change, update your clone first'"
-                                        .formatted(Shell.quote(added)))
-                        .identifiedBy(Change.Precondition.Identity.NONE));
             }
         }
         return steps;

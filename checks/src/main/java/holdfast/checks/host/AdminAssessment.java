@@ -100,11 +100,15 @@ record AdminAssessment(Admin admin, AdminAccount.Facts facts, Policy policy) {
     /** An account that holdfast did not create also keeps the keys that the policy approves. */
     private List<KeyAccess.Key> unlisted() {
         return access().keys().stream()
-                .filter(key -> !admin.fingerprints().contains(key.fingerprint()))
+                .filter(key -> !admin.fingerprints().contains(key.fingerprint()) && !isHeld(key.fingerprint()))
                 .filter(key -> isPersonal() || AccessEvents.hasInstalled(facts.recorded(), user(), key.fingerprint()))
                 .filter(key -> isCreated()
                         || !policy.get(PolicyKeys.SSHD_AUTHORIZED_KEYS).contains(key.fingerprint()))
                 .toList();
+    }
+
+    private boolean isHeld(String fingerprint) {
+        return policy.heldKeys().contains(fingerprint);
     }
 
     private boolean isCreated() {
@@ -132,8 +136,9 @@ record AdminAssessment(Admin admin, AdminAccount.Facts facts, Policy policy) {
      * @param wider the keys that it accepts with too few restrictions
      */
     private Verdict existing(Account account, List<KeyAccess.Key> unlisted, List<String> wider) {
-        List<PublicKeyLine> missing =
-                admin.keys().stream().filter(key -> !accepts(key.fingerprint())).toList();
+        List<PublicKeyLine> missing = admin.keys().stream()
+                .filter(key -> !accepts(key.fingerprint()) && !isHeld(key.fingerprint()))
+                .toList();
         List<String> lacking =
                 missing.stream().map(PublicKeyLine::fingerprint).distinct().toList();
         // sudo applies the last matching rule.

@@ -212,6 +212,7 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
         List<FailingKey> all = failingKeys.values().stream()
                 .flatMap(List::stream)
                 .filter(ignored.negate())
+                .filter(failing -> !policy.heldKeys().contains(failing.key().fingerprint()))
                 .sorted(Comparator.comparing(FailingKey::severity).reversed())
                 .toList();
         if (!all.isEmpty()) {

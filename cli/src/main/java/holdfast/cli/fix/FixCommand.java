@@ -6,7 +6,6 @@ import holdfast.audit.result.PlanDocument;
 import holdfast.audit.scan.Scan;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.template.Templates;
-import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
 import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.arguments.Repeated.Journal;
@@ -14,7 +13,6 @@ import holdfast.cli.baseline.BaselineOptions;
 import holdfast.cli.baseline.ProjectBaseline;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
-import holdfast.cli.console.Operator;
 import holdfast.cli.console.ProgramName;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
@@ -139,12 +137,8 @@ public final class FixCommand implements Callable<Integer> {
     @NotRepeated
     private boolean revoke;
 
-    @Option(
-            names = "--restore-key",
-            paramLabel = "FINGERPRINT",
-            description = "Restore this administrator key although a run has removed it; repeatable")
-    @NotRepeated
-    private List<String> restoredKeys = new ArrayList<>();
+    @Mixin
+    private EntryOptions entries = new EntryOptions();
 
     @Spec
     @SuppressWarnings("NullAway.Init") // injected by picocli
@@ -165,7 +159,7 @@ public final class FixCommand implements Callable<Integer> {
         Terminal screen = options.screen.on(terminal);
         options.validate();
         fixing.validate(terminal);
-        validateRestoredKeys();
+        entries.validate();
         List<ReportFile> files = options.files();
         if (resume != null && !named.words().isEmpty()) {
             throw new UsageError("--resume uses the hosts of its run; omit HOST, or select some of them with -l");
@@ -212,13 +206,12 @@ public final class FixCommand implements Callable<Integer> {
                     templates,
                     reconcile.isEnabled(),
                     reconcile.overwritten(),
-                    Set.copyOf(restoredKeys),
+                    ProjectPast.of(inventory.options, loaded, environment.runs()),
+                    entries.overrides(),
                     quorumOverrides,
                     fixing.isConsoleOnly,
                     options.forks.reads(),
-                    options.forks.changes(),
-                    Operator.name(),
-                    Operator.machine());
+                    options.forks.changes());
             try (Archive archive = run.fleet().openArchive()) {
                 return fix(run, archive, request, registry, saved, files);
             }
@@ -244,17 +237,8 @@ public final class FixCommand implements Callable<Integer> {
             given.add("--revoke");
         }
         reconcile.overwritten().stream().sorted().forEach(file -> given.add("--overwrite=" + file));
+        given.addAll(entries.removals());
         return given;
-    }
-
-    private void validateRestoredKeys() {
-        for (String key : restoredKeys) {
-            if (!key.matches("SHA256:[A-Za-z0-9+/]{43}")) {
-                throw new UsageError(
-                        "--restore-key: '%s' is not a key's fingerprint; copy the SHA256:... value from the refusal"
-                                .formatted(Clean.line(key, 80)));
-            }
-        }
     }
 
     private int fix(

@@ -35,7 +35,7 @@ import java.util.stream.Collectors;
 record SavedPlan(
         Path file, PlanDocument reviewed, List<String> otherMembers, List<String> pending, List<String> waiting) {
     /** A plan is not signed, so no other option is ever suggested on its behalf. */
-    private static final String SUGGESTED_OPTION = "--reconcile|--revoke|--overwrite=/.*";
+    private static final String SUGGESTED_OPTION = "--reconcile|--revoke|--overwrite=/.*|--remove-entry=.*";
 
     /**
      * Reads the file, and applies its selection to the options. No node is contacted.

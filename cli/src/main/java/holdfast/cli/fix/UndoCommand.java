@@ -14,7 +14,6 @@ import holdfast.cli.baseline.BaselineOptions;
 import holdfast.cli.baseline.ProjectBaseline;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
-import holdfast.cli.console.Operator;
 import holdfast.cli.console.ProgramName;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
@@ -209,7 +208,6 @@ public final class UndoCommand implements Callable<Integer> {
         KeyRemovals removals = new KeyRemovals(
                 fleet.sessions(),
                 options.forks.changes(),
-                Operator.name(),
                 in.quorumOverrides(),
                 "%s undo %s".formatted(ProgramName.asTyped(), undone));
         Plan unguarded = fleet.withProgress(

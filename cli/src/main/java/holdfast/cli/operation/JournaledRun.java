@@ -15,7 +15,9 @@ import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
 import holdfast.cli.history.Archive;
 import holdfast.cli.options.RunIdentity;
+import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
+import holdfast.model.policy.GuardedEntry;
 import holdfast.model.record.NodeRecord;
 import holdfast.operation.journal.Entry;
 import holdfast.operation.journal.Journal;
@@ -23,10 +25,13 @@ import holdfast.operation.journal.JournalException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -141,7 +146,20 @@ public final class JournaledRun implements AutoCloseable {
                 Optional.of(scope.directory().toString()),
                 by.otherUser(),
                 by.commit(),
-                by.job()));
+                by.job(),
+                command.equals("fix") ? Optional.of(entries()) : Optional.empty()));
+    }
+
+    /** Shows a later fix what this project has had, even without Git. */
+    private List<Entry.HostEntries> entries() {
+        Map<Set<String>, List<String>> hosts = new LinkedHashMap<>();
+        for (Host host : fleet.hosts()) {
+            hosts.computeIfAbsent(GuardedEntry.idsOf(host.policy()), _ -> new ArrayList<>())
+                    .add(host.name());
+        }
+        return hosts.entrySet().stream()
+                .map(group -> new Entry.HostEntries(group.getValue(), List.copyOf(group.getKey())))
+                .toList();
     }
 
     public void add(Entry entry) throws JournalException {

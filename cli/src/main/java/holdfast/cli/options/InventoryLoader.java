@@ -169,6 +169,7 @@ public final class InventoryLoader {
                         .toList()));
         Inventory inventory =
                 Inventory.load(options.sources, options.extraVars, withPolicy ? options.policies : List.of(), context);
+        options.context = Optional.of(context);
         outside = options.fleet.map(inventory::outside).orElse(List.of());
         if (named.isEmpty() && stored.isPresent() && options.sources.size() > 1 && !outside.isEmpty()) {
             notes.add("the limit in %s leaves out %s".formatted(stored.get().source(), Plural.list(outside(), 6)));

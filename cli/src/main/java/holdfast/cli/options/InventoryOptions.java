@@ -6,6 +6,7 @@ import holdfast.cli.arguments.Repeated.Journal;
 import holdfast.cli.arguments.SettingsAware;
 import holdfast.cli.arguments.ValueKind;
 import holdfast.inventory.Inventory;
+import holdfast.inventory.InventoryContext;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,6 +79,9 @@ public final class InventoryOptions implements SettingsAware {
     /** The hosts of the loaded inventory that form the fleet; empty for all. */
     Optional<Inventory.Limit> fleet = Optional.empty();
 
+    /** What the inventory was loaded with. */
+    Optional<InventoryContext> context = Optional.empty();
+
     @Mixin
     public AnsibleOptions ansible = new AnsibleOptions();
 
@@ -110,6 +114,15 @@ public final class InventoryOptions implements SettingsAware {
     /** Returns the policy files in order. After the inventory is loaded, they include those from the settings. */
     public List<Path> policyFiles() {
         return List.copyOf(policies);
+    }
+
+    public List<String> variables() {
+        return List.copyOf(extraVars);
+    }
+
+    /** Call this after the inventory is loaded. A new context could prompt for the vault password again. */
+    public InventoryContext loadedContext() {
+        return context.orElseThrow();
     }
 
     /** Whether the loaded inventory and policy may run programs. */

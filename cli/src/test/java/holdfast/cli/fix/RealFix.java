@@ -184,7 +184,7 @@ final class RealFix {
                             .map(node -> new Assignment(target(node, user), wanted))
                             .toList());
             OperatorGuard guard = OperatorGuard.of(sessions(connector), List.of(), 4, false);
-            return new Planner(sessions(connector), selected, templates, 4, List.of(), "tester", "lab", guard)
+            return new Planner(sessions(connector), selected, templates, 4, List.of(), guard)
                     .plan(scanned, InventoryLogins.READ_ONLY, List.of());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -252,6 +252,11 @@ public final class Replay implements Connector {
             }
             Map<String, Output> found = new HashMap<>();
             script.get().keys().forEach((probe, key) -> {
+                // Only a fix reads the details of earlier runs, and a replayed node has had none.
+                if (probe.equals("holdfast.runs")) {
+                    found.put(probe, Output.of(0, "#: details\n\n#= 0\n#: runs\n\n#= 0\n", ""));
+                    return;
+                }
                 Output output = outputs(host).get(key);
                 (output == null ? missing : used).add(key);
                 if (output != null) {

@@ -33,7 +33,7 @@ public final class EndedRuns {
                 List.of(),
                 List.of(),
                 List.of());
-        return new AccessHistory(List.of(
-                new AccessHistory.Run(record, Optional.of(new AccountChanges(before, new AccessState(), true)))));
+        return new AccessHistory(List.of(new AccessHistory.Run(
+                record, Optional.of(new AccountChanges(before, new AccessState(), true)), List.of())));
     }
 }

@@ -7,6 +7,7 @@ import holdfast.model.proxmox.Certificates;
 import holdfast.model.proxmox.Membership;
 import holdfast.model.proxmox.NodeFacts;
 import holdfast.model.proxmox.Quorum;
+import holdfast.model.record.NodeRecord;
 import holdfast.model.service.LoadFault;
 import holdfast.model.service.NextLoad;
 import holdfast.model.service.ServiceProbe;
@@ -49,6 +50,14 @@ final class ProbePlan {
      * @param interner shared by the entire scan
      */
     ProbePlan(List<Check<?>> checks, Policy policy, Interner interner) {
+        this(checks, policy, interner, /* isForFix= */ false);
+    }
+
+    /** A fix also needs the node's records of earlier runs. */
+    ProbePlan(List<Check<?>> checks, Policy policy, Interner interner, boolean isForFix) {
+        if (isForFix) {
+            add(NodeRecord.PROBE);
+        }
         this.policy = policy;
         this.loginExpiry = shared(LoginExpiry.probe(policy), interner);
         ALWAYS.forEach(probe -> add(shared(probe, interner)));

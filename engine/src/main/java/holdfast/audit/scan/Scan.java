@@ -260,7 +260,8 @@ public final class Scan {
             for (Assignment assignment : assignments) {
                 probePlans.computeIfAbsent(
                         assignment.policy(),
-                        policy -> distinct.computeIfAbsent(policy, first -> new ProbePlan(checks, first, interner)));
+                        policy -> distinct.computeIfAbsent(
+                                policy, first -> new ProbePlan(checks, first, interner, isForFix)));
             }
             this.assessor =
                     new Assessor(checks, distinct.size(), new Findings(templates, time, isForFix, interner, forecast));

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 
 /**
  * Who started a run, from which commit and in which CI job. The operator, the commit and the job are labels: nothing
- * authenticates them, so no decision may depend on them. An invalid commit or link is dropped.
+ * authenticates them, so they must never grant anything. An invalid commit or link is dropped.
  *
  * @param operator the person; untrusted text
  * @param user the local account that ran holdfast

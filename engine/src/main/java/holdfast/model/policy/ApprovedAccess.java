@@ -52,11 +52,11 @@ public record ApprovedAccess(PolicyKey<?> key, Object value) {
         return Stream.of(policy.get(key)).filter(approves).map(value -> new ApprovedAccess(key, value));
     }
 
-    private static Stream<LoginExceptions.Password> split(LoginExceptions.Password entry) {
+    static Stream<LoginExceptions.Password> split(LoginExceptions.Password entry) {
         return entry.from().stream().map(source -> new LoginExceptions.Password(entry.user(), List.of(source)));
     }
 
-    private static Stream<PrivateService> split(PrivateService entry) {
+    static Stream<PrivateService> split(PrivateService entry) {
         Stream<List<String>> ports = entry.ports().isEmpty()
                 ? Stream.of(List.of())
                 : entry.ports().stream().map(List::of);

@@ -5,7 +5,9 @@ import holdfast.base.text.PublicKeyLine;
 import holdfast.model.access.AccessList;
 import holdfast.remote.probe.LoginUsed;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -20,11 +22,13 @@ import org.jspecify.annotations.Nullable;
  * it. Read a value with {@link #get} and a key of {@link PolicyKeys}.
  *
  * @param heldAccounts the administrator accounts that this run must not change; no policy file sets them
+ * @param heldKeys the fingerprints of the keys that this run must neither add nor remove; likewise
  * @param revokesInUse whether this run may remove tokens that an access list marks as in use; only {@code fix --revoke}
  *     sets it
  * @param hasHistory false on a runner that keeps nothing, where a check cannot wait for later scans to count days
  */
-public record Policy(Values values, Set<String> heldAccounts, boolean revokesInUse, boolean hasHistory) {
+public record Policy(
+        Values values, Set<String> heldAccounts, Set<String> heldKeys, boolean revokesInUse, boolean hasHistory) {
     /** The values of some keys. Outside this class, they can only be compared, and given to another policy. */
     public static final class Values {
         private final Map<PolicyKey<?>, Object> byKey;
@@ -46,6 +50,7 @@ public record Policy(Values values, Set<String> heldAccounts, boolean revokesInU
 
     public Policy {
         heldAccounts = Set.copyOf(heldAccounts);
+        heldKeys = Set.copyOf(heldKeys);
     }
 
     /** Creates a policy from the validated value of each key. */
@@ -54,7 +59,7 @@ public record Policy(Values values, Set<String> heldAccounts, boolean revokesInU
         for (PolicyKey<?> key : PolicyKeys.all()) {
             byKey.put(key, key.read(validated.apply(key)));
         }
-        return new Policy(new Values(byKey), Set.of(), /* revokesInUse= */ false, /* hasHistory= */ true);
+        return new Policy(new Values(byKey), Set.of(), Set.of(), /* revokesInUse= */ false, /* hasHistory= */ true);
     }
 
     @SuppressWarnings("unchecked") // of() and with() store only a value of the key's type
@@ -73,22 +78,29 @@ public record Policy(Values values, Set<String> heldAccounts, boolean revokesInU
         byKey.putAll(changed.byKey);
         return byKey.equals(values.byKey)
                 ? this
-                : new Policy(new Values(byKey), heldAccounts, revokesInUse, hasHistory);
+                : new Policy(new Values(byKey), heldAccounts, heldKeys, revokesInUse, hasHistory);
     }
 
     /** Returns a copy with which a fix leaves these administrator accounts unchanged. */
     public Policy holding(Set<String> accounts) {
-        return new Policy(values, accounts, revokesInUse, hasHistory);
+        return new Policy(values, accounts, heldKeys, revokesInUse, hasHistory);
+    }
+
+    /** Returns a copy with which a fix also leaves these keys as they are. */
+    public Policy holdingKeys(Collection<String> fingerprints) {
+        Set<String> all = new HashSet<>(heldKeys);
+        all.addAll(fingerprints);
+        return new Policy(values, heldAccounts, all, revokesInUse, hasHistory);
     }
 
     /** Returns a copy that also allows this run to remove tokens that an access list marks as in use. */
     public Policy revokingInUse() {
-        return new Policy(values, heldAccounts, /* revokesInUse= */ true, hasHistory);
+        return new Policy(values, heldAccounts, heldKeys, /* revokesInUse= */ true, hasHistory);
     }
 
     /** Returns a copy for a scan whose data no later scan will have. */
     public Policy withoutHistory() {
-        return new Policy(values, heldAccounts, revokesInUse, /* hasHistory= */ false);
+        return new Policy(values, heldAccounts, heldKeys, revokesInUse, /* hasHistory= */ false);
     }
 
     public Policy withoutAdminNetwork(Cidr network) {

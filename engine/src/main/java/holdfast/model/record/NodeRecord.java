@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -89,10 +90,7 @@ public record NodeRecord(
     private static final String SCRIPT = ScriptFile.beside(NodeRecord.class, "runs.pl");
 
     /** The latest 2,000 records, without files, and without the notes that only repeat a run. */
-    public static final Probe<List<NodeRecord>> PROBE = probe("holdfast.runs", 2000, List.of())
-            .map(all -> all.stream()
-                    .filter(record -> !UnfinishedOffboarding.isNote(record))
-                    .toList());
+    public static final Probe<List<NodeRecord>> PROBE = detailed((records, details) -> records);
 
     private static final List<String> WATCHED = List.of(
             ("/etc/pve/user.cfg /etc/pve/storage.cfg /etc/pve/firewall /etc/pve/local/host.fw /etc/network/interfaces /etc/network/interfaces.d"
@@ -105,6 +103,16 @@ public record NodeRecord(
     /** Reads the output of {@link #RECENT}, which also has the logins that the latest 500 runs changed. */
     public static <T> Probe<T> recent(Function<Sections, T> parser) {
         return probe("config.runs", 100, WATCHED, parser);
+    }
+
+    /** Reads the output of {@link #PROBE}, which also has the details of what each run did to access. */
+    public static <T> Probe<T> detailed(BiFunction<List<NodeRecord>, String, T> parser) {
+        return probe("holdfast.runs", 2000, List.of(), sections -> {
+            List<NodeRecord> runs = records(sections).stream()
+                    .filter(record -> !UnfinishedOffboarding.isNote(record))
+                    .toList();
+            return parser.apply(runs, sections.required("details"));
+        });
     }
 
     public String operator() {
@@ -179,7 +187,7 @@ public record NodeRecord(
                         SCRIPT,
                         Stream.concat(Stream.of(String.valueOf(most)), watched.stream())
                                 .toArray(String[]::new)),
-                Duration.ofSeconds(10),
+                Duration.ofSeconds(watched.isEmpty() ? 40 : 10),
                 output -> parser.apply(Sections.parse(output.stdout())));
     }
 

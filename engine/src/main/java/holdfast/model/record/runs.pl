@@ -1,5 +1,6 @@
 # Prints one line for each of the latest runs that this node has a record of. Given: sections.pl.
 # Arguments: how many, and the files and directories to examine for changes that were made during a run.
+# Without any files, it prints the details for AccessHistory.java instead.
 my ($most, @watched) = @ARGV;
 my $base = "/var/lib/holdfast";
 
@@ -26,6 +27,48 @@ sub access_rows {
     return join "", map { join("\t", $id, $command // "", $_) . "\n" } grep { $count{ substr $_, 1 } == 1 } @lines;
 }
 
+# The lines of a file in a plan that can stand for an entry of the policy (EntryChange.java).
+sub entry_lines {
+    my ($base64) = @_;
+    return unless defined $base64;
+    $base64 =~ tr{A-Za-z0-9+/=}{ -_}d;
+    my $text = join "", map { unpack "u", chr(32 + int(length() * 3 / 4)) . $_ } $base64 =~ /(.{1,60})/gs;
+    $text =~ s/^(Match .*)\n[ \t]+/$1 /mg;
+    my $setting = qr/^(?:to=|recipients=|Match User |PermitRootLogin no|PasswordAuthentication no)/;
+    return "exists", grep { /#\s*holdfast: (?:admin network|policy)/ || /$setting/ } split /\n/, $text;
+}
+
+sub changed_lines {
+    my ($plan) = @_;
+    my @rows;
+    while ($plan =~ /"path":"([^"\\]*(?:[.]fw|holdfast[^"\\]*))","before":(?:null|"([^"]*)"),"after":(?:null|"([^"]*)")/g) {
+        my ($path, $before, $after) = ($1, $2, $3);
+        my %before = map { $_ => 1 } entry_lines($before);
+        my %after = map { $_ => 1 } entry_lines($after);
+        push @rows, map { "-\t$path\t" . tr/\t/ /r } grep { !$after{$_} } sort keys %before;
+        push @rows, map { "+\t$path\t" . tr/\t/ /r } grep { !$before{$_} } sort keys %after;
+    }
+    return @rows;
+}
+
+# The holders in the order of their start, and then what each run did. Its plan stands in for a missing record of access.
+sub details {
+    my @names = map { substr $_, length "$base/" } @_ or return "";
+    chdir $base or give_up("$base: $!");
+    my ($text, $status) = output("ls", "-tr", "--", map { "$_/holder" } @names);
+    give_up($text) if $status;
+    # A probe's output is limited, so the oldest plans are left out.
+    my $room = 400_000;
+    for my $run (@names) {
+        my $plan = first_line("$run/outcome") eq "confirmed" ? needed("$run/plan") =~ s/\n.*//sr : "";
+        $text .= "$run/access:$_\n" for split /\n/, needed("$run/access");
+        $text .= "$run/lines:$_\n" for changed_lines($plan);
+        next if -f "$run/access" || $plan !~ /authorized_keys|chage -E|"user='|pveum /;
+        $text .= "$run/plan:$plan\n" if ($room -= length $plan) > 0;
+    }
+    return $text;
+}
+
 my %digests;
 
 # Whether a file still has the content that a run gave it: "same", "other", or "" if that cannot be determined.
@@ -46,6 +89,7 @@ sub content_state {
 my @runs = sort { $b =~ s{.*/}{}r cmp $a =~ s{.*/}{}r } grep { m{/\d{8}T[^/]+$} && -f "$_/holder" } map { entries($_) } $base, "$base/other";
 section("access", join "", reverse map { access_rows($_) } @runs[0 .. ($#runs < 500 ? $#runs : 500)]) if @watched;
 splice @runs, $most if @runs > $most;
+section("details", details(@runs)) unless @watched;
 my %changed = map { $_ => (stat)[10] // 0 } map { -d ? entries($_) : $_ } @runs ? @watched : ();
 my $rows = "";
 for my $run (@runs) {

@@ -1,13 +1,13 @@
 package holdfast.operation.access;
 
-import holdfast.base.text.Clean;
+import holdfast.model.record.AttributeRow;
+import holdfast.model.record.EntryChange;
 import holdfast.model.record.NodeRecord;
 import holdfast.operation.journal.Entry;
 import holdfast.remote.node.NodeException;
+import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.session.RootSession;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -28,14 +28,25 @@ import java.util.stream.Stream;
  */
 public record AccessHistory(List<Run> runs) {
 
-    private static final String SCRIPT = ScriptFile.beside(AccessHistory.class, "records.sh");
-    private static final Duration LIMIT = Duration.ofSeconds(40);
-    private static final int OUTPUT_LIMIT = 24 << 20;
-    private static final Pattern LINE =
-            Pattern.compile("(?:other/)?(?<run>[\\w-]+)/(?<file>holder|access|plan):?(?<text>.*)", Pattern.DOTALL);
+    /** Every fix reads this with its first scan. */
+    public static final Probe<AccessHistory> PROBE = NodeRecord.detailed(AccessHistory::of);
 
-    /** One stage of a run. */
-    public record Run(NodeRecord record, Optional<AccountChanges> access) {
+    private static final Pattern LINE = Pattern.compile(
+            "(?:other/)?(?<run>[\\w-]+)/(?<file>holder|access|lines|plan):?(?<text>.*)", Pattern.DOTALL);
+
+    /**
+     * One stage of a run.
+     *
+     * @param inFiles the entries other than keys that it has set up or ended
+     */
+    public record Run(NodeRecord record, Optional<AccountChanges> access, List<EntryChange> inFiles) {
+
+        /** Returns {@link #inFiles} with the keys. A plan does not show reliably which keys an account already had. */
+        public List<EntryChange> entries() {
+            List<EntryChange> all = new ArrayList<>(inFiles);
+            access.filter(AccountChanges::isMeasured).ifPresent(measured -> all.addAll(measured.keyChanges()));
+            return all;
+        }
 
         /** Names the run, its operator and its time. The time is the one in its ID, which is the same on all nodes. */
         public String describe() {
@@ -52,23 +63,22 @@ public record AccessHistory(List<Run> runs) {
     }
 
     public static Reading<AccessHistory> read(RootSession session) throws NodeException {
-        Reading<List<NodeRecord>> records =
-                NodeRecord.PROBE.read(session.read(NodeRecord.PROBE.commands().toList()));
-        RootSession.ScriptResult details = session.query(SCRIPT, LIMIT, OUTPUT_LIMIT);
-        return details.ok()
-                ? records.map(all -> of(all, details.output()))
-                : Reading.unknown("%s", Clean.line(details.output().lines().reduce("", (earlier, last) -> last), 200));
+        return PROBE.read(session.read(PROBE.commands().toList()));
     }
 
     static AccessHistory of(List<NodeRecord> records, String details) {
         Map<String, Integer> order = new HashMap<>();
         Map<String, List<String>> measured = new HashMap<>();
+        Map<String, List<AttributeRow>> edits = new HashMap<>();
         Map<String, String> plans = new HashMap<>();
         for (Matcher line :
                 details.lines().map(LINE::matcher).filter(Matcher::matches).toList()) {
             switch (line.group("file")) {
                 case "holder" -> order.put(line.group("run"), order.size());
                 case "plan" -> plans.put(line.group("run"), line.group("text"));
+                case "lines" ->
+                    AttributeRow.parse(List.of(line.group("text").split("\t", -1)))
+                            .ifPresent(edits.computeIfAbsent(line.group("run"), _ -> new ArrayList<>())::add);
                 default ->
                     measured.computeIfAbsent(line.group("run"), name -> new ArrayList<>())
                             .add(line.group("text"));
@@ -84,8 +94,25 @@ public record AccessHistory(List<Run> runs) {
                         AccountChanges.parse(measured.getOrDefault(name(record), List.of()))
                                 .or(() -> Optional.ofNullable(plans.get(name(record)))
                                         .flatMap(Entry.Planned::parse)
-                                        .map(AccountChangesFromPlan::of))))
+                                        .map(AccountChangesFromPlan::of)),
+                        entries(edits.getOrDefault(name(record), List.of()))))
                 .toList());
+    }
+
+    /** Each row has a file as its subject, and one of its lines as the attribute. */
+    private static List<EntryChange> entries(List<AttributeRow> rows) {
+        return rows.stream()
+                .map(AttributeRow::subject)
+                .distinct()
+                .flatMap(path -> EntryChange.ofLines(path, lines(rows, path, false), lines(rows, path, true)).stream())
+                .toList();
+    }
+
+    private static List<String> lines(List<AttributeRow> rows, String path, boolean isAfter) {
+        return rows.stream()
+                .filter(row -> row.subject().equals(path) && row.isAfter() == isAfter)
+                .map(AttributeRow::attribute)
+                .toList();
     }
 
     private static String name(NodeRecord record) {
@@ -115,11 +142,18 @@ public record AccessHistory(List<Run> runs) {
         return run.record().undoneBy(runs.stream().map(Run::record).toList()).flatMap(undo -> named(name(undo)));
     }
 
-    /** Omits undos, rollbacks and the runs that were undone. */
+    /** Returns the runs that have changed an entry, newest first. */
+    public List<Run> inEffect() {
+        return inEffect(runs.stream().filter(run -> !run.entries().isEmpty())).toList();
+    }
+
     private Stream<Run> inEffect(Predicate<AccountChanges> test) {
-        return runs.stream()
-                .filter(run -> run.did(test))
-                .filter(run -> run.record().state() == NodeRecord.State.CONFIRMED
+        return inEffect(runs.stream().filter(run -> run.did(test)));
+    }
+
+    /** Omits undos, rollbacks and the runs that were undone. */
+    private Stream<Run> inEffect(Stream<Run> some) {
+        return some.filter(run -> run.record().state() == NodeRecord.State.CONFIRMED
                         || run.record().state() == NodeRecord.State.NONE)
                 .filter(run -> run.record().undoes().isEmpty() && undoOf(run).isEmpty());
     }
@@ -130,12 +164,6 @@ public record AccessHistory(List<Run> runs) {
                 .filter(other -> runs.indexOf(other) < runs.indexOf(run)
                         && !other.record().run().equals(run.record().run()))
                 .findFirst();
-    }
-
-    /** Returns the run that last gave an account a key, unless a later one removed it. */
-    public Optional<Run> added(String account, String key) {
-        return latest(account, key)
-                .filter(run -> run.did(access -> access.after().accepts(account, key)));
     }
 
     /** Returns the run that last removed a key from an account, unless a later one restored it. */

@@ -9,10 +9,12 @@ import static holdfast.operation.access.AccessState.TOKEN;
 import static holdfast.operation.access.AccessState.USER;
 
 import holdfast.base.text.Shell;
+import holdfast.model.policy.GuardedEntry;
 import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.DiskFlush;
 import holdfast.model.record.AccessEvents;
 import holdfast.model.record.AttributeRow;
+import holdfast.model.record.EntryChange;
 import holdfast.operation.journal.Entry;
 import holdfast.remote.cached.AccessEvent;
 import holdfast.remote.cached.ConfigChange;
@@ -191,6 +193,20 @@ public record AccountChanges(AccessState before, AccessState after, boolean isMe
     /** Returns the accesses that have ended or begun. */
     public List<AccessEvent> events(String run, ConfigChange.Kind cause) {
         return AccessEvents.of(run, cause, before.attributesBySubject(), after.attributesBySubject());
+    }
+
+    /** Returns the keys that accounts have received or lost. */
+    List<EntryChange> keyChanges() {
+        List<EntryChange> changes = new ArrayList<>();
+        for (String account : accounts()) {
+            for (String key : addedKeys(account)) {
+                changes.add(new EntryChange("", GuardedEntry.ofKey(account, key), /* hasEnded= */ false));
+            }
+            for (String key : reversed().addedKeys(account)) {
+                changes.add(new EntryChange("", GuardedEntry.ofKey(account, key), /* hasEnded= */ true));
+            }
+        }
+        return changes;
     }
 
     public AccountChanges reversed() {

@@ -4,6 +4,8 @@ import holdfast.audit.check.Check;
 import holdfast.base.template.Templates;
 import holdfast.inventory.Assignment;
 import holdfast.inventory.Inventory;
+import holdfast.operation.fix.planning.EntryOverrides;
+import holdfast.operation.fix.planning.ProjectHistory;
 import java.util.List;
 import java.util.Set;
 
@@ -16,13 +18,11 @@ import java.util.Set;
  * @param unselected the inventory's other hosts, whose records of ended access are read if they are cluster members
  * @param reconciles whether holdfast's own files are also updated where their checks pass
  * @param overwritten the files whose manual edits are discarded
- * @param restoredKeys the fingerprints of the removed keys that the operator restores on purpose
+ * @param project shows whether the policy is outdated
  * @param ignoreQuorum the clusters for which the operator disabled the quorum check
  * @param isConsoleOnly whether the operator accepts the loss of SSH and the web interface from outside the cluster
  * @param readForks how many nodes are read in parallel
  * @param changeForks how many are planned in parallel
- * @param operator the local user, as the nodes record it
- * @param controller this machine, likewise
  */
 public record FixRequest(
         Inventory inventory,
@@ -33,10 +33,9 @@ public record FixRequest(
         Templates templates,
         boolean reconciles,
         Set<String> overwritten,
-        Set<String> restoredKeys,
+        ProjectHistory project,
+        EntryOverrides overrides,
         List<String> ignoreQuorum,
         boolean isConsoleOnly,
         int readForks,
-        int changeForks,
-        String operator,
-        String controller) {}
+        int changeForks) {}

@@ -12,8 +12,11 @@ import holdfast.operation.fix.plan.Refusal;
 import holdfast.operation.fix.plan.TargetPlan;
 import holdfast.operation.fix.planning.Disputes;
 import holdfast.operation.fix.planning.EndedAccess;
+import holdfast.operation.fix.planning.FleetRecords;
+import holdfast.operation.fix.planning.KeptEntries;
 import holdfast.operation.fix.planning.ManualEdits;
 import holdfast.operation.fix.planning.OffboardedUsers;
+import holdfast.operation.fix.planning.OutdatedChanges;
 import holdfast.operation.fix.planning.Planner;
 import holdfast.operation.fix.planning.PolicyDifferences;
 import holdfast.operation.journal.Entry;
@@ -31,7 +34,7 @@ import java.util.function.Function;
  *   <li>Read the nodes, and evaluate the checks.
  *   <li>Compare holdfast's files with the policy.
  *   <li>Withhold what is disputed or ended.
- *   <li>Plan.
+ *   <li>Plan. If the plan reverses a run that the project does not know, repeat from the third stage.
  *   <li>Prompt, and apply.
  *   <li>Read the nodes again.
  * </ol>
@@ -129,21 +132,41 @@ public record FixWorkflow(
 
         // 2. Compare the files that earlier fixes wrote with the policy. Stage 3 can widen a node's policy, so this
         // comes first, and reports the differences from the policy that the user wrote.
-        PolicyDifferences differences = frontend.showingProgress(() -> PolicyDifferences.of(
-                before, request.checks(), sessions, request.templates(), request.inventory(), request.readForks()));
+        PolicyDifferences differences = frontend.showingProgress(() -> differences(before));
 
-        // 3. Withhold the fixes that would end a disputed access, or restore an ended one.
-        Permitted permitted = frontend.showingProgress(() -> withhold(before, differences));
-
-        // 4. Plan the remaining fixes. If holdfast runs on a node, the guard refuses those that lock the operator out.
+        // 3 and 4. If holdfast runs on a node, the guard refuses the fixes that lock the operator out.
         String retry = frontend.retryCommand(before);
         return frontend.showingProgress(() -> {
             OperatorGuard guard =
                     OperatorGuard.of(sessions, reached(before), request.readForks(), request.isConsoleOnly());
             Set<String> others = request.otherMembers();
-            Plan plan = plan(permitted, before, retry, guard).without(others, before);
+            // Only the finished plan shows which keys are removed. This adds notes on where they would still work.
+            Plan plan = new KeyRemovals(sessions, request.changeForks(), request.ignoreQuorum(), retry)
+                    .describe(withholdAndPlan(before, differences, guard), before)
+                    .without(others, before);
             return new Planned(before.without(others), differences.without(others), plan, guard.outsideLogins(plan));
         });
+    }
+
+    private PolicyDifferences differences(Scan.Result scanned) throws InterruptedException {
+        return PolicyDifferences.of(
+                scanned, request.checks(), sessions, request.templates(), request.inventory(), request.readForks());
+    }
+
+    /** Only a plan shows which entries change. If it reverses a run that the project does not know, it is made again. */
+    private Plan withholdAndPlan(Scan.Result before, PolicyDifferences differences, OperatorGuard guard)
+            throws InterruptedException {
+        FleetRecords records = new FleetRecords(before, sessions, request.unselected());
+        KeptEntries kept =
+                new KeptEntries(new OutdatedChanges(records, request.project(), request.overrides()), before);
+        Disputes disputes = new Disputes(request.inventory(), before, request.checks());
+        Plan plan = plan(withhold(before, differences, disputes, kept, records), guard);
+        while (kept.rejects(plan)) {
+            Scan.Result again = kept.rescan(scan);
+            PolicyDifferences remaining = request.reconciles() ? differences(again) : differences;
+            plan = plan(withhold(again, remaining, disputes, kept, records), guard);
+        }
+        return kept.addTo(disputes.addTo(plan), request.project(), request.reconciles());
     }
 
     private static List<Assignment> reached(Scan.Result scanned) {
@@ -154,15 +177,20 @@ public record FixWorkflow(
     }
 
     /** The findings with the remedies that may be planned, and the reasons for those that were withheld. */
-    private record Permitted(Scan.Result findings, Disputes disputes, List<Refusal> endedAccess) {}
+    private record Permitted(Scan.Result findings, List<Refusal> endedAccess) {}
 
     /** The order of these steps decides which access survives. */
-    private Permitted withhold(Scan.Result before, PolicyDifferences differences) throws InterruptedException {
+    private Permitted withhold(
+            Scan.Result latest,
+            PolicyDifferences differences,
+            Disputes disputes,
+            KeptEntries kept,
+            FleetRecords records)
+            throws InterruptedException {
         // An access is disputed if the policy approves it for only some of the hosts that it may be meant for. A fix
         // must not end it. This comes first, because it can scan again, which would discard the work of the other
         // steps.
-        Disputes disputes = new Disputes(request.inventory(), before, request.checks());
-        Scan.Result findings = disputes.withheld(scan);
+        Scan.Result findings = disputes.withheld(scan, latest, kept::adjusted);
 
         // With --reconcile, the differences become remedies too, except on a node whose policy is in doubt.
         if (request.reconciles()) {
@@ -171,35 +199,30 @@ public record FixWorkflow(
 
         // An outdated policy must not restore a Proxmox VE user, an account or a key that an earlier run has removed.
         // Only the remedies that create those are examined. This comes last, because the steps above can replace them.
-        findings = new OffboardedUsers(sessions, request.changeForks()).withheld(findings);
+        findings = new OffboardedUsers(records).withheld(findings);
         List<Refusal> ended = new ArrayList<>();
         findings = new EndedAccess(
                         sessions,
                         request.checks(),
-                        request.restoredKeys(),
-                        request.unselected(),
+                        records,
+                        request.project(),
+                        request.overrides(),
                         request.changeForks(),
                         ledgers)
                 .withheld(findings, ended);
-        return new Permitted(findings, disputes, ended);
+        return new Permitted(kept.withheld(findings), ended);
     }
 
-    private Plan plan(Permitted permitted, Scan.Result before, String retry, OperatorGuard guard)
-            throws InterruptedException {
+    private Plan plan(Permitted permitted, OperatorGuard guard) throws InterruptedException {
         Planner planner = new Planner(
                         sessions,
                         request.checks(),
                         request.templates(),
                         request.changeForks(),
                         request.ignoreQuorum(),
-                        request.operator(),
-                        request.controller(),
                         guard)
                 .overwriting(new ManualEdits.Overwriting(request.overwritten(), request.reconciles()));
-        Plan plan = permitted.disputes().addTo(planner.plan(permitted.findings(), logins, permitted.endedAccess()));
-        // Only the finished plan shows which keys are removed. This adds notes on where they would still work.
-        return new KeyRemovals(sessions, request.changeForks(), request.operator(), request.ignoreQuorum(), retry)
-                .describe(plan, before);
+        return planner.plan(permitted.findings(), logins, permitted.endedAccess());
     }
 
     /** A confirmed change can have disabled root's login, so each node is read with the login that it has now. */

@@ -41,6 +41,7 @@ public sealed interface Entry {
      * @param options the given or inherited login and policy options, with paths that work from any directory
      * @param directory the working directory, since an inventory may contain relative paths; empty if it was not recorded
      * @param user the local account, unless it is the operator
+     * @param entries what the nodes' policies had; empty if it was not recorded
      */
     record Started(
             @JsonProperty("at") Instant at,
@@ -66,7 +67,10 @@ public sealed interface Entry {
             Optional<String> commit,
 
             @JsonProperty("job") @JsonInclude(JsonInclude.Include.NON_ABSENT)
-            Optional<String> job)
+            Optional<String> job,
+
+            @JsonProperty("entries") @JsonInclude(JsonInclude.Include.NON_ABSENT)
+            Optional<List<HostEntries>> entries)
             implements Entry {
         public Started {
             arguments = List.copyOf(arguments);
@@ -109,6 +113,7 @@ public sealed interface Entry {
                     undoes,
                     options,
                     directory,
+                    Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty());
@@ -227,6 +232,11 @@ public sealed interface Entry {
             }
         }
     }
+
+    /** The IDs of each {@code GuardedEntry} in the policy of these hosts. */
+    record HostEntries(
+            @JsonProperty("hosts") List<String> hosts,
+            @JsonProperty("ids") List<String> ids) {}
 
     /** Why the undo of a plan would do harm, and what the operator can do instead. */
     record UndoObstacle(

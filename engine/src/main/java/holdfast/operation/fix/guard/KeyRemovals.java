@@ -11,7 +11,6 @@ import holdfast.model.accounts.NodeKeys.KeyLine;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyKeys;
 import holdfast.model.proxmox.Membership;
-import holdfast.operation.access.AccessHistory;
 import holdfast.operation.access.AccountChanges;
 import holdfast.operation.access.Reversal;
 import holdfast.operation.fix.plan.Plan;
@@ -41,15 +40,14 @@ import java.util.stream.Stream;
  * Names where a key that a plan removes still works: other accounts, the policy, open sessions, and members that the run
  * does not change.
  *
- * @param operator the user who runs holdfast
  * @param ignoreQuorum the clusters for which the operator disabled the quorum check
  * @param resume the command that completes the run on the nodes that it could not reach
  */
-public record KeyRemovals(Sessions sessions, int forks, String operator, List<String> ignoreQuorum, String resume) {
+public record KeyRemovals(Sessions sessions, int forks, List<String> ignoreQuorum, String resume) {
 
     private static final Probe<NodeKeys> KEYS = NodeKeys.probe(List.of());
 
-    private record Found(TargetPlan target, List<String> remains, List<String> notes) {}
+    private record Found(TargetPlan target, List<String> remains) {}
 
     /** Returns the plan of a fix with these lines. */
     public Plan describe(Plan plan, Scan.Result scanned) throws InterruptedException {
@@ -79,9 +77,6 @@ public record KeyRemovals(Sessions sessions, int forks, String operator, List<St
             for (Found found : results) {
                 if (found.target().target().equals(target.target())) {
                     described = described.with(described.access().remaining(found.remains()));
-                    for (String note : found.notes()) {
-                        described = described.notes().contains(note) ? described : described.noting(note);
-                    }
                 }
             }
             targets.add(described);
@@ -132,7 +127,7 @@ public record KeyRemovals(Sessions sessions, int forks, String operator, List<St
 
     private Found find(Assignment node, List<TargetPlan> targets, Predicate<String> isCovered) {
         String name = node.target().name();
-        Found found = new Found(targets.getFirst(), new ArrayList<>(), new ArrayList<>());
+        Found found = new Found(targets.getFirst(), new ArrayList<>());
         QuorumImpact impact = targets.stream()
                 .map(TargetPlan::quorumImpact)
                 .max(Enum::compareTo)
@@ -160,9 +155,6 @@ public record KeyRemovals(Sessions sessions, int forks, String operator, List<St
                     Stream.of(keys.gaps(), keys.unread(), keys.limits())
                             .flatMap(List::stream)
                             .forEach(why -> found.remains().add(unknown(name, why)));
-                    AccessHistory.read(session)
-                            .ifKnown(history ->
-                                    lines.forEach(line -> found.notes().addAll(addedByOthers(line, history))));
                     if (lines.stream().anyMatch(line -> !line.path().startsWith("/etc/pve/"))) {
                         Membership.PROBE
                                 .read(source)
@@ -222,17 +214,6 @@ public record KeyRemovals(Sessions sessions, int forks, String operator, List<St
                                 .map(admin -> policy.get(PolicyKeys.HOST_ADMINS).contains(admin)
                                         ? "delete it from %s in host.admins".formatted(admin.name())
                                         : "delete it from host.admin_keys"))
-                .toList();
-    }
-
-    private List<String> addedByOthers(KeyLine line, AccessHistory history) {
-        return line.accounts().stream()
-                .flatMap(account -> history
-                        .added(account, line.fingerprint())
-                        .filter(run -> !run.record().by().user().equals(operator))
-                        .map(run -> "%s gave %s the key %s; make sure that your policy is current"
-                                .formatted(run.describe(), Clean.line(account, 40), line.describe()))
-                        .stream())
                 .toList();
     }
 

@@ -26,13 +26,6 @@ public final class PlanQueries {
     /** The output can contain all firewall rules, twice. */
     private static final int REPLANNING_LIMIT = 8 << 20;
 
-    private final String variables;
-
-    /** Creates the queries of a run by this user on this machine. */
-    public PlanQueries(String operator, String controller) {
-        variables = "operator=%s controller=%s\n".formatted(Shell.quote(operator), Shell.quote(controller));
-    }
-
     /**
      * What the queries found.
      *
@@ -102,7 +95,7 @@ public final class PlanQueries {
         boolean listsUsers = query.kind() != Change.Precondition.Kind.SUCCEEDS;
         return session.query(
                 "timeout -k 2 30 sh -c %s </dev/null 2>&1"
-                        .formatted(Shell.quote((listsUsers ? variables + FUNCTIONS : "") + query.command())),
+                        .formatted(Shell.quote((listsUsers ? FUNCTIONS : "") + query.command())),
                 NodeScript.STEP_LIMIT,
                 query.keeping().isPresent() ? REPLANNING_LIMIT : NodeScript.OUTPUT_LIMIT);
     }

@@ -54,15 +54,3 @@ unprivileged_jobs() { # PATTERN
     done
     [ ! -d /etc/cron.d ] || mentions '^\s*(@\w+|[\d*]\S*(\s+\S+){4})\s+(?!root\s)\w\S*\s.*'"$1" /etc/crontab /etc/cron.d
 }
-
-# Names the latest confirmed run that added a line to a file, unless this operator ran it on this machine.
-added_by_other() { # LINE ADVICE
-    grep -lsF -- "+$1" /var/lib/holdfast/*/plan | sort -r | while IFS= read -r plan; do
-        grep -qsx confirmed "${plan%/plan}/outcome" || continue
-        run=${plan%/plan} && run=${run##*/}
-        who=$(sed -n 's/^operator=//p' "${plan%/plan}/holder") where=$(sed -n 's/^controller=//p' "${plan%/plan}/holder")
-        person=$(sed -n 's/^person=//p' "${plan%/plan}/holder")
-        [ "$who $where" = "${operator?} ${controller?}" ] || printf '%s\n' "run ${run%-cluster} by ${person:-$who} on $where; $2"
-        break
-    done
-}

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -86,15 +87,22 @@ public final class Disputes {
         }
     }
 
-    /** Returns the result to plan from. A policy can change what is read, so the nodes are scanned again if one differs. */
-    public Scan.Result withheld(Scan scan) throws InterruptedException {
+    /**
+     * Returns the result to plan from. A policy can change what is read, so the nodes are scanned again if one differs.
+     *
+     * @param latest the first scan, or a later one whose policies have passed through {@code adjust}
+     */
+    public Scan.Result withheld(Scan scan, Scan.Result latest, UnaryOperator<Assignment> adjust)
+            throws InterruptedException {
         List<Assignment> before =
-                scanned.seen().stream().map(Scan.Seen::assignment).toList();
-        List<Assignment> after = before.stream()
+                latest.seen().stream().map(Scan.Seen::assignment).toList();
+        List<Assignment> after = scanned.seen().stream()
+                .map(Scan.Seen::assignment)
                 .map(node -> new Assignment(
                         node.target(), policies.getOrDefault(node.target().name(), node.policy())))
+                .map(adjust)
                 .toList();
-        Scan.Result result = after.equals(before) ? scanned : scan.run(after);
+        Scan.Result result = after.equals(before) ? latest : scan.run(after);
         return new Scan.Result(
                 result.nodes().stream()
                         .map(node -> node.withFindings(blocked(node.name(), node.findings())))

@@ -1,9 +1,10 @@
 package holdfast.operation.fix.planning;
 
+import static java.util.function.Predicate.not;
+
 import holdfast.audit.check.Check;
 import holdfast.audit.check.Evaluator;
 import holdfast.audit.check.Verdict;
-import holdfast.audit.result.ClusterResult;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.NodeResult;
 import holdfast.audit.scan.Scan;
@@ -13,6 +14,7 @@ import holdfast.base.text.PublicKeyLine;
 import holdfast.base.text.Shell;
 import holdfast.inventory.Assignment;
 import holdfast.model.policy.Admin;
+import holdfast.model.policy.GuardedEntry;
 import holdfast.model.policy.Policy;
 import holdfast.model.record.AccessEvents;
 import holdfast.operation.access.AccessHistory;
@@ -35,14 +37,15 @@ import holdfast.remote.session.Parallel;
 import holdfast.remote.session.RootSession;
 import holdfast.remote.session.Sessions;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -50,23 +53,30 @@ import java.util.stream.Stream;
  * all members count, because a new member, or one that was down, has none of its own. So do the records of the other
  * nodes of the run, except that a restore counts only in the cluster that recorded it.
  *
- * @param restored the fingerprints of the keys that the operator restores on purpose
- * @param others the hosts that are not selected
  * @param ledgers the controller's history by the key of a cluster, for the records that a restored node has lost
  */
 public record EndedAccess(
         Sessions sessions,
         List<Check<?>> checks,
-        Set<String> restored,
-        List<Assignment> others,
+        FleetRecords records,
+        ProjectHistory project,
+        EntryOverrides overrides,
         int forks,
         Function<String, AccessLedger> ledgers) {
 
     private static final List<String> CHECKS = List.of(AdminHandover.CHECK, "sshd.authorized-keys");
 
-    private static final String UPDATE = "your policy may be outdated; update your clone, then try again: git pull";
+    private static final String UPDATE = OutdatedChange.UPDATE;
 
+    /** The state of a node outside the cluster is not needed, and is empty. */
     private record Node(String name, AccessHistory history, AccessState state, Optional<String> cluster) {}
+
+    /** A node's present accounts, which can be known although its records are not. */
+    private record Accounts(AccessState state, Reading<Node> recorded) {}
+
+    private Set<String> restored() {
+        return overrides.restored();
+    }
 
     /** Returns the scan with fixes that leave the affected accounts unchanged, and adds a refusal for each. */
     public Scan.Result withheld(Scan.Result scanned, List<Refusal> refusals) throws InterruptedException {
@@ -79,7 +89,7 @@ public record EndedAccess(
                             .policy()
                             .adminAccounts()
                             .isEmpty()) {
-                witnesses.put(i, members(scanned, i));
+                witnesses.put(i, records.otherMembers(scanned.nodes().get(i).name()));
             }
         }
         Map<String, Assignment> wanted = new LinkedHashMap<>();
@@ -87,32 +97,25 @@ public record EndedAccess(
                         Stream.of(scanned.seen().get(index).assignment()),
                         members.values().stream().flatMap(Optional::stream))
                 .forEach(node -> wanted.putIfAbsent(node.target().name(), node)));
-        if (witnesses.keySet().stream()
-                .flatMap(index -> scanned.nodes().get(index).findings().stream())
-                .anyMatch(finding -> isConcerned(finding) && grants(finding))) {
-            scanned.seen().stream()
-                    .filter(seen -> seen.source().toOptional().isPresent())
-                    .map(Scan.Seen::assignment)
-                    .forEach(node -> wanted.putIfAbsent(node.target().name(), node));
-        }
-        Map<String, Reading<Node>> read = new LinkedHashMap<>();
+        Map<String, Accounts> read = new LinkedHashMap<>();
         Parallel.map(
                         forks,
                         List.copyOf(wanted.values()),
                         node -> Map.entry(node.target().name(), read(node)))
                 .forEach(entry -> read.put(entry.getKey(), entry.getValue()));
-        List<Node> fleet = read.values().stream().flatMap(Reading::stream).toList();
+        List<Node> fleet = witnesses.isEmpty() ? List.of() : fleet();
         List<NodeResult> nodes = new ArrayList<>(scanned.nodes());
         List<Scan.Seen> all = new ArrayList<>(scanned.seen());
         witnesses.forEach((index, members) -> {
             NodeResult node = nodes.get(index);
             Scan.Seen seen = all.get(index);
-            Reading<Node> own = Objects.requireNonNull(read.get(node.name()));
+            Accounts accounts = Objects.requireNonNull(read.get(node.name()));
+            Reading<Node> own = accounts.recorded();
             List<Node> known = new ArrayList<>(own.stream().toList());
             List<String> unread = new ArrayList<>();
             members.forEach((member, host) -> host.map(
                             one -> read.get(one.target().name()))
-                    .flatMap(Reading::toOptional)
+                    .flatMap(other -> other.recorded().toOptional())
                     .ifPresentOrElse(known::add, () -> unread.add(Clean.line(member, 64))));
             Map<String, RefusalReason> held = held(seen.assignment().policy(), own, known, fleet);
             held.values()
@@ -121,7 +124,7 @@ public record EndedAccess(
             Scan.Seen holding = new Scan.Seen(
                     new Assignment(
                             seen.assignment().target(),
-                            seen.assignment().policy().holding(held.keySet())),
+                            holding(seen.assignment().policy(), held.keySet(), accounts.state())),
                     seen.source(),
                     seen.membership(),
                     seen.loginFailure(),
@@ -141,29 +144,6 @@ public record EndedAccess(
                             .toList()));
         });
         return new Scan.Result(nodes, scanned.clusters(), all, scanned.aliases(), scanned.uses());
-    }
-
-    /** Returns the inventory entries of a node's other members, by their names in the cluster. */
-    private Map<String, Optional<Assignment>> members(Scan.Result scanned, int index) {
-        Map<String, Optional<Assignment>> members = new TreeMap<>();
-        String name = scanned.nodes().get(index).name();
-        List<String> selected = scanned.clusters().stream()
-                .map(ClusterResult::members)
-                .filter(hosts -> hosts.contains(name))
-                .findFirst()
-                .orElse(List.of());
-        scanned.seen().get(index).membership().ifKnown(membership -> {
-            for (String member : membership.memberNames()) {
-                List<String> addresses = membership.memberAddresses().getOrDefault(member, List.of());
-                members.put(member, Assignment.ofMember(member, addresses, others));
-            }
-            scanned.seen().stream()
-                    .filter(seen -> selected.contains(seen.assignment().target().name()))
-                    .forEach(seen -> seen.membership()
-                            .ifKnown(its -> members.put(its.nodeName(), Optional.of(seen.assignment()))));
-            members.remove(membership.nodeName());
-        });
-        return members;
     }
 
     private static Finding noting(Finding finding, List<String> unread) {
@@ -187,27 +167,35 @@ public record EndedAccess(
         return finding.status() == Finding.Status.FAIL && CHECKS.contains(finding.check());
     }
 
-    private Reading<Node> read(Assignment node) {
+    private Accounts read(Assignment node) {
         try (RootSession session = sessions.open(node.target())) {
             // An unknown state has no key, so every key that a run removed counts as still removed.
             AccessState state = AccessState.read(session, node.policy(), /* withUsers= */ false)
                     .orElse(new AccessState());
             Optional<String> cluster = ConfigWatch.clusterKey(session);
-            return AccessHistory.read(session)
-                    .map(history -> new Node(node.target().name(), history, state, cluster));
+            return new Accounts(
+                    state,
+                    records.of(node).map(history -> new Node(node.target().name(), history, state, cluster)));
         } catch (NodeException e) {
-            return new Reading.Unknown<>(e.why());
+            return new Accounts(new AccessState(), new Reading.Unknown<>(e.why()));
         }
+    }
+
+    /** Returns the records of all nodes of the run. */
+    private List<Node> fleet() {
+        return records.reached().stream()
+                .flatMap(node -> records
+                        .of(node)
+                        .map(history -> new Node(node.target().name(), history, new AccessState(), Optional.empty()))
+                        .stream())
+                .toList();
     }
 
     private Map<String, RefusalReason> held(Policy policy, Reading<Node> node, List<Node> members, List<Node> fleet) {
         Map<String, RefusalReason> held = new LinkedHashMap<>();
         for (Admin admin : policy.adminAccounts()) {
             (switch (node) {
-                        case Reading.Known<Node>(var own) ->
-                            offboarded(admin, own, members, fleet)
-                                    .or(() -> removed(admin, own, members, fleet))
-                                    .or(() -> lost(admin, own, members));
+                        case Reading.Known<Node>(var own) -> ended(admin, own, members, fleet);
                         case Reading.Unknown<Node>(var why) ->
                             Optional.of(new RefusalReason(
                                     "could not determine whether a run has ended the access of an administrator: "
@@ -219,10 +207,33 @@ public record EndedAccess(
         return held;
     }
 
+    private Optional<RefusalReason> ended(Admin admin, Node own, List<Node> members, List<Node> fleet) {
+        return offboarded(admin, own, members, fleet)
+                .or(() -> removed(admin, own, members, fleet))
+                .or(() -> lost(admin, own, members));
+    }
+
+    /** No record may block a removal on purpose, so an account that has such a key is held only in its other keys. */
+    private Policy holding(Policy policy, Set<String> accounts, AccessState state) {
+        Set<String> entire = new HashSet<>(accounts);
+        Set<String> keys = new HashSet<>();
+        for (Admin admin : policy.adminAccounts()) {
+            List<String> present = state.keys(admin.name());
+            boolean losesKey = present.stream()
+                    .anyMatch(key -> overrides.removed().contains(key)
+                            && !admin.fingerprints().contains(key));
+            if (losesKey && state.isActive(admin.name()) && entire.remove(admin.name())) {
+                present.stream().filter(not(overrides.removed()::contains)).forEach(keys::add);
+                keys.addAll(admin.fingerprints());
+            }
+        }
+        return policy.holding(entire).holdingKeys(keys);
+    }
+
     private Optional<RefusalReason> offboarded(Admin admin, Node own, List<Node> members, List<Node> fleet) {
         String name = admin.name();
         boolean exists = own.state().exists(name);
-        if (own.state().isActive(name) || (!exists && restored.containsAll(admin.fingerprints()))) {
+        if (own.state().isActive(name) || (!exists && restored().containsAll(admin.fingerprints()))) {
             return Optional.empty();
         }
         String create = "or, to create the account on purpose, add the option: " + option(admin.keys());
@@ -250,7 +261,7 @@ public record EndedAccess(
                                 "the account %s has expired on %s, so it is not created".formatted(name, node.name()),
                                 List.of(UPDATE, create))))
                 .or(() -> elsewhere(members, fleet, node -> node.history().everOffboarded(name))
-                        .filter(run -> !restored.containsAll(admin.fingerprints()))
+                        .filter(run -> !restored().containsAll(admin.fingerprints()))
                         .map(run -> new RefusalReason(
                                 "%s offboarded the account %s, so it is not restored".formatted(run, name),
                                 List.of(UPDATE, create))));
@@ -262,15 +273,21 @@ public record EndedAccess(
         List<String> advice = new ArrayList<>(List.of(UPDATE));
         for (PublicKeyLine key : admin.keys()) {
             String fingerprint = key.fingerprint();
-            if (!own.state().accepts(name, fingerprint) && !restored.contains(fingerprint)) {
+            if (!own.state().accepts(name, fingerprint) && !restored().contains(fingerprint)) {
+                Predicate<AccessHistory.Run> stands = run -> !isSuperseded(run, own, name, fingerprint);
                 first(
                                 members,
                                 node -> node.history()
                                         .removed(name, fingerprint)
+                                        .filter(stands)
                                         .filter(run -> !node.state().accepts(name, fingerprint)))
                         .map(AccessHistory.Run::describe)
-                        .or(() ->
-                                elsewhere(members, fleet, node -> node.history().everRemoved(name, fingerprint)))
+                        .or(() -> elsewhere(
+                                members,
+                                fleet,
+                                node -> node.history()
+                                        .everRemoved(name, fingerprint)
+                                        .filter(stands)))
                         .ifPresent(run -> {
                             reasons.add("%s removed the key %s".formatted(run, key.describe()));
                             advice.add("or, to restore that key on purpose, add the option: " + option(List.of(key)));
@@ -285,11 +302,17 @@ public record EndedAccess(
                         advice));
     }
 
+    /** Whether the project has added the key after the policy of the fix that removed it, which was then outdated. */
+    private boolean isSuperseded(AccessHistory.Run removal, Node own, String account, String fingerprint) {
+        return removal.record().command().equals("fix")
+                && project.hasAddedSince(removal.record(), own.name(), GuardedEntry.ofKey(account, fingerprint));
+    }
+
     /** Finds what only the controller's history still shows, because the records were lost with a disk. */
     private Optional<RefusalReason> lost(Admin admin, Node own, List<Node> members) {
         List<PublicKeyLine> gained = admin.keys().stream()
-                .filter(key ->
-                        !own.state().accepts(admin.name(), key.fingerprint()) && !restored.contains(key.fingerprint()))
+                .filter(key -> !own.state().accepts(admin.name(), key.fingerprint())
+                        && !restored().contains(key.fingerprint()))
                 .toList();
         if (gained.isEmpty() || own.cluster().isEmpty()) {
             return Optional.empty();

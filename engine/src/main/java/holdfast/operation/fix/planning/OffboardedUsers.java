@@ -4,40 +4,31 @@ import holdfast.audit.result.Finding;
 import holdfast.audit.scan.Scan;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
-import holdfast.inventory.Assignment;
 import holdfast.operation.access.AccessHistory;
-import holdfast.remote.node.NodeException;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Effect;
 import holdfast.remote.remedy.Remedy;
-import holdfast.remote.session.Parallel;
-import holdfast.remote.session.RootSession;
-import holdfast.remote.session.Sessions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
 /** Keeps an outdated access list from creating a user that was offboarded. The records of all nodes of the run count. */
-public record OffboardedUsers(Sessions sessions, int forks) {
+public record OffboardedUsers(FleetRecords records) {
 
     private record Node(String name, Reading<AccessHistory> history) {}
 
     /** Returns the scan with a refusal in place of each such fix. */
-    public Scan.Result withheld(Scan.Result scan) throws InterruptedException {
+    public Scan.Result withheld(Scan.Result scan) {
         if (Stream.concat(
                         scan.nodes().stream().flatMap(node -> node.findings().stream()),
                         scan.clusters().stream().flatMap(cluster -> cluster.findings().stream()))
                 .allMatch(finding -> created(finding).isEmpty())) {
             return scan;
         }
-        List<Node> fleet = Parallel.map(
-                forks,
-                scan.seen().stream()
-                        .filter(seen -> seen.source().isKnown())
-                        .map(Scan.Seen::assignment)
-                        .toList(),
-                node -> new Node(node.target().name(), read(node)));
+        List<Node> fleet = records.reached().stream()
+                .map(node -> new Node(node.target().name(), records.of(node)))
+                .toList();
         return new Scan.Result(
                 scan.nodes().stream()
                         .map(node -> node.withFindings(node.findings().stream()
@@ -62,14 +53,6 @@ public record OffboardedUsers(Sessions sessions, int forks) {
                         .map(Effect::name)
                         .toList()
                 : List.of();
-    }
-
-    private Reading<AccessHistory> read(Assignment node) {
-        try (RootSession session = sessions.open(node.target())) {
-            return AccessHistory.read(session);
-        } catch (NodeException e) {
-            return new Reading.Unknown<>(e.why());
-        }
     }
 
     private static Finding checked(Finding finding, List<String> members, List<Node> fleet) {

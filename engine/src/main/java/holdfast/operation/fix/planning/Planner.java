@@ -77,7 +77,7 @@ public final class Planner {
 
     private final int forks;
     private final List<String> ignoreQuorum;
-    private final PlanQueries queries;
+    private final PlanQueries queries = new PlanQueries();
     private final OperatorGuard operatorGuard;
     private ManualEdits.Overwriting overwriting = new ManualEdits.Overwriting(Set.of(), false);
 
@@ -87,8 +87,6 @@ public final class Planner {
      * @param checks the selected checks
      * @param forks how many nodes are queried in parallel
      * @param ignoreQuorum the clusters for which the operator disabled the quorum check
-     * @param operator the local user, as the nodes record it
-     * @param controller this machine, likewise
      */
     public Planner(
             Sessions sessions,
@@ -96,11 +94,8 @@ public final class Planner {
             Templates templates,
             int forks,
             List<String> ignoreQuorum,
-            String operator,
-            String controller,
             OperatorGuard operatorGuard) {
         this.operatorGuard = operatorGuard;
-        this.queries = new PlanQueries(operator, controller);
         this.ignoreQuorum = List.copyOf(ignoreQuorum);
         this.sessions = sessions;
         this.checks = List.copyOf(checks);
