@@ -78,7 +78,7 @@ jobs:
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
-          # The check access.review looks for the commit of the last review.
+          # The check access.review looks for the commit of the last review, and fix for the entries that the policy has had.
           fetch-depth: 0
       - uses: actions/download-artifact@v8
         if: env.JOB == 'canary' || env.JOB == 'apply'

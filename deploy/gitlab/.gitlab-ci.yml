@@ -22,7 +22,7 @@ variables:
   FIX_OPTIONS:
     value: ""
     description: Further options for this pipeline's plan and apply jobs, such as --revoke.
-  # The check access.review looks for the commit of the last review.
+  # The check access.review looks for the commit of the last review, and fix for the entries that the policy has had.
   GIT_DEPTH: "0"
 
 stages: [validate, plan, canary, apply]

@@ -8,6 +8,7 @@ import holdfast.lab.container.ExecOutcome;
 import holdfast.testkit.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,12 +34,15 @@ public final class Holdfast implements AutoCloseable {
     private final Client client;
     private final Workspace home;
     private final List<Process> started = new ArrayList<>();
+    private final List<Holdfast> colleagues = new ArrayList<>();
     private boolean usesProject;
+    private Path key;
 
     Holdfast(TestCluster cluster, Client client, Path directory) {
         this.cluster = cluster;
         this.client = client;
         home = new Workspace(directory);
+        key = cluster.privateKey();
         home.write("project/.keep", "");
         home.write("inventory.yml", inventory());
         usePolicy("");
@@ -50,6 +54,24 @@ public final class Holdfast implements AutoCloseable {
             yaml.append("    '%s': { ansible_host: '%s' }\n".formatted(node.name(), node.address()));
         }
         return yaml.toString();
+    }
+
+    /** Returns another person's holdfast, with its own history and an empty directory for a clone of the project. */
+    public Holdfast colleague(String name) {
+        Holdfast other = new Holdfast(cluster, client, home.directory().resolve(name));
+        other.usesProject = true;
+        colleagues.add(other);
+        try {
+            Files.delete(other.home.directory().resolve("project/.keep"));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return other;
+    }
+
+    /** Logs in with this key from now on. */
+    public void useKey(Path privateKey) {
+        key = privateKey;
     }
 
     /** The directory of this scenario, for files that it gives to holdfast. */
@@ -111,7 +133,7 @@ public final class Holdfast implements AutoCloseable {
     public Running start(String... words) {
         List<String> all = new ArrayList<>(List.of(words));
         all.addAll(List.of("-F", client.sshConfig().toString()));
-        all.addAll(List.of("--private-key", cluster.privateKey().toString(), "--time-factor", "3"));
+        all.addAll(List.of("--private-key", key.toString(), "--time-factor", "3"));
         if (!usesProject) {
             all.addAll(List.of("-i", home.directory().resolve("inventory.yml").toString()));
             all.addAll(
@@ -213,6 +235,7 @@ public final class Holdfast implements AutoCloseable {
     /** A failed scenario can leave a command running, which must not change a node during the clean-up. */
     @Override
     public void close() {
+        colleagues.forEach(Holdfast::close);
         for (Process process : started) {
             process.destroyForcibly().onExit().join();
         }

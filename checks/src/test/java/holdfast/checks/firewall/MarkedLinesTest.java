@@ -9,23 +9,16 @@ import holdfast.base.text.Cidr;
 import holdfast.checks.Queries;
 import holdfast.checks.firewall.FirewallLines.Kind;
 import holdfast.model.policy.InputPolicy;
-import holdfast.operation.fix.guard.PlanQueries;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.EditException;
 import holdfast.remote.remedy.Remedy;
 import holdfast.testkit.Property;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** The lines that a fix has marked follow the policy and the members. */
 @Tag("slow")
@@ -248,26 +241,6 @@ final class MarkedLinesTest {
         admins("192.0.2.0/24");
         assertThat(fix()).isTrue();
         assertThat(fix()).isFalse();
-    }
-
-    @ParameterizedTest
-    @CsvSource({"bob, confirmed, true", "ann, confirmed, false", "bob, undone, false"})
-    void runOfAnotherOperatorIsNamed(String operator, String outcome, boolean isNamed, @TempDir Path root)
-            throws Exception {
-        admins("192.0.2.0/24");
-        enable();
-        admins();
-        node.check = Optional.of(new Exposure());
-        Path record = Files.createDirectories(root.resolve("var/lib/holdfast/20270101T000000Z-abcdef-cluster"));
-        Files.writeString(record.resolve("plan"), "{\"diff\":\"\\n+192.0.2.0/24 # holdfast: admin network\\n\"}");
-        Files.writeString(record.resolve("outcome"), outcome + "\n");
-        Files.writeString(record.resolve("holder"), "operator=%s\ncontroller=laptop\n".formatted(operator));
-        List<String> lines = Queries.run(
-                "operator=ann controller=laptop\n" + ScriptFile.beside(PlanQueries.class, "users.sh")
-                        + Queries.query(node.steps(), "another operator").command(),
-                root);
-        assertThat(String.join("", lines).contains("run 20270101T000000Z-abcdef by bob"))
-                .isEqualTo(isNamed);
     }
 
     @Test

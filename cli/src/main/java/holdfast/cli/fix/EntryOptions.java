@@ -2,8 +2,6 @@ package holdfast.cli.fix;
 
 import holdfast.base.text.Clean;
 import holdfast.cli.arguments.NotRepeated;
-import holdfast.cli.arguments.Repeated;
-import holdfast.cli.arguments.Repeated.Journal;
 import holdfast.cli.console.UsageError;
 import holdfast.model.policy.GuardedEntry;
 import holdfast.operation.fix.planning.EntryOverrides;
@@ -19,7 +17,7 @@ final class EntryOptions {
             paramLabel = "ENTRY",
             description =
                     "Remove this key or entry although a run has added it and this project has never had it; repeatable")
-    @Repeated(journal = Journal.RESUME)
+    @NotRepeated
     private List<String> removed = new ArrayList<>();
 
     @Option(

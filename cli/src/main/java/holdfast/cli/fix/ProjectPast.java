@@ -23,7 +23,7 @@ final class ProjectPast implements ProjectHistory {
     private final CommittedPolicies.Inputs inputs;
     private final Inventory present;
     private final JournalDirectory journals;
-    private @Nullable ProjectRuns runs;
+    private @Nullable ProjectJournals runs;
     private Optional<CommittedPolicies> committed = Optional.empty();
     private boolean isOpened;
     private boolean isUnreadable;
@@ -41,9 +41,9 @@ final class ProjectPast implements ProjectHistory {
         return new ProjectPast(inputs, loaded, journals);
     }
 
-    private ProjectRuns runs() {
+    private ProjectJournals runs() {
         if (runs == null) {
-            runs = ProjectRuns.read(journals, inputs.policies(), inputs.sources());
+            runs = ProjectJournals.read(journals, inputs.policies(), inputs.sources());
         }
         return runs;
     }

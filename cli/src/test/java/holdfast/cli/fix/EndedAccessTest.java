@@ -37,6 +37,7 @@ final class EndedAccessTest {
             Operator current = team.first.lists("ann", 1, 5).lists("bob", 2);
             assertThat(current.fix().exits(0).summary("grants")).contains("account bob", fingerprint(2));
             team.second.pull(current);
+            team.second.fix("--check").exits(0);
             Result replaced = current.lists("bob", 3).fix().exits(0);
             assertThat(replaced.summary("grants")).contains(fingerprint(3));
             assertThat(replaced.text()).doesNotContain("not fixed automatically");

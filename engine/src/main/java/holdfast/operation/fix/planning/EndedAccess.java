@@ -175,7 +175,8 @@ public record EndedAccess(
             Optional<String> cluster = ConfigWatch.clusterKey(session);
             return new Accounts(
                     state,
-                    records.of(node).map(history -> new Node(node.target().name(), history, state, cluster)));
+                    records.of(node, session)
+                            .map(history -> new Node(node.target().name(), history, state, cluster)));
         } catch (NodeException e) {
             return new Accounts(new AccessState(), new Reading.Unknown<>(e.why()));
         }

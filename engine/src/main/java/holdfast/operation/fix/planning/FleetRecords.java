@@ -46,6 +46,15 @@ public final class FleetRecords {
         return history;
     }
 
+    /** As {@link #of(Assignment)}, for a caller that has logged in to the node anyway. */
+    Reading<AccessHistory> of(Assignment node, RootSession session) throws NodeException {
+        String host = node.target().name();
+        if (!scanned.containsKey(host) && !histories.containsKey(host)) {
+            histories.put(host, AccessHistory.read(session));
+        }
+        return of(node);
+    }
+
     private Reading<AccessHistory> read(Assignment node) {
         try (RootSession session = sessions.open(node.target())) {
             return AccessHistory.read(session);

@@ -12,6 +12,10 @@
  * check with and without every {@code ApprovedAccess} that a node lacks for that reason, or that only other members
  * have. The plan uses such an entry only if its remedy then has no further gain, so a node's claim about its cluster
  * grants nothing.
+ *
+ * <p>{@code FleetRecords} has the nodes' records of earlier runs. {@code EndedAccess} and {@code OffboardedUsers} use
+ * them to withhold accounts, keys and users before the plan. {@code OutdatedChanges} compares the finished plan with
+ * them and with the {@code ProjectHistory}, and {@code KeptEntries} has it made again without what it finds.
  */
 @NullMarked
 package holdfast.operation.fix.planning;

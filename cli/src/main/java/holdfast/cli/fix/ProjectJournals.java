@@ -15,20 +15,20 @@ import java.util.Optional;
  * The journaled runs from one project directory. The clones of one user share their journals, so a run counts only if it
  * had a policy file in the same directory, or had the same inventory and no policy file either.
  */
-record ProjectRuns(List<Entry.Started> runs) {
+record ProjectJournals(List<Entry.Started> runs) {
 
     /** A journal that cannot be read shows nothing, which can only cause a refusal. */
-    static ProjectRuns read(JournalDirectory journals, List<Path> policies, List<String> sources) {
+    static ProjectJournals read(JournalDirectory journals, List<Path> policies, List<String> sources) {
         Optional<Path> directory = directory(policies);
         List<String> inventory = RunIdentity.absolute(sources);
         try {
-            return new ProjectRuns(journals.all(_ -> {}).stream()
+            return new ProjectJournals(journals.all(_ -> {}).stream()
                     .map(RecordedRun.Summary::started)
                     .filter(run -> directory.equals(directory(policiesOf(run))))
                     .filter(run -> directory.isPresent() || run.inventory().equals(inventory))
                     .toList());
         } catch (JournalException e) {
-            return new ProjectRuns(List.of());
+            return new ProjectJournals(List.of());
         }
     }
 
