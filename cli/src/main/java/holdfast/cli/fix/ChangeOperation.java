@@ -72,6 +72,7 @@ public final class ChangeOperation {
     private final Rollout rollout;
     private boolean logsTargets;
     private List<String> customTemplates = List.of();
+    private Map<String, String> holderLines = Map.of();
     private List<String> resumeWith = List.of();
     private Optional<String> warning = Optional.empty();
     private Optional<OperatorConsole> operator = Optional.empty();
@@ -118,6 +119,12 @@ public final class ChangeOperation {
     /** Has the nodes record these custom templates, so that a later run notices when one is no longer used. */
     ChangeOperation withTemplates(List<String> names) {
         customTemplates = names;
+        return this;
+    }
+
+    /** Has the nodes add these lines to their records of the run. */
+    ChangeOperation recording(Map<String, String> lines) {
+        holderLines = lines;
         return this;
     }
 
@@ -186,6 +193,7 @@ public final class ChangeOperation {
         Map<String, String> about = new HashMap<>(
                 Map.of("command", run.command(), "undoes", scope.undoes().orElse("")));
         about.putAll(run.author());
+        about.putAll(holderLines);
         customTemplates.forEach(name -> about.put(name, "custom"));
         try {
             return rollout.run(plan, about, verifier);

@@ -26,6 +26,7 @@ import holdfast.cli.options.RunOptions;
 import holdfast.cli.scan.Waivers;
 import holdfast.inventory.Inventory;
 import holdfast.inventory.ansible.AnsibleConfig;
+import holdfast.operation.access.AccessHistory;
 import holdfast.operation.fix.FixRequest;
 import holdfast.operation.fix.FixWorkflow;
 import holdfast.operation.fix.apply.Rollout;
@@ -162,12 +163,13 @@ record FixConsole(
         } else if (options.printed().isPresent()) {
             placedAdvice.stream().flatMap(line -> line.text().lines()).forEach(fleet.notices());
         }
-        return new Shown(apply(plan, before, confirmation, operator), advice, differs, saved, ansible);
+        return new Shown(apply(planned, confirmation, operator), advice, differs, saved, ansible);
     }
 
     private ChangeOperation.Result apply(
-            Plan plan, Scan.Result before, Confirmation confirmation, OperatorConsole operator)
+            FixWorkflow.Planned planned, Confirmation confirmation, OperatorConsole operator)
             throws InterruptedException {
+        Scan.Result before = planned.before();
         Rollout.Settings settings = fixing.rollout(
                 run,
                 options.forks.changes(),
@@ -178,8 +180,9 @@ record FixConsole(
                 .loggingTargets()
                 .verifying(operator)
                 .withTemplates(request.templates().customNames())
+                .recording(AccessHistory.holderLines(planned.neverHad()))
                 .resumingWith(partlyRead(before))
-                .execute(plan, scope, unreachable(before));
+                .execute(planned.plan(), scope, unreachable(before));
         archive.saveConfigChanges(done.configChanges());
         return done;
     }

@@ -118,6 +118,8 @@ final class OutdatedProjectTest {
         // No run has added key 7, and the other changes of the account are made.
         assertThat(team.working(1, "bob")).containsExactly(1, 2, 3, 4);
 
+        // The current clone does not have this commit.
+        behind.commit();
         follow(refused, "--remove-entry " + fingerprint(2)).exits(1);
         assertThat(team.working(1, "bob")).containsExactly(1, 3, 4);
 
@@ -150,6 +152,19 @@ final class OutdatedProjectTest {
         fix(copy.policy(bob(1, 2)), KEYS).exits(0);
         fix(copy.policy(bob(2)), KEYS).exits(0);
         assertThat(team.working(1, "bob")).containsExactly(2);
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void keyThatAShallowCloneRemovedOnPurposeDoesNotReturn() {
+        behind(bob(1), bob(1, 2), KEYS);
+        Clone outdated = current.cloneAs("outdated");
+        current.policy(bob(1)).commit();
+        fix(current.cloneAs("shallow", "--depth=1"), KEYS + " --remove-entry " + fingerprint(2))
+                .exits(0);
+
+        fix(outdated, KEYS).exits(1);
+        assertThat(team.working(1, "bob")).containsExactly(1);
     }
 
     @Test
@@ -241,6 +256,10 @@ final class OutdatedProjectTest {
 
         follow(refused, "--remove-entry sshd.root_login_from=198.51.100.9").exits(0);
         assertThat(node.read(FixBench.ROOT_LOGIN)).doesNotContain("198.51.100.9");
+
+        fix(current.policy("sshd: { root_login_from: [198.51.100.8, 198.51.100.9] }"), checks)
+                .exits(0);
+        assertThat(node.read(FixBench.ROOT_LOGIN)).contains("198.51.100.9");
     }
 
     @Test

@@ -29,7 +29,7 @@ final class ProjectPastTest {
     private static final GuardedEntry NETWORK = new GuardedEntry(
             PolicyKeys.FIREWALL_ADMIN_NETWORKS, Cidr.parse("198.51.100.0/24").orElseThrow());
     private static final String UNKNOWN_COMMIT = "1".repeat(40);
-    private static final Instant EARLIER = Instant.now().minusSeconds(3600);
+    private static final Instant EARLIER = Instant.parse("2020-01-01T00:00:00Z");
 
     @TempDir
     private Path directory;

@@ -5,6 +5,7 @@ import holdfast.model.record.NodeRecord;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Node records for tests in other packages. */
 public final class EndedRuns {
@@ -34,6 +35,6 @@ public final class EndedRuns {
                 List.of(),
                 List.of());
         return new AccessHistory(List.of(new AccessHistory.Run(
-                record, Optional.of(new AccountChanges(before, new AccessState(), true)), List.of())));
+                record, Optional.of(new AccountChanges(before, new AccessState(), true)), List.of(), Set.of())));
     }
 }

@@ -62,6 +62,7 @@ sub details {
     for my $run (@names) {
         my $plan = first_line("$run/outcome") eq "confirmed" ? needed("$run/plan") =~ s/\n.*//sr : "";
         $text .= "$run/access:$_\n" for split /\n/, needed("$run/access");
+        $text .= "$run/outdated:$_\n" for needed("$run/holder") =~ /^outdated\d+=(.*)/mg;
         $text .= "$run/lines:$_\n" for changed_lines($plan);
         next if -f "$run/access" || $plan !~ /authorized_keys|chage -E|"user='|pveum /;
         $text .= "$run/plan:$plan\n" if ($room -= length $plan) > 0;

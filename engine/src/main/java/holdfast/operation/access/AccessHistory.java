@@ -11,6 +11,7 @@ import holdfast.remote.session.RootSession;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,14 +33,16 @@ public record AccessHistory(List<Run> runs) {
     public static final Probe<AccessHistory> PROBE = NodeRecord.detailed(AccessHistory::of);
 
     private static final Pattern LINE = Pattern.compile(
-            "(?:other/)?(?<run>[\\w-]+)/(?<file>holder|access|lines|plan):?(?<text>.*)", Pattern.DOTALL);
+            "(?:other/)?(?<run>[\\w-]+)/(?<file>holder|access|lines|outdated|plan):?(?<text>.*)", Pattern.DOTALL);
 
     /**
      * One stage of a run.
      *
      * @param inFiles the entries other than keys that it has set up or ended
+     * @param neverHad the names of the entries that it removed on purpose, although its project had never had them
      */
-    public record Run(NodeRecord record, Optional<AccountChanges> access, List<EntryChange> inFiles) {
+    public record Run(
+            NodeRecord record, Optional<AccountChanges> access, List<EntryChange> inFiles, Set<String> neverHad) {
 
         /** Returns {@link #inFiles} with the keys. A plan does not show reliably which keys an account already had. */
         public List<EntryChange> entries() {
@@ -62,6 +65,13 @@ public record AccessHistory(List<Run> runs) {
         }
     }
 
+    /** Returns the lines of a holder file that record {@link Run#neverHad}. */
+    public static Map<String, String> holderLines(Set<String> neverHad) {
+        Map<String, String> lines = new HashMap<>();
+        neverHad.forEach(name -> lines.put("outdated" + lines.size(), name));
+        return lines;
+    }
+
     public static Reading<AccessHistory> read(RootSession session) throws NodeException {
         return PROBE.read(session.read(PROBE.commands().toList()));
     }
@@ -70,12 +80,16 @@ public record AccessHistory(List<Run> runs) {
         Map<String, Integer> order = new HashMap<>();
         Map<String, List<String>> measured = new HashMap<>();
         Map<String, List<AttributeRow>> edits = new HashMap<>();
+        Map<String, Set<String>> neverHad = new HashMap<>();
         Map<String, String> plans = new HashMap<>();
         for (Matcher line :
                 details.lines().map(LINE::matcher).filter(Matcher::matches).toList()) {
             switch (line.group("file")) {
                 case "holder" -> order.put(line.group("run"), order.size());
                 case "plan" -> plans.put(line.group("run"), line.group("text"));
+                case "outdated" ->
+                    neverHad.computeIfAbsent(line.group("run"), _ -> new HashSet<>())
+                            .add(line.group("text"));
                 case "lines" ->
                     AttributeRow.parse(List.of(line.group("text").split("\t", -1)))
                             .ifPresent(edits.computeIfAbsent(line.group("run"), _ -> new ArrayList<>())::add);
@@ -95,7 +109,8 @@ public record AccessHistory(List<Run> runs) {
                                 .or(() -> Optional.ofNullable(plans.get(name(record)))
                                         .flatMap(Entry.Planned::parse)
                                         .map(AccountChangesFromPlan::of)),
-                        entries(edits.getOrDefault(name(record), List.of()))))
+                        entries(edits.getOrDefault(name(record), List.of())),
+                        neverHad.getOrDefault(name(record), Set.of())))
                 .toList());
     }
 

@@ -83,8 +83,14 @@ public record FixWorkflow(
      *
      * @param before the first scan, with all its failures, including those whose fixes are withheld
      * @param outside the operator's logins that the fifth stage verifies, if holdfast runs on a node
+     * @param neverHad the entries that the plan removes on purpose, although the project has never had them
      */
-    public record Planned(Scan.Result before, PolicyDifferences differences, Plan plan, OutsideLogins outside) {}
+    public record Planned(
+            Scan.Result before,
+            PolicyDifferences differences,
+            Plan plan,
+            OutsideLogins outside,
+            Set<String> neverHad) {}
 
     /** What became of each target of the plan. */
     public interface Applied {
@@ -140,11 +146,18 @@ public record FixWorkflow(
             OperatorGuard guard =
                     OperatorGuard.of(sessions, reached(before), request.readForks(), request.isConsoleOnly());
             Set<String> others = request.otherMembers();
+            FleetRecords records = new FleetRecords(before, sessions, request.unselected());
+            OutdatedChanges outdated = new OutdatedChanges(records, request.project(), request.overrides());
             // Only the finished plan shows which keys are removed. This adds notes on where they would still work.
             Plan plan = new KeyRemovals(sessions, request.changeForks(), request.ignoreQuorum(), retry)
-                    .describe(withholdAndPlan(before, differences, guard), before)
+                    .describe(withholdAndPlan(before, differences, records, outdated, guard), before)
                     .without(others, before);
-            return new Planned(before.without(others), differences.without(others), plan, guard.outsideLogins(plan));
+            return new Planned(
+                    before.without(others),
+                    differences.without(others),
+                    plan,
+                    guard.outsideLogins(plan),
+                    outdated.neverHad());
         });
     }
 
@@ -154,11 +167,14 @@ public record FixWorkflow(
     }
 
     /** Only a plan shows which entries change. If it reverses a run that the project does not know, it is made again. */
-    private Plan withholdAndPlan(Scan.Result before, PolicyDifferences differences, OperatorGuard guard)
+    private Plan withholdAndPlan(
+            Scan.Result before,
+            PolicyDifferences differences,
+            FleetRecords records,
+            OutdatedChanges outdated,
+            OperatorGuard guard)
             throws InterruptedException {
-        FleetRecords records = new FleetRecords(before, sessions, request.unselected());
-        KeptEntries kept =
-                new KeptEntries(new OutdatedChanges(records, request.project(), request.overrides()), before);
+        KeptEntries kept = new KeptEntries(outdated, before);
         Disputes disputes = new Disputes(request.inventory(), before, request.checks());
         Plan plan = plan(withhold(before, differences, disputes, kept, records), guard);
         while (kept.rejects(plan)) {

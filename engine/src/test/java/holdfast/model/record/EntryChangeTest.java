@@ -51,7 +51,7 @@ final class EntryChangeTest {
             sshd: { root_login: no, root_login_from: [198.51.100.7], password_logins: [{ user: veeam, from: [198.51.100.7] }] }
             backup: { to: /mnt/nas, recipients: [%s] }
             host: { fail2ban: true }
-            logging: { collector: logs.example.com }
+            logging: { collector: 'logs.example.com:6514' }
             """.formatted(RECIPIENT));
 
     private static Policy policy(String text) {

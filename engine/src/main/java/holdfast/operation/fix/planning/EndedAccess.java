@@ -305,6 +305,9 @@ public record EndedAccess(
 
     /** Whether the project has added the key after the policy of the fix that removed it, which was then outdated. */
     private boolean isSuperseded(AccessHistory.Run removal, Node own, String account, String fingerprint) {
+        if (removal.neverHad().contains(fingerprint)) {
+            return true;
+        }
         return removal.record().command().equals("fix")
                 && project.hasAddedSince(removal.record(), own.name(), GuardedEntry.ofKey(account, fingerprint));
     }

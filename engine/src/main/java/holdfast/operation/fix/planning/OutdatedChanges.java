@@ -10,9 +10,11 @@ import holdfast.operation.fix.planning.ClusterEntries.Event;
 import holdfast.remote.probe.Reading;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Finds where a plan reverses a run that its project does not know: it removes an entry that the project has never had,
@@ -24,6 +26,7 @@ public final class OutdatedChanges {
     private final ProjectHistory project;
     private final EntryOverrides overrides;
     private final Map<String, ClusterEntries> byHost = new HashMap<>();
+    private final Set<String> neverHad = new HashSet<>();
 
     public OutdatedChanges(FleetRecords records, ProjectHistory project, EntryOverrides overrides) {
         this.records = records;
@@ -54,9 +57,23 @@ public final class OutdatedChanges {
     }
 
     private Optional<OutdatedChange> removal(PlannedEntries planned, GuardedEntry entry) {
-        if (overrides.removed().contains(entry.name())) {
-            return Optional.empty();
+        Optional<OutdatedChange> outdated = unknownRemoval(planned, entry);
+        if (outdated.isEmpty() || !overrides.removed().contains(entry.name())) {
+            return outdated;
         }
+        // Without all commits, this project may be the current one, and an outdated one must not restore the entry.
+        if (outdated.get().run().isKnown() && project.commits() == ProjectHistory.Commits.ALL) {
+            neverHad.add(entry.name());
+        }
+        return Optional.empty();
+    }
+
+    /** Returns the names of the entries that the examined plans remove on purpose, and that the project never had. */
+    public Set<String> neverHad() {
+        return Set.copyOf(neverHad);
+    }
+
+    private Optional<OutdatedChange> unknownRemoval(PlannedEntries planned, GuardedEntry entry) {
         if (records.of(planned.node()) instanceof Reading.Unknown<AccessHistory>(var why)) {
             return hasHad(planned, entry)
                     ? Optional.empty()
@@ -102,7 +119,8 @@ public final class OutdatedChanges {
             // The entry has moved from that member to this one.
             return true;
         }
-        return (project.hasStarted(removal) && project.hasCommitOf(removal))
+        return ending.run().neverHad().contains(ending.entry().name())
+                || (project.hasStarted(removal) && project.hasCommitOf(removal))
                 || project.hasAddedSince(removal, host, ending.entry())
                 || project.hasAddedSince(removal, host, listed);
     }
