@@ -27,6 +27,7 @@ import holdfast.cli.scan.Waivers;
 import holdfast.inventory.Inventory;
 import holdfast.inventory.ansible.AnsibleConfig;
 import holdfast.model.record.PendingChange;
+import holdfast.operation.access.AccessHistory;
 import holdfast.operation.fix.FixRequest;
 import holdfast.operation.fix.FixWorkflow;
 import holdfast.operation.fix.apply.Rollout;
@@ -186,6 +187,7 @@ record FixConsole(
                 .loggingTargets()
                 .verifying(operator)
                 .withTemplates(request.templates().customNames())
+                .recording(AccessHistory.holderLines(planned.neverHad()))
                 .resumingWith(partlyRead(before))
                 .leavingOut(blocked)
                 .execute(planned.plan(), scope, unreachable(before));
