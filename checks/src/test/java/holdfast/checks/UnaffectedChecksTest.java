@@ -22,7 +22,7 @@ final class UnaffectedChecksTest {
         "firewall, /etc/pve/firewall"
     })
     void unaffectedCheckReadsNoFileOfTheArea(String area, String files) {
-        ChangeReach reach = new ChangeReach(Set.of(area), false, false, false);
+        ChangeReach reach = new ChangeReach(Set.of(area), false, false, false, false);
 
         List<Check<?>> unaffected = Catalogue.ALL.stream()
                 .filter(check -> !reach.filesAffect(check.id()))

@@ -36,7 +36,10 @@ import holdfast.inventory.Login;
 import holdfast.inventory.ansible.AnsibleConfig;
 import holdfast.operation.fix.FixRequest;
 import holdfast.operation.fix.FixWorkflow;
+import holdfast.operation.fix.apply.InterruptedRun;
+import holdfast.operation.fix.plan.Outcome;
 import holdfast.operation.journal.RecordedRun;
+import holdfast.remote.cached.ConfigChange;
 import holdfast.remote.session.Sessions;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -221,10 +224,13 @@ public final class FixCommand implements Callable<Integer> {
                     options.forks.reads(),
                     options.forks.changes());
             try (Archive archive = run.fleet().openArchive()) {
+                List<InterruptedRun.Settled> settled = List.of();
                 if (resumed.isPresent() && !fixing.confirmation().isDryRun()) {
-                    resumed.get().settle(run, scope(run.fleet(), request), request, fixing.timer(sessions.factor()));
+                    settled = resumed.get()
+                            .settle(run, scope(run.fleet(), request), request, fixing.timer(sessions.factor()));
+                    settled.forEach(change -> archive.saveConfigChanges(change.configChanges()));
                 }
-                return fix(run, archive, request, registry, saved, files);
+                return fix(run, archive, request, registry, saved, settled, files);
             }
         }
     }
@@ -258,6 +264,7 @@ public final class FixCommand implements Callable<Integer> {
             FixRequest request,
             CheckRegistry registry,
             Optional<SavedPlan> saved,
+            List<InterruptedRun.Settled> settled,
             List<ReportFile> files)
             throws InterruptedException {
         FleetContext fleet = run.fleet();
@@ -304,14 +311,15 @@ public final class FixCommand implements Callable<Integer> {
         FixWorkflow.Result<FixConsole.Shown> result = new FixWorkflow(
                         fleet.sessions(), scan, editor, request, archive.past(/* deep= */ false)::accessLedger)
                 .run(console);
-        int code = console.finish(result, selection, reconcile, files);
+        List<Outcome> earlier =
+                settled.stream().map(InterruptedRun.Settled::outcome).toList();
+        int code = console.finish(result, earlier, selection, reconcile, files);
+        List<ConfigChange> configChanges = new ArrayList<>();
+        settled.forEach(change -> configChanges.addAll(change.configChanges()));
+        configChanges.addAll(result.applied().done().configChanges());
         boolean isSaved = fixing.confirmation().isDryRun()
                 || baseline.afterFix(
-                        result.planned().before(),
-                        result.after(),
-                        result.applied().done().configChanges(),
-                        request.nodes(),
-                        fleet.notices());
+                        result.planned().before(), result.after(), configChanges, request.nodes(), fleet.notices());
         return isSaved ? code : ExitCode.withUnsavedResult(code);
     }
 

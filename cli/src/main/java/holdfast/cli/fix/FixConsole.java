@@ -35,6 +35,7 @@ import holdfast.operation.fix.plan.Outcome;
 import holdfast.operation.fix.plan.Plan;
 import holdfast.operation.fix.plan.TargetPlan;
 import holdfast.operation.fix.planning.PolicyDifferences;
+import holdfast.operation.journal.Entry;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -195,9 +196,14 @@ record FixConsole(
         return done;
     }
 
-    /** Stores and prints the result, and returns the exit code. */
+    /**
+     * Stores and prints the result, and returns the exit code.
+     *
+     * @param resumed what became of the pending changes of a resumed run
+     */
     int finish(
             FixWorkflow.Result<Shown> fixed,
+            List<Outcome> resumed,
             CheckSelection selection,
             ReconcileOptions reconcile,
             List<ReportFile> files)
@@ -225,7 +231,10 @@ record FixConsole(
                 exitCode(shown, before, result, selection), fixed.planned().differences(), done.plan());
         boolean isBlocked = !fixed.planned().blocked().byHost().isEmpty();
         boolean looksComplete = ofState == ExitCode.OK || ofState == ExitCode.PENDING;
-        int ofRun = done.exitCode(isBlocked && looksComplete ? ExitCode.NEGATIVE : ofState);
+        boolean isUnsettled = resumed.stream().anyMatch(outcome -> outcome.state() == Entry.State.UNCONFIRMED);
+        int ofRun = isUnsettled
+                ? ExitCode.UNCONFIRMED
+                : done.exitCode(isBlocked && looksComplete ? ExitCode.NEGATIVE : ofState);
         boolean lacksPlan = review.out != null && shown.saved().isEmpty();
         int code = report.finish(
                 done,

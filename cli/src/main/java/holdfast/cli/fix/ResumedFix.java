@@ -68,7 +68,8 @@ record ResumedFix(RecordedRun run, RunGuard guard) implements AutoCloseable {
      *
      * @param resume this process's run, whose journal records the steps
      */
-    void settle(JournaledRun resume, JournaledRun.Scope scope, FixRequest request, Duration confirm)
+    List<InterruptedRun.Settled> settle(
+            JournaledRun resume, JournaledRun.Scope scope, FixRequest request, Duration confirm)
             throws InterruptedException {
         FleetContext fleet = resume.fleet();
         Map<String, Assignment> nodes = request.nodes().stream()
@@ -86,15 +87,35 @@ record ResumedFix(RecordedRun run, RunGuard guard) implements AutoCloseable {
                 confirm,
                 resume::add,
                 fleet.notices().progress());
-        List<Outcome> outcomes = fleet.withProgress(nodes.size(), () -> interrupted.settle(request.changeForks()));
-        outcomes.stream().map(this::describe).forEach(fleet.notices());
+        List<InterruptedRun.Settled> settled =
+                fleet.withProgress(nodes.size(), () -> interrupted.settle(request.changeForks()));
+        for (InterruptedRun.Settled change : settled) {
+            fleet.notices().accept(describe(change.outcome()));
+            if (change.outcome().state() == Entry.State.APPLIED) {
+                recordConfirmation(resume, change.outcome());
+            }
+        }
+        return settled;
+    }
+
+    /** The name differs from the target's, because the resume can plan a further change for it. */
+    private void recordConfirmation(JournaledRun resume, Outcome outcome) {
+        String name = "%s from run %s".formatted(outcome.plan().target(), run.id());
+        try {
+            resume.add(new Entry.Finished(
+                    resume.fleet().environment().now(), name, outcome.state(), outcome.fullMessage()));
+        } catch (JournalException e) {
+            throw JournaledRun.unrecorded(e);
+        }
     }
 
     private String describe(Outcome outcome) {
         String change =
                 "%s: the pending change of run %s".formatted(outcome.plan().target(), run.id());
         return switch (outcome.state()) {
-            case APPLIED -> change + " was verified and confirmed";
+            case APPLIED ->
+                "%s was verified and confirmed; to undo that run: %s undo %s"
+                        .formatted(change, ProgramName.asTyped(), run.id());
             case UNCONFIRMED -> "%s could not be settled: %s".formatted(change, outcome.fullMessage());
             default -> "%s was rolled back, and is planned again: %s".formatted(change, outcome.message());
         };

@@ -17,11 +17,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.BeforeEach;
@@ -124,28 +119,11 @@ class FixFaultsTest {
         assertUnchanged(node, what + ", undone");
     }
 
-    /** Distributes the cases across the members. Members run in parallel, and each runs its cases sequentially. */
+    /** Gives the cases to the members in turn, because only one run at a time may change a cluster. */
     private void onTheMembers(List<String> cases, BiConsumer<RealNode, String> work) {
-        ConcurrentLinkedQueue<String> left = new ConcurrentLinkedQueue<>(cases);
-        try (ExecutorService threads = Executors.newFixedThreadPool(3)) {
-            List<Future<?>> all = cluster.nodes().stream()
-                    .<Future<?>>map(node -> threads.submit(() -> {
-                        for (String one = left.poll(); one != null; one = left.poll()) {
-                            work.accept(node, one);
-                        }
-                    }))
-                    .toList();
-            for (Future<?> one : all) {
-                one.get();
-            }
-        } catch (ExecutionException e) {
-            if (e.getCause() instanceof AssertionError error) {
-                throw error;
-            }
-            throw new IllegalStateException(e.getCause());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException(e);
+        List<RealNode> members = cluster.nodes();
+        for (int index = 0; index < cases.size(); index++) {
+            work.accept(members.get(index % members.size()), cases.get(index));
         }
     }
 
@@ -324,20 +302,7 @@ class FixFaultsTest {
 
     @Test
     void everyFailureIsRolledBackAndReported() {
-        // An unreachable member would fail the verification on the others, so these run sequentially.
-        FAULTS.stream()
-                .filter(fault -> fault.name().startsWith("members"))
-                .forEach(fault -> assertRolledBack(node(1), fault));
-        List<Fault> others = FAULTS.stream()
-                .filter(fault -> !fault.name().startsWith("members"))
-                .toList();
-        onTheMembers(others.stream().map(Fault::name).toList(), (node, name) -> {
-            Fault fault = others.stream()
-                    .filter(one -> one.name().equals(name))
-                    .findFirst()
-                    .orElseThrow();
-            assertRolledBack(node, fault);
-        });
+        FAULTS.forEach(fault -> assertRolledBack(node(1), fault));
     }
 
     private void assertRolledBack(RealNode node, Fault fault) {

@@ -711,7 +711,7 @@ final class FixTest extends OwnState {
     @Test
     void timeFactorScalesOnlyDefaultRollbackTimer() throws IOException {
         try (SimulatedCluster cluster = SimulatedCluster.start(1).withDemoFaults()) {
-            Map.of("3", 180, "10", 300, "10 --confirm-timeout 20", 20).forEach((options, seconds) -> {
+            Map.of("3", 210, "10", 330, "10 --confirm-timeout 20", 50).forEach((options, seconds) -> {
                 Invocation plan = dry(cluster, ("--checks sshd.root-login --time-factor " + options).split(" ", -1));
                 assertThat(plan.out().replaceAll("\\s+", " "))
                         .contains("rolls back after at most %d s".formatted(seconds));

@@ -9,6 +9,7 @@ import holdfast.cli.token.TokenNodes;
 import holdfast.lab.embedded.SimulatedCluster;
 import holdfast.lab.embedded.SimulatedNode;
 import holdfast.operation.journal.JournalException;
+import holdfast.operation.journal.RunOutcome;
 import holdfast.remote.node.Command;
 import holdfast.testkit.Await;
 import java.io.IOException;
@@ -133,12 +134,16 @@ final class PendingChangeTest {
     @Test
     void resumeVerifiesAndConfirmsAWrittenChange() throws Exception {
         start(1, "sshd: { max_auth_tries: 3 }");
+        run(program, "scan --checks config.drift");
+        assertThat(program.run("approve", "last", "--why", "test").code()).isZero();
         String dead = killBefore("confirm", TRIES);
         expect(3, FIX + TRIES);
         assertThat(program.run("status").out()).contains("fix --resume " + dead);
 
-        expect(0, FIX + "--resume " + dead);
+        assertThat(expect(0, FIX + "--resume " + dead).err()).contains("undo " + dead);
 
+        assertThat(FixBench.newest(cluster).outcome()).isEqualTo(RunOutcome.APPLIED);
+        expect(0, "scan --checks config.drift");
         SimulatedNode node = cluster.node(1);
         assertThat(node.read("/var/lib/holdfast/%s/outcome".formatted(dead))).isEqualTo("confirmed\n");
         assertThat(node.has(LOCK)).isFalse();
@@ -254,6 +259,22 @@ final class PendingChangeTest {
             assertThat(member.has(DROP_IN)).isFalse();
             assertThat(member.read("/etc/pve/user.cfg")).contains("user:ann@pve:0:");
         }
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void sharedKeyOfRootIsRemovedThroughAnotherMember() throws Exception {
+        start(3, "sshd: { max_auth_tries: 3 }");
+        String keys = "/etc/pve/priv/authorized_keys";
+        cluster.share(keys, Team.key(1).text() + "\n" + Team.key(2).text() + "\n");
+        killBefore("confirm", TRIES + "-l pve1");
+        usePolicy("sshd: { break_glass: [ops], authorized_keys: ['%s'] }"
+                .formatted(Team.key(2).fingerprint()));
+
+        Invocation fix = expect(3, FIX + "--checks sshd.authorized-keys");
+
+        assertThat(cluster.node(2).read(keys)).as(fix.out()).contains("key2").doesNotContain("key1");
+        assertThat(cluster.node(1).has(LOCK)).isTrue();
     }
 
     @Test

@@ -12,9 +12,11 @@ import java.util.TreeSet;
  * @param areas the areas of the checks that the change fixes; empty for an undo, and for a change of access
  * @param runsCommands whether it does more than write files and reload services
  * @param isShared whether it changes what all members of the cluster read
+ * @param editsSharedKeys whether its rollback would restore root's keys for the whole cluster
  * @param risksVote whether it can cost the member its vote
  */
-public record ChangeReach(Set<String> areas, boolean runsCommands, boolean isShared, boolean risksVote) {
+public record ChangeReach(
+        Set<String> areas, boolean runsCommands, boolean isShared, boolean editsSharedKeys, boolean risksVote) {
 
     private static final String OF_GUESTS = "backup. ceph. guest. ha. notify. storage. ";
 
@@ -53,6 +55,7 @@ public record ChangeReach(Set<String> areas, boolean runsCommands, boolean isSha
         lines.put("areas", String.join(" ", new TreeSet<>(areas)));
         lines.put("commands", runsCommands ? "yes" : "no");
         lines.put("shared", isShared ? "yes" : "no");
+        lines.put("keys", editsSharedKeys ? "yes" : "no");
         lines.put("vote", risksVote ? "risked" : "kept");
         return lines;
     }
@@ -64,7 +67,9 @@ public record ChangeReach(Set<String> areas, boolean runsCommands, boolean isSha
         areas.remove("");
         boolean isShared = "yes".equals(holder.get("shared"))
                 || holder.getOrDefault("run", "").endsWith("-cluster");
-        return new ChangeReach(
-                areas, !"no".equals(holder.get("commands")), isShared, !"kept".equals(holder.get("vote")));
+        boolean runsCommands = !"no".equals(holder.get("commands"));
+        boolean editsSharedKeys = isShared && !"no".equals(holder.get("keys"));
+        boolean risksVote = !"kept".equals(holder.get("vote"));
+        return new ChangeReach(areas, runsCommands, isShared, editsSharedKeys, risksVote);
     }
 }

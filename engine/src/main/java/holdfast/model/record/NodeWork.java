@@ -3,6 +3,7 @@ package holdfast.model.record;
 import holdfast.base.text.Clean;
 import holdfast.model.proxmox.Membership;
 import holdfast.model.record.PendingChange.State;
+import holdfast.remote.probe.CacheMode;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.ScriptFile;
@@ -31,12 +32,14 @@ import java.util.stream.Stream;
  * @param own the change that is pending on this node
  * @param announced those that the other members have announced; none if {@code /etc/pve} could not be read
  * @param maintenance likewise, the lock of a maintenance
+ * @param unread why these two could not be read, although the node has quorum
  */
 public record NodeWork(
         String member,
         Optional<PendingChange> own,
         List<PendingChange> announced,
-        Optional<MaintenanceHold> maintenance) {
+        Optional<MaintenanceHold> maintenance,
+        Optional<String> unread) {
 
     /** The directory on a node that contains the state of all runs. */
     public static final String BASE = "/var/lib/holdfast";
@@ -49,11 +52,14 @@ public record NodeWork(
 
     private static final String ANNOUNCEMENT = "change ";
 
-    private static final Probe<Sections> NODE_LOCK = Probe.command(
-            "holdfast.node-lock",
-            Sections.SHELL + LOCK_FUNCTIONS + ScriptFile.beside(NodeWork.class, "node-lock.sh"),
-            Duration.ofSeconds(20),
-            output -> Sections.parse(output.stdout()).finished());
+    /** A change can begin or end while the other probes run, so the lock is read before and after them. */
+    private static final Probe<Sections> NODE_LOCK = Probe.recalling(
+            Probe.command(
+                    "holdfast.node-lock",
+                    Sections.SHELL + LOCK_FUNCTIONS + ScriptFile.beside(NodeWork.class, "node-lock.sh"),
+                    Duration.ofSeconds(20),
+                    output -> Sections.parse(output.stdout()).finished()),
+            CacheMode.TWICE);
 
     static final Probe<Sections> CLUSTER_LOCKS = Probe.command(
             "holdfast.cluster-locks",
@@ -65,7 +71,7 @@ public record NodeWork(
     public static final Probe<NodeWork> PROBE = Probe.both(
             Probe.both(NODE_LOCK, Probe.attempt(CLUSTER_LOCKS), Map::entry),
             Probe.both(Probe.attempt(Membership.EVEN_IF_INVALID), new Probe.Now(), Observer::new),
-            (locks, observer) -> of(locks.getKey(), locks.getValue().orElse(new Sections(Map.of())), observer));
+            (locks, observer) -> of(locks.getKey(), locks.getValue(), observer));
 
     public NodeWork {
         announced = List.copyOf(announced);
@@ -85,7 +91,12 @@ public record NodeWork(
         }
     }
 
-    private static NodeWork of(Sections lock, Sections cluster, Observer observer) {
+    private static NodeWork of(Sections lock, Reading<Sections> clusterLocks, Observer observer) {
+        Sections cluster = clusterLocks.orElse(new Sections(Map.of()));
+        Optional<String> unread =
+                clusterLocks instanceof Reading.Unknown<Sections>(var why) && observer.hasQuorumWith(observer.name())
+                        ? Optional.of(why)
+                        : Optional.empty();
         List<PendingChange> announced = new ArrayList<>();
         new TreeMap<>(cluster.all()).forEach((name, section) -> {
             if (name.startsWith(ANNOUNCEMENT) && !name.equals(ANNOUNCEMENT + observer.name())) {
@@ -93,7 +104,7 @@ public record NodeWork(
                         .ifPresent(announced::add);
             }
         });
-        return new NodeWork(observer.name(), own(lock, observer), announced, MaintenanceHold.of(cluster));
+        return new NodeWork(observer.name(), own(lock, observer), announced, MaintenanceHold.of(cluster), unread);
     }
 
     private static Optional<PendingChange> own(Sections lock, Observer observer) {

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * A change on a node that is neither confirmed nor rolled back yet.
@@ -26,6 +27,9 @@ public record PendingChange(
 
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss 'UTC'").withZone(ZoneOffset.UTC);
+
+    /** The checks that say why a rollback waits, and how to repair that. */
+    private static final Set<String> CAUSES_OF_DELAY = Set.of("cluster.filesystem", "cluster.quorum");
 
     /** What the node is doing about the change. */
     public enum State {
@@ -55,20 +59,36 @@ public record PendingChange(
     }
 
     private boolean affectsNode(String check) {
-        return state != State.INVALID && (reach.runsCommands() || reach.filesAffect(check));
+        boolean explainsDelay = state != State.WAITING && CAUSES_OF_DELAY.contains(check);
+        return state != State.INVALID && !explainsDelay && (reach.runsCommands() || reach.filesAffect(check));
     }
 
     /** Whether it can affect a result of the cluster. */
     public boolean affectsCluster(String check) {
-        return state == State.WAITING ? affectsNode(check) : isOfItsAreas(check) || check.startsWith("config.");
+        return switch (state) {
+            case WAITING -> affectsNode(check);
+            case ROLLING_BACK -> isBeingRestored(check) || check.startsWith("config.");
+            case STALLED, INVALID -> check.startsWith("config.");
+        };
     }
 
+    /** The checks that remove keys stay known as far as possible, because a key may be stolen. */
     private boolean affectsOtherMembers(String check) {
-        return reach.isShared() && (state == State.WAITING ? reach.filesAffect(check) : isOfItsAreas(check));
+        boolean hasOwnKeys = check.equals("host.admin-account")
+                || (check.equals("sshd.authorized-keys") && !reach.editsSharedKeys());
+        return reach.isShared()
+                && !hasOwnKeys
+                && switch (state) {
+                    case WAITING -> reach.filesAffect(check);
+                    case ROLLING_BACK -> isBeingRestored(check);
+                    case STALLED, INVALID -> false;
+                };
     }
 
-    private boolean isOfItsAreas(String check) {
-        return reach.areas().contains(ChangeReach.areaOf(check));
+    /** A rollback can wait for any time, so it hides as little as possible. */
+    private boolean isBeingRestored(String check) {
+        boolean isOfItsAreas = reach.areas().isEmpty() || reach.areas().contains(ChangeReach.areaOf(check));
+        return isOfItsAreas && !CAUSES_OF_DELAY.contains(check);
     }
 
     /** Names the run, its operator and the deadline. */
@@ -93,7 +113,7 @@ public record PendingChange(
                 "try again when the rollback has ended; if it waits, %s/restore.log on that node says why"
                         .formatted(files);
             case STALLED ->
-                "roll it back with 'holdfast undo %s', or with 'sh %s/rollback' on that node, then try again"
+                "roll it back with 'holdfast undo %s' on the machine that made it, or with 'sh %s/rollback' on that node, then try again"
                         .formatted(Shell.word(run()), files);
             case INVALID -> "inspect it, then remove it";
         };

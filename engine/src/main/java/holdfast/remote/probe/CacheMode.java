@@ -9,12 +9,18 @@ import java.util.function.UnaryOperator;
 /** How a command's previous output from the same machine can be reused. */
 public sealed interface CacheMode {
 
-    CacheMode NOTHING = new Nothing();
+    CacheMode NOTHING = new Nothing(/* isRepeated= */ false);
+
+    CacheMode TWICE = new Nothing(/* isRepeated= */ true);
 
     CacheMode DAILY = new Daily(output -> true);
 
-    /** The command runs on every collection. */
-    record Nothing() implements CacheMode {}
+    /**
+     * The command runs on every collection.
+     *
+     * @param isRepeated whether a shell command runs again after all others, and appends to its first output
+     */
+    record Nothing(boolean isRepeated) implements CacheMode {}
 
     /**
      * An expensive command, whose output is cached for the day (UTC). A script can name the files that its output depends

@@ -1,6 +1,7 @@
 package holdfast.remote.session;
 
 import holdfast.base.text.Shell;
+import holdfast.remote.probe.CacheMode;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.ProbeCommand;
 import holdfast.remote.probe.ScriptFile;
@@ -48,7 +49,7 @@ record CollectScript(String nonce, List<ProbeCommand> commands, TimeFactor facto
     static final int PROBE_OUTPUT_LIMIT = 1024 * 1024;
 
     /** A command without its node-specific parts. */
-    private record SharedCommand(String name, String command, Duration limit, boolean hasBefore) {}
+    private record SharedCommand(String name, String command, Duration limit, boolean hasBefore, boolean isRepeated) {}
 
     private record Variant(List<SharedCommand> commands, Encoding encoding) {}
 
@@ -143,7 +144,8 @@ record CollectScript(String nonce, List<ProbeCommand> commands, TimeFactor facto
                         command.name(),
                         command.command(),
                         factor.scale(command.limit()),
-                        !command.before().isEmpty()))
+                        !command.before().isEmpty(),
+                        command.recall().equals(CacheMode.TWICE)))
                 .toList();
         if (COMMON.size() >= MAX_VARIANTS) {
             COMMON.clear();
@@ -163,6 +165,7 @@ record CollectScript(String nonce, List<ProbeCommand> commands, TimeFactor facto
                 .append("probes() {\n:\n");
         SortedMap<Duration, List<String>> deadlines = new TreeMap<>();
         StringBuilder scripts = new StringBuilder();
+        StringBuilder repeats = new StringBuilder();
         Duration longest = Duration.ZERO;
         for (int i = 0; i < commands.size(); i++) {
             SharedCommand command = commands.get(i);
@@ -178,6 +181,9 @@ record CollectScript(String nonce, List<ProbeCommand> commands, TimeFactor facto
             } else {
                 String before = command.hasBefore() ? "before=$%s\nexport before\n".formatted(before(i)) : "";
                 text.append("run %s %s\n".formatted(command.name(), Shell.quote(before + command.command())));
+                if (command.isRepeated()) {
+                    repeats.append("again %s %s\n".formatted(command.name(), Shell.quote(command.command())));
+                }
                 deadlines
                         .computeIfAbsent(command.limit(), limit -> new ArrayList<>())
                         .add(command.name());
@@ -189,7 +195,7 @@ record CollectScript(String nonce, List<ProbeCommand> commands, TimeFactor facto
                     .computeIfAbsent(longest.plus(GRACE_PERIOD), limit -> new ArrayList<>())
                     .add(PERL);
         }
-        text.append("}\ndeadlines() {\n:\n");
+        text.append("}\nrepeats() {\n:\n").append(repeats).append("}\ndeadlines() {\n:\n");
         Duration passed = Duration.ZERO;
         for (Map.Entry<Duration, List<String>> deadline : deadlines.entrySet()) {
             text.append("after %s %s\n"

@@ -1,6 +1,6 @@
 # Collects everything from a node. Inputs: N, the word that marks our lines; BLOCKS, the output limit per probe in
-# 512-byte blocks; probes, which calls run for each command; deadlines, which calls after for each timeout. Everything
-# before the last line is a function, so a truncated copy does nothing.
+# 512-byte blocks; probes, which calls run for each command; repeats, which calls again for some of them; deadlines,
+# which calls after for each timeout. Everything before the last line is a function, so a truncated copy does nothing.
 #
 # Starting a process costs a node more than the work itself, so commands run in forks of this shell and a single
 # watchdog supervises them all. "own" is the PID of one of our processes, whose /proc directory is read with shell
@@ -52,6 +52,7 @@ main() {
         fi
         echo "$r" >"$d/${t%%=*}.r"
     done
+    repeats
     kill $w 2>/dev/null
     cd "$d" || exit 0
     printf '\n%s index\n' "$N"
@@ -71,6 +72,16 @@ run() {
         eval "$command"
     ) >"$d/$1.o" 2>"$d/$1.e" </dev/null &
     p="$p $1=$!"
+}
+
+# NAME COMMAND: appends to the output of a command that has succeeded. The watchdog ends the wait.
+again() {
+    [ -z "$late" ] && read -r r <"$d/$1.r" && [ "$r" = 0 ] || return 0
+    (
+        ulimit -f "$BLOCKS"
+        eval "shift 2; $2"
+    ) >>"$d/$1.o" 2>>"$d/$1.e" </dev/null &
+    wait $! 2>/dev/null
 }
 
 # SCRIPT COMMON (NAME SECONDS BEFORE TEXT -- ARGUMENT… N)…: runs all Perl probes in one interpreter.

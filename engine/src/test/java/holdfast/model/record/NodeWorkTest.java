@@ -133,6 +133,53 @@ final class NodeWorkTest {
         assertThat(List.of("time.skew", "certificate.expiry")).noneMatch(check -> change.affects("pve1", check));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "waiting, access, no, access.tokens, true",
+        "waiting, '', no, host.admin-account, false",
+        "waiting, '', no, sshd.authorized-keys, false",
+        "waiting, '', yes, sshd.authorized-keys, true",
+        "rolling-back, firewall, no, firewall.enabled, true",
+        "rolling-back, firewall, no, time.skew, false",
+        "rolling-back, '', no, firewall.enabled, true",
+        "stalled, firewall, no, firewall.enabled, false"
+    })
+    void sharedChangeHidesOnlySomeResultsOfTheOtherMembers(
+            String state, String areas, String editsKeys, String check, boolean isHidden) {
+        String holder = HOLDER + "areas=%s\nshared=yes\nkeys=%s\n".formatted(areas, editsKeys);
+
+        assertThat(locked(holder, state, 90).own().orElseThrow().affects("pve2", check))
+                .isEqualTo(isHidden);
+    }
+
+    @Test
+    void rollbackThatWaitsDoesNotHideItsCause() {
+        PendingChange change = locked(HOLDER, "rolling-back", 0).own().orElseThrow();
+
+        assertThat(change.affects("pve1", "cluster.filesystem")).isFalse();
+        assertThat(change.affectsCluster("cluster.quorum")).isFalse();
+        assertThat(change.affects("pve1", "firewall.enabled")).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, true", "0, false"})
+    void unreadAnnouncementsMatterOnlyWithQuorum(int quorate, boolean matters) {
+        FakeSource source = member("pve1", quorate, 1).unavailable("holdfast.cluster-locks", "timed out");
+
+        assertThat(NodeWork.PROBE.read(source).orThrow().unread().isPresent()).isEqualTo(matters);
+    }
+
+    @Test
+    void changeThatBeginsDuringTheCollectionIsPending() {
+        String twice = finished() + section("holder", HOLDER) + section("state", "waiting") + finished();
+
+        assertThat(NodeWork.PROBE
+                        .read(member("pve1", 1, 1).outputs("holdfast.node-lock", twice))
+                        .orThrow()
+                        .own())
+                .isPresent();
+    }
+
     @Test
     void hungClusterFileSystemDoesNotHideTheNodesOwnLock() {
         String lock = section("holder", HOLDER) + section("state", "stalled") + finished();

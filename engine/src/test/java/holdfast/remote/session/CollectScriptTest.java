@@ -208,6 +208,22 @@ final class CollectScriptTest {
     }
 
     @Test
+    void repeatedCommandAlsoRunsAfterAllOthers(@TempDir Path directory) {
+        String mark = Shell.quote(directory.resolve("mark").toString());
+        String look = "if [ -e %s ]; then echo present; else echo absent; fi".formatted(mark);
+        CollectScript repeating = script(List.of(
+                new ProbeCommand("look", look, Duration.ofSeconds(30), CacheMode.TWICE, ""),
+                command("slow", Perl.command("sleep 1; open my $mark, '>', shift", directory + "/mark"), 30)));
+
+        Reading<Output> output = parse(
+                        repeating, run(repeating, input(repeating)).out())
+                .outputs()
+                .get("look");
+
+        assertThat(output).isEqualTo(Reading.known(new Output(0, "absent\npresent\n", "")));
+    }
+
+    @Test
     void scriptSucceedsAndReportsUserAndTime() {
         assertThat(printed.exit()).isZero();
         assertThat(new String(printed.err(), StandardCharsets.UTF_8)).isEmpty();

@@ -41,7 +41,6 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -216,7 +215,7 @@ final class Applier {
             Attempt.checkInterrupted();
             validate(attempt, session);
             activate(attempt, session, config, guard);
-            recordWritten(attempt, access);
+            recordWritten(attempt, access, config);
             try (LoginRound round = new LoginRound(logins, () -> attempt.connectDeadline)) {
                 verifier.verify(attempt, round);
                 Optional<String> remark = operator.verify(attempt, round);
@@ -377,7 +376,8 @@ final class Applier {
         script.storeRollback();
         script.call("seal");
         if (plan.inCluster().isPresent() && !plan.peers().name().isEmpty()) {
-            script.call("announce", plan.peers().name());
+            boolean isUrgent = new ClusterExclusion(plan, settings).isUrgent();
+            script.call("announce", plan.peers().name(), isUrgent ? "urgent" : "normal");
         }
         script.call("arm", Long.toString(settings.confirm().toSeconds()), Long.toString(longest.toSeconds()));
         script.call("sealed");
@@ -572,7 +572,7 @@ final class Applier {
                             .flatMap(reload -> reload.effects().stream())
                             .toList();
             config.ifPresent(watch -> watch.beforeStep(declared, session));
-            Duration limit = reloadLimit(session.scaled(RELOAD_LIMIT), attempt.left());
+            Duration limit = untilTimer(session.scaled(RELOAD_LIMIT), attempt);
             attempt.call(
                     session,
                     attempt.script().call("activate", Long.toString(limit.toSeconds())),
@@ -582,9 +582,9 @@ final class Applier {
         Attempt.checkInterrupted();
     }
 
-    /** {@code --time-factor} extends a reload only until the rollback timer fires, because the rollback waits for it. */
-    static Duration reloadLimit(Duration scaled, Duration timerLeft) {
-        return Collections.max(List.of(RELOAD_LIMIT, Collections.min(List.of(scaled, timerLeft))));
+    /** A rollback waits for the running step, which must therefore end when the timer fires. */
+    private static Duration untilTimer(Duration limit, Attempt attempt) {
+        return Duration.ofSeconds(Math.clamp(attempt.left().toSeconds() + 1, 1, Math.max(1, limit.toSeconds())));
     }
 
     private void perform(Attempt attempt, RootSession session, Optional<ConfigWatch> config, boolean guarded)
@@ -610,16 +610,17 @@ final class Applier {
             NodeScript script = guarded
                     ? attempt.script()
                     : attempt.scriptWithin(settings.confirm().plus(command.limit()));
+            Duration limit = guarded ? untilTimer(command.limit(), attempt) : command.limit();
             attempt.call(
                     session,
                     script.callWithScript(
                             command.command(),
                             "perform",
                             NodeScript.number(i),
-                            Long.toString(command.limit().toSeconds()),
+                            Long.toString(limit.toSeconds()),
                             command.purpose(),
                             touched.toString().strip()),
-                    command.limit().plusSeconds(20));
+                    limit.plusSeconds(20));
             config.ifPresent(watch -> watch.afterStep(session));
             Attempt.checkInterrupted();
         }
@@ -628,13 +629,14 @@ final class Applier {
     // ------------------------------------------------------------------ confirmation and rollback
 
     /** Lets a resume verify and confirm the change. Only this process can wait for the operator's login. */
-    private void recordWritten(Attempt attempt, Optional<AccountChanges.Start> access) throws StepFailedException {
+    private void recordWritten(Attempt attempt, Optional<AccountChanges.Start> access, Optional<ConfigWatch> config)
+            throws StepFailedException {
         if (kindOf(attempt.plan) != ConfigChange.Kind.FIX || operator.concerns(attempt.plan)) {
             return;
         }
         try {
             Instant now = time.instant();
-            journal.add(WrittenChange.of(attempt, access, now).entry(now, attempt.plan.target()));
+            journal.add(WrittenChange.of(attempt, access, config, now).entry(now, attempt.plan.target()));
         } catch (JournalException e) {
             throw new StepFailedException(false, e.why());
         }
@@ -651,9 +653,6 @@ final class Applier {
         // After the confirmation, so that a slow home directory cannot cause a rollback.
         Optional<AccountChanges> logins =
                 access.flatMap(start -> start.finish(session, NodeScript.BASE + "/" + attempt.state()));
-        config.ifPresent(watch -> {
-            configChanges.addAll(watch.finish(session));
-            logins.map(watch::ofLogins).ifPresent(configChanges::addAll);
-        });
+        config.ifPresent(watch -> configChanges.addAll(watch.finish(session, logins)));
     }
 }

@@ -1,5 +1,6 @@
 package holdfast.operation.fix.apply;
 
+import holdfast.audit.scan.FixObstacles;
 import holdfast.model.record.ChangeReach;
 import holdfast.model.record.MaintenanceHold;
 import holdfast.model.record.NodeWork;
@@ -39,7 +40,11 @@ record ClusterExclusion(TargetPlan plan, Applier.RunSettings settings) {
         boolean runsCommands = plan.commands().stream().anyMatch(command -> !command.isSideEffect());
         boolean isShared =
                 plan.stage() == Stage.CLUSTER || plan.files().stream().anyMatch(ClusterExclusion::isReadByAllMembers);
-        return new ChangeReach(areas, runsCommands, isShared, impact == QuorumImpact.MEMBER);
+        return new ChangeReach(areas, runsCommands, isShared, editsSharedKeys(), impact == QuorumImpact.MEMBER);
+    }
+
+    private boolean editsSharedKeys() {
+        return plan.files().stream().anyMatch(file -> isReadByAllMembers(file) && FixObstacles.isKeyFile(file.path()));
     }
 
     private static boolean isReadByAllMembers(PlannedFile file) {
@@ -51,37 +56,47 @@ record ClusterExclusion(TargetPlan plan, Applier.RunSettings settings) {
         return switch (NodeWork.PROBE.read(source)) {
             case Reading.Known<NodeWork>(var work) ->
                 obstacle(work).map(PendingChange::explanation).or(() -> maintenance(work));
-            case Reading.Unknown<NodeWork>(var why) ->
-                isUrgent()
-                        ? Optional.empty()
-                        : Optional.of("could not determine whether another run is changing this node: " + why);
+            case Reading.Unknown<NodeWork>(var why) -> undetermined("this node", why);
         };
+    }
+
+    private Optional<String> undetermined(String place, String why) {
+        return isUrgent()
+                ? Optional.empty()
+                : Optional.of(
+                        "could not determine whether another run is changing %s: %s; try again, with --time-factor if the node is slow"
+                                .formatted(place, why));
     }
 
     /** Looks again, once this run has announced its change. Of two runs that see each other, the earlier one proceeds. */
     Optional<String> refusalAfterAnnouncing(RootSession session) throws NodeException, InterruptedException {
         Source source = session.read(COMMANDS);
-        boolean isEarlier = NodeWork.PROBE
-                .read(source)
-                .toOptional()
-                .flatMap(this::obstacle)
+        Optional<NodeWork> work = NodeWork.PROBE.read(source).toOptional();
+        boolean isEarlier = work.flatMap(this::obstacle)
                 .filter(other -> settings.run().compareTo(other.run()) < 0)
                 .isPresent();
         if (isEarlier) {
             Thread.sleep(WITHDRAWAL);
+        }
+        if (isEarlier || work.flatMap(NodeWork::unread).isPresent()) {
             source = session.read(COMMANDS);
         }
-        return refusal(source);
+        Optional<String> unread = NodeWork.PROBE.read(source).toOptional().flatMap(NodeWork::unread);
+        return refusal(source).or(() -> unread.flatMap(why -> undetermined("the cluster", why)));
     }
 
     /** An access that is being ended may be in the wrong hands, so it waits only for a change of its own node. */
-    private boolean isUrgent() {
+    boolean isUrgent() {
         return settings.endsAccess() || KeyRemovals.isOnlyPurposeOf(plan);
     }
 
     private Optional<PendingChange> obstacle(NodeWork work) {
         return work.obstacleFor(settings.run())
-                .filter(other -> !isUrgent() || other.member().equals(work.member()));
+                .filter(other -> !isUrgent() || other.member().equals(work.member()) || wouldRestoreKeys(other));
+    }
+
+    private boolean wouldRestoreKeys(PendingChange other) {
+        return editsSharedKeys() && other.reach().editsSharedKeys();
     }
 
     private Optional<String> maintenance(NodeWork work) {

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -96,7 +97,7 @@ public final class ConfigWatch {
         this.files = files;
         this.cluster = cluster;
         this.node = read.node();
-        this.before = ConfigFiles.snapshot(List.of(read)).items();
+        this.before = new HashMap<>(ConfigFiles.snapshot(List.of(read)).items());
         this.written = new HashMap<>(before);
     }
 
@@ -119,6 +120,43 @@ public final class ConfigWatch {
     public static Optional<String> clusterKey(RootSession session) {
         return read(session, CLUSTER_KEY.commands().distinct().toList())
                 .flatMap(source -> CLUSTER_KEY.read(source).toOptional());
+    }
+
+    /**
+     * What a resume needs to finish the watch of an interrupted run. The names of the components are stored in journals.
+     *
+     * @param paths those whose items the plan can explain; empty if its commands can explain any item
+     * @param before these items before the change
+     * @param written those that a step has generated since
+     */
+    record Saved(Optional<List<String>> paths, Map<String, String> before, Map<String, String> written) {}
+
+    Saved save() {
+        Optional<List<String>> paths = effects.isEmpty()
+                ? Optional.of(files.stream()
+                        .flatMap(file -> Stream.of(file.named(), file.path()))
+                        .distinct()
+                        .toList())
+                : Optional.empty();
+        Map<String, String> kept = new TreeMap<>(before);
+        kept.keySet().removeIf(item -> !isAmong(paths, item));
+        Map<String, String> generated = new TreeMap<>(written);
+        generated.entrySet().removeAll(before.entrySet());
+        return new Saved(paths, kept, generated);
+    }
+
+    /** Makes a watch that was started after the change into the one that was saved. */
+    ConfigWatch restore(Saved saved) {
+        before.keySet().removeIf(item -> isAmong(saved.paths(), item));
+        before.putAll(saved.before());
+        written.clear();
+        written.putAll(before);
+        written.putAll(saved.written());
+        return this;
+    }
+
+    private static boolean isAmong(Optional<List<String>> paths, String item) {
+        return paths.isEmpty() || paths.get().contains(ConfigItem.of(item).path());
     }
 
     /** A file without a declared text may change only while its own step runs. */
@@ -169,8 +207,14 @@ public final class ConfigWatch {
         return changes;
     }
 
-    /** Returns the Linux accounts and keys that the run has ended or granted. {@link #finish} has the users and tokens. */
-    List<ConfigChange> ofLogins(AccountChanges changes) {
+    /** Also returns the Linux accounts and keys that the run has ended or granted. */
+    List<ConfigChange> finish(RootSession session, Optional<AccountChanges> accounts) {
+        List<ConfigChange> changes = finish(session);
+        accounts.map(this::ofLogins).ifPresent(changes::addAll);
+        return changes;
+    }
+
+    private List<ConfigChange> ofLogins(AccountChanges changes) {
         return changes.events(run, kind).stream()
                 .filter(event -> event.access().type() == AccessEvent.Type.ACCOUNT
                         || event.access().type() == AccessEvent.Type.KEY)

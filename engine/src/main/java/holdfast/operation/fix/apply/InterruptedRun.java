@@ -18,6 +18,7 @@ import holdfast.operation.fix.plan.Stage;
 import holdfast.operation.fix.plan.TargetPlan;
 import holdfast.operation.journal.Entry;
 import holdfast.operation.journal.RecordedRun;
+import holdfast.remote.cached.ConfigChange;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.session.Parallel;
 import holdfast.remote.session.RootSession;
@@ -54,8 +55,14 @@ public record InterruptedRun(
     /** The time that a node gets for its rollback, and for loading the restored files. */
     private static final Duration ROLLBACK_TIME = Duration.ofSeconds(15);
 
-    /** Returns an outcome for each change that was still pending. */
-    public List<Outcome> settle(int forks) throws InterruptedException {
+    /**
+     * What became of a change that was still pending.
+     *
+     * @param configChanges those that {@code config.drift} is to expect
+     */
+    public record Settled(Outcome outcome, List<ConfigChange> configChanges) {}
+
+    public List<Settled> settle(int forks) throws InterruptedException {
         List<Entry.Planned> open =
                 run.planned().values().stream().filter(this::mayBePending).toList();
         return Parallel.map(forks, open, this::settle).stream()
@@ -68,7 +75,7 @@ public record InterruptedRun(
         return lacksOutcome && !run.steps(entry.target()).isEmpty() && nodes.containsKey(entry.node());
     }
 
-    private Optional<Outcome> settle(Entry.Planned entry) throws InterruptedException {
+    private Optional<Settled> settle(Entry.Planned entry) throws InterruptedException {
         Optional<WrittenChange> written = WrittenChange.in(run, entry.target());
         Attempt attempt = attempt(entry, written);
         try (RootSession session = sessions.open(attempt.target)) {
@@ -103,7 +110,7 @@ public record InterruptedRun(
                 .orElse(Duration.ZERO);
     }
 
-    private Outcome decide(Attempt attempt, RootSession session, PendingChange pending, Optional<WrittenChange> written)
+    private Settled decide(Attempt attempt, RootSession session, PendingChange pending, Optional<WrittenChange> written)
             throws InterruptedException {
         Duration left = timeUntil(pending.deadline());
         attempt.waitsFor(left);
@@ -127,10 +134,10 @@ public record InterruptedRun(
             why = attempt.reason(Clean.line(e.why(), 900));
         }
         attempt.recordRollback(why);
-        return new Rollback(sessions, health, watcher, attempt).run(session, why);
+        return new Settled(new Rollback(sessions, health, watcher, attempt).run(session, why), List.of());
     }
 
-    private Outcome verifyAndConfirm(Attempt attempt, NodeHealth health, WrittenChange written)
+    private Settled verifyAndConfirm(Attempt attempt, NodeHealth health, WrittenChange written)
             throws StepFailedException, NodeException, InterruptedException {
         Logins logins = new Logins(sessions);
         try (LoginRound round = new LoginRound(logins, () -> attempt.connectDeadline)) {
@@ -138,12 +145,20 @@ public record InterruptedRun(
             attempt.step("confirm");
             new Confirmer(logins).confirm(attempt, round);
             RootSession session = round.on(attempt.target);
-            written.accessBefore()
+            Optional<AccountChanges> accounts = written.accessBefore()
                     .map(before -> AccountChanges.Start.parse(
                             before, attempt.plan.executor().policy(), changesUsers(attempt)))
-                    .ifPresent(start -> start.finish(session, NodeScript.BASE + "/" + attempt.state()));
-            return Confirmer.applied(attempt, Optional.empty());
+                    .flatMap(start -> start.finish(session, NodeScript.BASE + "/" + attempt.state()));
+            List<ConfigChange> configChanges = written.config()
+                    .flatMap(saved -> watchAgain(attempt.plan, session).map(watch -> watch.restore(saved)))
+                    .map(watch -> watch.finish(session, accounts))
+                    .orElse(List.of());
+            return new Settled(Confirmer.applied(attempt, Optional.empty()), configChanges);
         }
+    }
+
+    private Optional<ConfigWatch> watchAgain(TargetPlan plan, RootSession session) {
+        return ConfigWatch.start(run.id(), ConfigChange.Kind.FIX, plan.effects(), plan.files(), session);
     }
 
     private static boolean changesUsers(Attempt attempt) {

@@ -29,6 +29,7 @@ import tools.jackson.databind.json.JsonMapper;
  * @param requiredUsers the break-glass users whose logins must work, by node
  * @param workingUsers those that could log in to the executing node before
  * @param accessBefore the accounts before a change that can alter them
+ * @param config the items of {@code config.drift} before the change
  */
 record WrittenChange(
         Instant deadline,
@@ -37,7 +38,8 @@ record WrittenChange(
         Map<String, List<String>> requiredUsers,
         List<String> workingUsers,
         ApiState api,
-        Optional<String> accessBefore) {
+        Optional<String> accessBefore,
+        Optional<ConfigWatch.Saved> config) {
 
     /**
      * One {@link PlannedCheck}.
@@ -67,7 +69,8 @@ record WrittenChange(
         }
     }
 
-    static WrittenChange of(Attempt attempt, Optional<AccountChanges.Start> access, Instant now) {
+    static WrittenChange of(
+            Attempt attempt, Optional<AccountChanges.Start> access, Optional<ConfigWatch> config, Instant now) {
         Map<String, List<HealthItem>> healthy = new LinkedHashMap<>();
         attempt.healthy.forEach(baseline -> healthy.put(baseline.node().name(), baseline.working()));
         Map<String, List<String>> required = new LinkedHashMap<>();
@@ -82,7 +85,8 @@ record WrittenChange(
                 required,
                 attempt.breakGlass,
                 attempt.api,
-                access.flatMap(AccountChanges.Start::text));
+                access.flatMap(AccountChanges.Start::text),
+                config.map(ConfigWatch::save));
     }
 
     Entry.Written entry(Instant at, String target) {

@@ -278,7 +278,6 @@ done
 cat "$S/restore.log"
 bad=$(grep -c '^@failed-to-restore' "$S/restore.log")
 
-pve_writable() { timeout -k 2 15 stat -c %A /etc/pve/local 2>/dev/null | grep -q '^lrw'; }
 postponed=
 unmarked=
 for d in $(ls -d "$S"/commands/* 2>/dev/null | sort -r); do
@@ -370,7 +369,8 @@ else
     log_step "rollback INCOMPLETE; see $S/restore.log"
     echo "@outcome incomplete"
     # Try again when /etc/pve is back. The number of attempts is limited, because a command may itself interrupt it.
-    [ "$mode" = guard ] && [ "${2:-1}" -lt 3 ] && { [ -n "$postponed" ] || is_unmounted /etc/pve/; } || exit 1
+    [ "$mode" = guard ] || exit 1
+    [ "${2:-1}" -lt 3 ] && { [ -n "$postponed" ] || is_unmounted /etc/pve/; } || { withdraw_announcement; exit 1; }
     exec 9>&-
     until sleep 3 && pve_writable; do :; done
     exec /bin/sh "$S/rollback" guard "$((${2:-1} + 1))"

@@ -62,6 +62,9 @@ public record TargetPlan(
     /** The timeouts of many short commands would otherwise add up to hours, and a lockout would last as long. */
     public static final Duration MAX_EXTENSION = Duration.ofMinutes(10);
 
+    /** The time for writing and validating the files, which the verification does not lose. */
+    private static final Duration PREPARATION = Duration.ofSeconds(30);
+
     public TargetPlan {
         verifiedOn = List.copyOf(verifiedOn);
         checks = List.copyOf(checks);
@@ -167,14 +170,18 @@ public record TargetPlan(
     /**
      * Returns the longest time for which the change can stay unconfirmed, counted from before its first write.
      *
-     * @param confirm the time for all steps that have no time limit of their own
+     * @param confirm the time for the reloads and the verification
      */
     public Duration longestUnconfirmed(Duration confirm) {
         Duration ofOtherCommands = commands.stream()
                 .filter(command -> !command.guarded())
                 .map(PlannedCommand::limit)
                 .reduce(Duration.ZERO, Duration::plus);
-        return confirm.plus(ofOtherCommands).plus(timerExtension()).plus(settlingTime());
+        return PREPARATION
+                .plus(confirm)
+                .plus(ofOtherCommands)
+                .plus(timerExtension())
+                .plus(settlingTime());
     }
 
     /** Whether an undo of this plan would be refused, because none of its commands can be reversed. */

@@ -54,19 +54,24 @@ public record BlockedHosts(Map<String, PendingChange> byHost, Set<String> changi
         return new BlockedHosts(byHost, changing);
     }
 
-    /** Returns the findings that may be planned. A node with a pending change is left out, as if it were not selected. */
+    /**
+     * Returns the findings that may be planned. A node with a pending change has none, but still verifies a key's
+     * removal from the files that its cluster shares.
+     */
     public Scan.Result withheld(Scan.Result scan) {
         if (byHost.isEmpty()) {
             return scan;
         }
-        Scan.Result others = scan.without(changing);
-        List<NodeResult> nodes = others.nodes().stream()
-                .map(node -> node.withFindings(withheld(node.findings(), blocking(List.of(node.name())))))
+        List<NodeResult> nodes = scan.nodes().stream()
+                .map(node -> node.withFindings(
+                        changing.contains(node.name())
+                                ? List.of()
+                                : withheld(node.findings(), blocking(List.of(node.name())))))
                 .toList();
-        List<ClusterResult> clusters = others.clusters().stream()
+        List<ClusterResult> clusters = scan.clusters().stream()
                 .map(cluster -> cluster.withFindings(withheld(cluster.findings(), blocking(cluster.members()))))
                 .toList();
-        return new Scan.Result(nodes, clusters, others.seen(), others.aliases(), others.uses());
+        return new Scan.Result(nodes, clusters, scan.seen(), scan.aliases(), scan.uses());
     }
 
     private static List<Finding> withheld(List<Finding> findings, Optional<PendingChange> change) {
@@ -93,10 +98,12 @@ public record BlockedHosts(Map<String, PendingChange> byHost, Set<String> changi
 
     /** Returns the plan without its remaining changes to these hosts, such as the switch of their login. */
     public Plan appliedTo(Plan plan) {
-        List<TargetPlan> targets = plan.targets().stream()
-                .filter(target ->
-                        !byHost.containsKey(target.executor().target().name()) || KeyRemovals.isOnlyPurposeOf(target))
-                .toList();
+        List<TargetPlan> targets = plan.targets().stream().filter(this::permits).toList();
         return new Plan(targets, plan.refusals(), plan.aliases());
+    }
+
+    private boolean permits(TargetPlan target) {
+        String host = target.executor().target().name();
+        return !byHost.containsKey(host) || (!changing.contains(host) && KeyRemovals.isOnlyPurposeOf(target));
     }
 }
