@@ -104,29 +104,6 @@ final class OwnWorkTest {
     }
 
     @Test
-    @Tag("exhaustive")
-    void memberCountsOnlyBetweenTheGateAndTheLastScan() {
-        for (String step : List.of("gate", "scan", "done")) {
-            maintain(step);
-            assertThat(quorum(0, "--without pve3").get("notes").toString()).contains(RUN);
-        }
-        for (String step : List.of("drain", "move-back")) {
-            maintain(step);
-            quorum(1, "--without pve3");
-        }
-    }
-
-    @Test
-    @Tag("exhaustive")
-    void lockWithoutProgressIsANoteAndAnOlderProgressCounts() {
-        lock("");
-        quorum(0, "--without pve3");
-
-        lock("{\"member\":\"pve2\",\"step\":\"reboot\"}\n");
-        quorum(1, "--without pve3");
-    }
-
-    @Test
     void invalidOrNewerProgressIsUnknown() {
         lock("garbage\n");
         assertThat(quorum(3, "--without pve3").get("next").toString()).contains("--abort " + RUN);

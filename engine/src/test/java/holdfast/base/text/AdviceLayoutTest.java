@@ -28,6 +28,7 @@ final class AdviceTest {
                 "when done: ha-manager remove vm:1 § when done § ha-manager remove vm:1",
                 "then try again: git pull § then try again § git pull",
                 "extend the pool: lvextend -L +1G VG/POOL § extend the pool § lvextend -L +1G VG/POOL",
+                "if it is wrong, add: --ignore-fault 'a=b: c' § if it is wrong, add § --ignore-fault 'a=b: c'",
                 "mount the share § mount the share § ``",
                 "an open quote: cat 'a § an open quote: cat 'a § ``",
             })

@@ -226,8 +226,12 @@ class InPlaceTest extends SimulatedRuns {
         first.findings.add(
                 SimulatedFleet.finding("host.boots", true, true, "Port 2244", List.of("sshd-refuses-login")));
 
-        assertThat(plan(IN_PLACE).getFirst().refusals()).containsExactly("host.boots fails: Port 2244");
-        assertThat(plan(DRAINED).getFirst().refusals()).contains("host.boots fails: Port 2244");
+        assertThat(plan(IN_PLACE).getFirst().refusals())
+                .singleElement()
+                .asString()
+                .startsWith("host.boots fails: Port 2244");
+        assertThat(plan(DRAINED).getFirst().refusals())
+                .anyMatch(reason -> reason.startsWith("host.boots fails: Port 2244"));
     }
 
     @Test

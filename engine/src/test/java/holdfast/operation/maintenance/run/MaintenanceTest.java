@@ -325,7 +325,10 @@ class MaintenanceTest extends SimulatedRuns {
         assertThat(plan(EVERYTHING)).allMatch(node -> node.refusals().isEmpty());
         fleet.addGuest("vm:101", "a1", false);
         assertThat(plan(EVERYTHING).getFirst().refusals())
-                .containsExactly("the plan moves vm:101, but cluster.member-login fails: dropped");
+                .singleElement()
+                .asString()
+                .startsWith("the plan moves vm:101, but cluster.member-login fails: dropped")
+                .contains("--ignore-fault 'a1=network-login-failed a1 a2 10.9.0.0/24'");
     }
 
     @Test
@@ -342,7 +345,10 @@ class MaintenanceTest extends SimulatedRuns {
     @Test
     void nodeThatMayNotBootIsRefused() throws InterruptedException {
         fleet.nodes.get("a3").findings.add(SimulatedFleet.finding("host.boots", true, true, "no initrd", List.of()));
-        assertThat(plan(plain()).get(2).refusals()).containsExactly("host.boots fails: no initrd");
+        assertThat(plan(plain()).get(2).refusals())
+                .singleElement()
+                .asString()
+                .startsWith("host.boots fails: no initrd");
         assertThat(plan(request(Reboot.NEVER, null, false, Unmovable.REFUSE))
                         .get(2)
                         .refusals())

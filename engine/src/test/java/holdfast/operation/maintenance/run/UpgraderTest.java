@@ -64,7 +64,11 @@ class UpgraderTest extends SimulatedRuns {
     void otherBootFaultBesideStaleLoaderIsRefused() throws InterruptedException {
         List<String> faults = List.of("boot-loader-not-updated=BOOTX64.efi", "not-mounted=/data");
         fleet.nodes.get("a1").findings.add(SimulatedFleet.finding("host.boots", true, false, "both", faults));
-        assertThat(plan(plain()).getFirst().refusals()).containsExactly("host.boots fails: both");
+        assertThat(plan(plain()).getFirst().refusals())
+                .singleElement()
+                .asString()
+                .startsWith("host.boots fails: both")
+                .containsOnlyOnce("--ignore-fault");
     }
 
     @Test
