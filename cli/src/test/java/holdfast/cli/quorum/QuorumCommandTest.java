@@ -218,14 +218,11 @@ final class QuorumCommandTest {
             SimulatedNode hung = cluster.node(3).hangClusterFiles();
             String[] ops = {"-u", "ops", "-b"};
             assertThat(reason(cluster, 1, ops))
-                    .contains(
-                            "pve3: /etc/pve is not responding",
-                            "next: ",
-                            "on pve3 (guests keep running): systemctl restart pve-cluster");
+                    .contains("pve3: pve-cluster is hung", "next: repair pve3", "systemctl restart pve-cluster");
             assertThat(reason(cluster, 0, "-u", "ops", "-b", "--without", "pve3"))
                     .contains("2 of 3 votes would remain");
             assertThat(reason(cluster, 1, "-u", "ops", "-b", "--without", "pve1"))
-                    .contains("pve3: /etc/pve is not responding");
+                    .contains("pve3: pve-cluster is hung");
             hung.resumeClusterFiles();
             assertThat(reason(cluster, 0)).contains("GO");
         }
