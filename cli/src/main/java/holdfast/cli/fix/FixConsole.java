@@ -147,8 +147,9 @@ record FixConsole(
                         fixing.timer(fleet.sessions().factor()))
                 .with(selected.withClusters(
                         before.clusters().stream().map(ClusterResult::members).toList()));
-        boolean differs =
-                savedPlan.isPresent() && savedPlan.get().differsFrom(document, before, registry, report.planView());
+        boolean isBlocked = !planned.blocked().byHost().isEmpty();
+        boolean differs = savedPlan.isPresent()
+                && savedPlan.get().differsFrom(document, before, isBlocked, registry, report.planView());
         // Recorded as a dry run, so that --resume cannot apply what was not reviewed.
         Confirmation confirmation = differs ? new Confirmation(true, false) : fixing.confirmation();
         Optional<String> saved = Optional.ofNullable(review.out)

@@ -139,8 +139,12 @@ record SavedPlan(
         return Clean.line(Plural.list(targets, 20), 1000);
     }
 
-    /** Compares a new plan with this one, and prints any difference. */
-    boolean differsFrom(PlanDocument now, Scan.Result scan, CheckRegistry registry, PlanView view) {
+    /**
+     * Compares a new plan with this one, and prints any difference.
+     *
+     * @param isBlocked whether the new plan lacks what must wait for another run; this one then needs no new review
+     */
+    boolean differsFrom(PlanDocument now, Scan.Result scan, boolean isBlocked, CheckRegistry registry, PlanView view) {
         Map<String, List<PlanLine>> differences = new PlanComparison(
                         reviewed,
                         now,
@@ -150,8 +154,8 @@ record SavedPlan(
                         target -> Plan.hostsOf(target, scan),
                         check -> !registry.isBuiltIn(check))
                 .differences();
-        if (differences.isEmpty()) {
-            return false;
+        if (differences.isEmpty() || isBlocked) {
+            return !differences.isEmpty();
         }
         String version = reviewed.version().equals(now.version())
                 ? ""

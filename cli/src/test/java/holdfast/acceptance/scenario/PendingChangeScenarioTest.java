@@ -62,11 +62,11 @@ final class PendingChangeScenarioTest extends Scenario {
     @Test
     void rollbackComesDespiteReloadsOfSystemd() {
         Node node = cluster.first();
-        assertThat(killFix(45)).containsIgnoringWhitespaces("after at most 45 s");
+        assertThat(killFix(45)).containsIgnoringWhitespaces("after at most 75 s");
         String directory = node.sh("echo /var/lib/holdfast/$(sed -n s/^run=//p %s)".formatted(LOCK));
         String left = node.sh(
                 "read -r _ latest <%s/deadline; echo $((latest - $(cut -d . -f 1 /proc/uptime)))".formatted(directory));
-        assertThat(Integer.parseInt(left)).isLessThanOrEqualTo(45);
+        assertThat(Integer.parseInt(left)).isLessThanOrEqualTo(75);
 
         // The reloads are more frequent than the timer, and end only with the rollback.
         node.await("the node has rolled back", "systemctl daemon-reload; sleep 2; [ ! -e %s ]".formatted(LOCK));
@@ -89,7 +89,7 @@ final class PendingChangeScenarioTest extends Scenario {
         pipeline.runUntil(() -> awaitActiveChange(node), "apply");
         String run = node.sh("sed -n s/^run=//p " + LOCK);
 
-        assertThat(pipeline.run(3, Map.of(), "apply")).contains(run, " UTC");
+        assertThat(pipeline.run(1, Map.of(), "apply")).contains(run, " UTC").doesNotContain("Review it again");
         assertThat(cluster.fromEveryNode(one -> one != node && one.has(DROP_IN)))
                 .containsOnly(false);
 

@@ -267,6 +267,7 @@ final class PendingChangeTest {
         start(3, "sshd: { max_auth_tries: 3 }");
         String keys = "/etc/pve/priv/authorized_keys";
         cluster.share(keys, Team.key(1).text() + "\n" + Team.key(2).text() + "\n");
+        cluster.nodes().forEach(SimulatedNode::linkRootKeys);
         killBefore("confirm", TRIES + "-l pve1");
         usePolicy("sshd: { break_glass: [ops], authorized_keys: ['%s'] }"
                 .formatted(Team.key(2).fingerprint()));
