@@ -195,13 +195,14 @@ record CollectScript(String nonce, List<ProbeCommand> commands, TimeFactor facto
                     .computeIfAbsent(longest.plus(GRACE_PERIOD), limit -> new ArrayList<>())
                     .add(PERL);
         }
-        text.append("}\nrepeats() {\n:\n").append(repeats).append("}\ndeadlines() {\n:\n");
+        text.append("}\ndeadlines() {\n:\n");
         Duration passed = Duration.ZERO;
         for (Map.Entry<Duration, List<String>> deadline : deadlines.entrySet()) {
             text.append("after %s %s\n"
                     .formatted(seconds(deadline.getKey().minus(passed)), String.join(" ", deadline.getValue())));
             passed = deadline.getKey();
         }
+        text.append("}\nrepeats() {\n:\n").append(repeats);
         return text.append("}\nmain\n").toString();
     }
 
