@@ -83,7 +83,9 @@ public record BootPoll(Sessions sessions, List<Assignment> nodes, Check.OfNode<?
         }
         List<String> steps = new ArrayList<>();
         if (verdict instanceof Verdict.Fail fail) {
-            fail.advice().forEach(step -> steps.add("on %s, %s".formatted(node, step)));
+            fail.advice()
+                    .forEach(step ->
+                            steps.add(step.prefixed("on %s, ".formatted(node)).toString()));
         }
         obstacles.forEach(fault -> steps.add(fault.advice()));
         return verdict instanceof Verdict.Fail
