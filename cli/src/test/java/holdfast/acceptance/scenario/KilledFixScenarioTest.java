@@ -135,7 +135,8 @@ final class KilledFixScenarioTest extends Scenario {
         Entry.Step step = steps.getLast();
         boolean isSecond = step.step().equals("health check")
                 && steps.get(steps.size() - 2).step().equals("log in anew");
-        return Optional.of(Stage.of(plans.get(step.target())) + " " + step.step() + (isSecond ? " again" : ""));
+        return Optional.ofNullable(plans.get(step.target()))
+                .map(plan -> Stage.of(plan) + " " + step.step() + (isSecond ? " again" : ""));
     }
 
     /** Returns the locks, each as the name of its node and the directory of its run. */
