@@ -203,6 +203,7 @@ fi
 if [ -s "$S/later" ] && [ "$mode" != --anyway ]; then
     former=
     if [ -e "$S/outcome" ]; then IFS= read -r former <"$S/outcome"; fi
+    release
     forget_unit
     echo "@note run $(cat "$S/later") followed this run: nothing was rolled back"
     echo "@outcome ${former:-superseded}"
