@@ -1,6 +1,7 @@
 package holdfast.cli.fix;
 
 import holdfast.base.problem.ExitCode;
+import holdfast.cli.history.Archive;
 import holdfast.cli.operation.Confirmation;
 import holdfast.cli.operation.FleetContext;
 import holdfast.cli.operation.JournaledRun;
@@ -91,6 +92,12 @@ public final class ChangeOperation {
     /** Without a terminal, prints a line for each finished target, so that a log shows how far a killed job came. */
     ChangeOperation loggingTargets() {
         logsTargets = true;
+        return this;
+    }
+
+    /** Stores what {@code config.drift} is to expect. */
+    public ChangeOperation storingIn(Archive archive) {
+        rollout.storeConfigChanges(archive::saveConfigChanges);
         return this;
     }
 

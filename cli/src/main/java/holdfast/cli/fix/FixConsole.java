@@ -185,16 +185,15 @@ record FixConsole(
                 request.ignoreQuorum(),
                 /* clustersFirst= */ false,
                 /* restartsNothing= */ false);
-        ChangeOperation.Result done = new ChangeOperation(run, confirmation, settings, editor)
+        return new ChangeOperation(run, confirmation, settings, editor)
                 .loggingTargets()
+                .storingIn(archive)
                 .verifying(operator)
                 .withTemplates(request.templates().customNames())
                 .recording(AccessHistory.holderLines(planned.neverHad()))
                 .resumingWith(partlyRead(before))
                 .leavingOut(blocked)
                 .execute(planned.plan(), scope, unreachable(before));
-        archive.saveConfigChanges(done.configChanges());
-        return done;
     }
 
     /**

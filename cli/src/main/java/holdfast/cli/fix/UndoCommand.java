@@ -252,13 +252,13 @@ public final class UndoCommand implements Callable<Integer> {
                 run, options.forks.changes(), in.quorumOverrides(), /* clustersFirst= */ true, restartsNothing);
         ChangeOperation.Result done = new ChangeOperation(run, fixing.confirmation(), settings, editor)
                 .loggingTargets()
+                .storingIn(archive)
                 .verifying(operator)
                 .warning(warning)
                 .execute(
                         plan,
                         new JournaledRun.Scope(List.copyOf(selected), List.of(), Optional.of(undone), in.directory()),
                         List.of());
-        archive.saveConfigChanges(done.configChanges());
         boolean isRootClosed = fromNodes && !run.isInterrupted() && !verifyRoot(fleet, done);
         Run result = run.result(
                 RunIdentity.context(

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -74,6 +75,10 @@ final class PendingChangeTest {
 
     /** Returns a program that runs the action once, just before it sends this call of {@code steps.sh}. */
     private Program before(String call, Runnable action) {
+        return before(call, () -> true, action);
+    }
+
+    private Program before(String call, BooleanSupplier condition, Runnable action) {
         AtomicBoolean isDone = new AtomicBoolean();
         return program.intercepting((_, arguments) -> {
             boolean isDue = !arguments.isEmpty()
@@ -81,7 +86,7 @@ final class PendingChangeTest {
                     && command.input().stream()
                             .flatMap(part -> new String(part, UTF_8).lines())
                             .anyMatch(line -> line.equals(call) || line.startsWith(call + " '"));
-            if (isDue && !isDone.getAndSet(true)) {
+            if (isDue && condition.getAsBoolean() && !isDone.getAndSet(true)) {
                 action.run();
             }
             return Optional.empty();
@@ -90,7 +95,11 @@ final class PendingChangeTest {
 
     /** Ends a fix without any clean-up, and returns its ID. */
     private String killBefore(String call, String options) throws JournalException {
-        Program dying = before(call, () -> {
+        return killBefore(call, () -> true, options);
+    }
+
+    private String killBefore(String call, BooleanSupplier condition, String options) throws JournalException {
+        Program dying = before(call, condition, () -> {
             throw new RealFix.ControllerCrash();
         });
         try {
@@ -195,6 +204,26 @@ final class PendingChangeTest {
         String directory = "/var/lib/holdfast/%s-account/".formatted(dead);
         assertThat(cluster.node(1).read(directory + "outcome")).isEqualTo("confirmed\n");
         assertThat(cluster.node(1).read(directory + "access")).contains("account ann");
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void whatAKilledRunHasConfirmedIsNoDriftAndIsNotUndoneWhileItsChangeIsPending() throws Exception {
+        start(3, "");
+        login = "";
+        usePolicy("host: { admins: [{ name: ann, keys: ['%s'] }] }\nsshd: { max_auth_tries: 3 }"
+                .formatted(AdminAccountFixTest.loginKey(cluster)));
+        run(program, "scan --checks config.drift");
+        assertThat(program.run("approve", "last", "--why", "test").code()).isZero();
+        String dead = killBefore(
+                "confirm", () -> cluster.node(2).has(DROP_IN), "--checks host.admin-account,sshd.max-auth-tries");
+        String inventory = Files.readString(cluster.inventory());
+
+        assertThat(expect(1, "undo --yes " + dead).out()).contains("unconfirmed change");
+        assertThat(cluster.inventory()).hasContent(inventory);
+
+        expect(0, FIX + "--resume " + dead);
+        expect(0, "scan --checks config.drift");
     }
 
     @Test

@@ -94,7 +94,7 @@ public record MaintenanceHold(
     /** Returns the alternative steps that end the lock. */
     public List<String> steps() {
         return run.map(id -> List.of(
-                        "wait for that run, or if it has stopped, continue it on its machine: holdfast maintain --resume "
+                        "wait for that run, or if it has paused or stopped, continue it on its machine: holdfast maintain --resume "
                                 + id,
                         "or end it on that machine: holdfast maintain --abort " + id,
                         "or end it on another machine: holdfast maintain --abort %s --from-nodes".formatted(id)))

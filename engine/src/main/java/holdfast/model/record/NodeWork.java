@@ -50,6 +50,9 @@ public record NodeWork(
     /** The shell functions that determine the state of a node's lock. */
     public static final String LOCK_FUNCTIONS = ScriptFile.beside(NodeWork.class, "lock-state.sh");
 
+    /** The time that a rollback needs after its timer has fired. */
+    public static final Duration ROLLBACK_TIME = Duration.ofSeconds(10);
+
     private static final String ANNOUNCEMENT = "change ";
 
     /** A change can begin or end while the other probes run, so the lock is read before and after them. */
@@ -124,9 +127,11 @@ public record NodeWork(
         Optional<Long> fires = number(lock.text("deadline").orElse("").replaceFirst(" .*", ""));
         Optional<Long> uptime = number(lock.text("uptime").orElse(""));
         Optional<Instant> deadline = fires.isPresent() && uptime.isPresent()
-                ? Optional.of(observer.now().plusSeconds(fires.get() - uptime.get()))
+                ? Optional.of(
+                        observer.now().plusSeconds(fires.get() - uptime.get()).plus(ROLLBACK_TIME))
                 : announcedDeadline(holder);
-        boolean isOverdue = deadline.filter(observer.now()::isAfter).isPresent();
+        boolean isOverdue =
+                deadline.filter(observer.now().plus(ROLLBACK_TIME)::isAfter).isPresent();
         return state.map(pending -> pending == State.WAITING && isOverdue ? State.ROLLING_BACK : pending)
                 .map(pending -> change(holder, observer.name(), pending, deadline, observer));
     }
@@ -181,14 +186,21 @@ public record NodeWork(
         return byMember.values().stream().flatMap(Optional::stream).toList();
     }
 
+    /** Returns the change that keeps a new run from changing this node now. */
+    public Optional<PendingChange> obstacle() {
+        return obstacles().findFirst();
+    }
+
+    private Stream<PendingChange> obstacles() {
+        return Stream.concat(own.stream(), announced.stream().filter(PendingChange::blocksCluster));
+    }
+
     /**
      * Returns the change that keeps a run from changing this node now.
      *
      * @param run the ID of that run, whose own changes are no obstacle
      */
     public Optional<PendingChange> obstacleFor(String run) {
-        return Stream.concat(own.stream(), announced.stream().filter(PendingChange::blocksCluster))
-                .filter(change -> !change.run().equals(run))
-                .findFirst();
+        return obstacles().filter(change -> !change.run().equals(run)).findFirst();
     }
 }

@@ -108,7 +108,7 @@ public record PendingChange(
     public String advice() {
         String files = NodeWork.BASE + "/" + directory;
         return switch (state) {
-            case WAITING -> "try again after that";
+            case WAITING -> "try again after that, or if it was interrupted, see 'holdfast status' on its machine";
             case ROLLING_BACK ->
                 "try again when the rollback has ended; if it waits, %s/restore.log on that node says why"
                         .formatted(files);

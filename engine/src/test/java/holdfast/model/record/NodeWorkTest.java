@@ -57,7 +57,7 @@ final class NodeWorkTest {
 
         assertThat(change.explanation())
                 .isEqualTo(
-                        "run %s by eve on desk has an unconfirmed change on pve1, which is rolled back by 2026-11-22 00:01:30 UTC unless that run confirms it; try again after that"
+                        "run %s by eve on desk has an unconfirmed change on pve1, which is rolled back by 2026-11-22 00:01:40 UTC unless that run confirms it; try again after that, or if it was interrupted, see 'holdfast status' on its machine"
                                 .formatted(RUN));
     }
 

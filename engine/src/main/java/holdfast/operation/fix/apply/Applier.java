@@ -45,11 +45,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -59,9 +58,6 @@ import java.util.stream.Stream;
  * up either unchanged or as planned: its rollback timer ensures this if the controller cannot.
  */
 final class Applier {
-
-    /** The time that a rollback needs after its timer has fired. The other members wait for it too. */
-    private static final Duration ROLLBACK_TIME = Duration.ofSeconds(10);
 
     private static final Duration VALIDATION = Duration.ofSeconds(30);
 
@@ -80,7 +76,7 @@ final class Applier {
     private final RunSettings settings;
     private final Recorder journal;
     private final RolloutListener watcher;
-    private final Queue<ConfigChange> configChanges = new ConcurrentLinkedQueue<>();
+    private final Consumer<List<ConfigChange>> configChanges;
 
     /**
      * Settings for the entire run.
@@ -111,7 +107,9 @@ final class Applier {
             RunSettings settings,
             Recorder journal,
             RolloutListener watcher,
-            OperatorVerifier operator) {
+            OperatorVerifier operator,
+            Consumer<List<ConfigChange>> configChanges) {
+        this.configChanges = configChanges;
         this.operator = operator;
         this.sessions = sessions;
         this.logins = new Logins(sessions);
@@ -122,10 +120,6 @@ final class Applier {
         this.settings = settings;
         this.journal = journal;
         this.watcher = watcher;
-    }
-
-    List<ConfigChange> configChanges() {
-        return List.copyOf(configChanges);
     }
 
     private ConfigChange.Kind kindOf(TargetPlan plan) {
@@ -413,7 +407,7 @@ final class Applier {
         lines.putAll(new ClusterExclusion(attempt.plan, settings)
                 .reach(impactOf(attempt.plan))
                 .lines());
-        Instant deadline = time.instant().plus(longest).plus(ROLLBACK_TIME);
+        Instant deadline = time.instant().plus(longest).plus(NodeWork.ROLLBACK_TIME);
         lines.put(NodeWork.DEADLINE, Long.toString(deadline.getEpochSecond()));
         lines.put("run", attempt.state());
         return NodeRecord.holder(lines);
@@ -653,6 +647,6 @@ final class Applier {
         // After the confirmation, so that a slow home directory cannot cause a rollback.
         Optional<AccountChanges> logins =
                 access.flatMap(start -> start.finish(session, NodeScript.BASE + "/" + attempt.state()));
-        config.ifPresent(watch -> configChanges.addAll(watch.finish(session, logins)));
+        config.ifPresent(watch -> configChanges.accept(watch.finish(session, logins)));
     }
 }

@@ -112,7 +112,7 @@ public record InterruptedRun(
 
     private Settled decide(Attempt attempt, RootSession session, PendingChange pending, Optional<WrittenChange> written)
             throws InterruptedException {
-        Duration left = timeUntil(pending.deadline());
+        Duration left = timeUntil(pending.deadline()).minus(NodeWork.ROLLBACK_TIME);
         attempt.waitsFor(left);
         NodeHealth health = new NodeHealth(sessions, new Logins(sessions), List.of(attempt.plan));
         String why;

@@ -34,6 +34,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -58,7 +59,8 @@ public final class Rollout {
     /** What the run has not completed, for the records on the nodes. */
     private final Set<String> missed = new LinkedHashSet<>();
 
-    private List<ConfigChange> configChanges = List.of();
+    private final List<ConfigChange> configChanges = new ArrayList<>();
+    private Consumer<List<ConfigChange>> store = _ -> {};
     private boolean endsAccess;
 
     /**
@@ -166,7 +168,6 @@ public final class Rollout {
                 collect(outcomes, lanes(applier, rest, allowed));
             }
         }
-        configChanges = applier.configChanges();
         closeIncomplete(plan, List.copyOf(outcomes.values()));
         return plan.changing().stream()
                 .map(target ->
@@ -175,8 +176,18 @@ public final class Rollout {
     }
 
     /** Returns what the confirmed targets changed in the files of {@code config.drift}, in order. */
-    public List<ConfigChange> configChanges() {
-        return configChanges;
+    public synchronized List<ConfigChange> configChanges() {
+        return List.copyOf(configChanges);
+    }
+
+    /** Passes them on as each target is confirmed, one at a time, so that those of a killed run are no drift. */
+    public void storeConfigChanges(Consumer<List<ConfigChange>> receiver) {
+        store = receiver;
+    }
+
+    private synchronized void confirmed(List<ConfigChange> changes) {
+        configChanges.addAll(changes);
+        store.accept(changes);
     }
 
     /** Whether every node only gets or loses a preparation, as in the redo of a grant. That restarts nothing. */
@@ -282,7 +293,8 @@ public final class Rollout {
                         endsAccess),
                 journal,
                 watcher,
-                operator);
+                operator,
+                this::confirmed);
     }
 
     /** Records the plan without applying it, as in a dry run. */

@@ -8,6 +8,8 @@ import holdfast.base.text.PublicKeyLine;
 import holdfast.base.text.Shell;
 import holdfast.inventory.Assignment;
 import holdfast.model.proxmox.Membership;
+import holdfast.model.record.NodeWork;
+import holdfast.model.record.PendingChange;
 import holdfast.operation.fix.guard.AccessQueries;
 import holdfast.operation.fix.guard.ReloadGuard;
 import holdfast.operation.fix.login.InventoryLogins;
@@ -103,6 +105,7 @@ public final class Undoer {
         List<Refusal> refusals = new ArrayList<>();
         List<Entry.Planned> planned = new ArrayList<>(run.planned().values());
         UndoMembers members = new UndoMembers(sessions, run, nodes, journals);
+        Set<String> waiting = new HashSet<>();
         // Undo in reverse order: a cluster's change before those of its nodes.
         for (Entry.Planned entry : planned.reversed()) {
             if (superseded.contains(entry.target())) {
@@ -154,7 +157,7 @@ public final class Undoer {
             incomplete &= !run.started().command().startsWith("token ");
             try {
                 requireHarmlessUndo(entry);
-                target(run, onPresentMembers(run, entry, members, incomplete), nodes, members, incomplete)
+                target(run, onPresentMembers(run, entry, members, incomplete), nodes, members, incomplete, waiting)
                         .ifPresent(targets::add);
             } catch (NodeException e) {
                 refusals.add(refused(
@@ -168,6 +171,8 @@ public final class Undoer {
                 refusals.add(refused(entry, "internal error in holdfast: " + e, "please report this bug"));
             }
         }
+        targets.removeIf(target -> target.stage() == Stage.INVENTORY
+                && waiting.contains(target.executor().target().name()));
         return new Plan(
                 AccessQueries.combined(HandoverUndo.withLogins(
                         HandoverUndo.withOpenRoot(HandoverUndo.withOwnLogin(targets, refusals), planned, refusals),
@@ -246,13 +251,15 @@ public final class Undoer {
      * Plans the undo of one target. Returns empty if nothing is left to undo.
      *
      * @param incomplete whether the journal lacks the target's outcome, so that the node must be queried
+     * @param waiting receives the node if it must wait for a pending change; its login then stays too
      */
     private Optional<TargetPlan> target(
             RecordedRun run,
             Entry.Planned entry,
             Map<String, Assignment> nodes,
             UndoMembers members,
-            boolean incomplete)
+            boolean incomplete,
+            Set<String> waiting)
             throws NodeException, PlanException {
         Assignment executor = named(nodes, entry.node());
         if (Stage.of(entry) == Stage.INVENTORY) {
@@ -260,6 +267,8 @@ public final class Undoer {
         }
         List<Assignment> verified = verifiedOn(entry, nodes);
         try (RootSession session = sessions.open(executor.target())) {
+            Optional<PendingChange> pending = obstacle(run, session);
+            pending.ifPresent(_ -> waiting.add(entry.node()));
             ChangeState state = incomplete ? queryState(run, entry, session) : ChangeState.CONFIRMED;
             if (state == ChangeState.ABSENT) {
                 return Optional.empty();
@@ -269,6 +278,10 @@ public final class Undoer {
                 Steps rollback = Steps.rollback(stateDirectory(run, entry));
                 return Optional.of(targetPlan(run, entry, executor, verified, session, rollback));
             }
+            if (pending.isPresent()) {
+                throw new PlanException(
+                        pending.get().description(), pending.get().advice());
+            }
             Optional<Steps> steps = undoSteps(run, entry, executor, members, session);
             if (steps.isEmpty()) {
                 return Optional.empty();
@@ -276,6 +289,16 @@ public final class Undoer {
             TargetPlan undo = targetPlan(run, entry, executor, verified, session, steps.get());
             return Optional.of(examined(run, entry, session, undo));
         }
+    }
+
+    /** A change of the run itself whose timer has stopped is no obstacle, because this undo rolls it back. */
+    private static Optional<PendingChange> obstacle(RecordedRun run, RootSession session) throws NodeException {
+        return NodeWork.PROBE
+                .read(session.read(NodeWork.PROBE.commands().toList()))
+                .toOptional()
+                .flatMap(NodeWork::obstacle)
+                .filter(change -> change.state() != PendingChange.State.STALLED
+                        || !change.run().equals(run.id()));
     }
 
     /** Reads the outcome of an interrupted run from its node. Refuses a run that is still in progress. */
