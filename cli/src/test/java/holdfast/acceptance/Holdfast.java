@@ -236,8 +236,9 @@ public final class Holdfast implements AutoCloseable {
     @Override
     public void close() {
         colleagues.forEach(Holdfast::close);
-        for (Process process : started) {
-            process.destroyForcibly().onExit().join();
-        }
+        // For a process that ended long ago, onExit would wait for whichever process has its ID now.
+        started.stream()
+                .filter(Process::isAlive)
+                .forEach(process -> process.destroyForcibly().onExit().join());
     }
 }
