@@ -34,14 +34,17 @@ sub entry_lines {
     $base64 =~ tr{A-Za-z0-9+/=}{ -_}d;
     my $text = join "", map { unpack "u", chr(32 + int(length() * 3 / 4)) . $_ } $base64 =~ /(.{1,60})/gs;
     $text =~ s/^(Match .*)\n[ \t]+/$1 /mg;
-    my $setting = qr/^(?:to=|recipients=|Match User |PermitRootLogin no|PasswordAuthentication no)/;
+    my $of_sshd = qr/Match User |PermitRootLogin no|PasswordAuthentication no/;
+    my $setting = qr/^(?:to=|recipients=|$of_sshd)/;
     return "exists", grep { /#\s*holdfast: (?:admin network|policy)/ || /$setting/ } split /\n/, $text;
 }
 
 sub changed_lines {
     my ($plan) = @_;
     my @rows;
-    while ($plan =~ /"path":"([^"\\]*(?:[.]fw|holdfast[^"\\]*))","before":(?:null|"([^"]*)"),"after":(?:null|"([^"]*)")/g) {
+    my $file = qr/"([^"\\]*(?:[.]fw|holdfast[^"\\]*))"/;
+    my $content = qr/null|"([^"]*)"/;
+    while ($plan =~ /"path":$file,"before":$content,"after":$content/g) {
         my ($path, $before, $after) = ($1, $2, $3);
         my %before = map { $_ => 1 } entry_lines($before);
         my %after = map { $_ => 1 } entry_lines($after);
@@ -53,7 +56,8 @@ sub changed_lines {
 
 # The holders in the order of their start, and then what each run did. Its plan stands in for a missing record of access.
 sub details {
-    my @names = map { substr $_, length "$base/" } @_ or return "";
+    my @runs = @_;
+    my @names = map { substr $_, length "$base/" } @runs or return "";
     chdir $base or give_up("$base: $!");
     my ($text, $status) = output("ls", "-tr", "--", map { "$_/holder" } @names);
     give_up($text) if $status;
