@@ -48,7 +48,7 @@ final class SettingsTest {
             assertThat(start("fix", "--check", "-u", "ops", "-b", "--checks", "sshd.root-login")
                             .output()
                             .replaceAll("\\s+", " "))
-                    .contains("rolls back after at most 240 s");
+                    .contains("rolls back after at most 270 s");
         }
     }
 
