@@ -107,6 +107,18 @@ public final class Holdfast implements AutoCloseable {
         return init;
     }
 
+    /** Runs {@code init} as an owner does: with an administrator account, and this machine as the admin network. */
+    public void initWithAdministrator() {
+        init(
+                "--approve-access",
+                "--admin-network=" + cluster.first().controllerAddress(),
+                "--admin-user",
+                CleanUp.ADMINISTRATOR,
+                "--backup-to=none",
+                "--update-channel=none",
+                "--mail=none");
+    }
+
     /** Runs a command that connects to the nodes, and requires an exit code. */
     public Invocation expect(int code, String... words) {
         Invocation run = run(words);

@@ -41,6 +41,22 @@ public record Workspace(Path directory) {
         }
     }
 
+    /** Creates an SSH key pair, and returns its public key. The name is also the key's comment. */
+    public String createKey(String name) {
+        run(
+                "ssh-keygen",
+                "-q",
+                "-t",
+                "ed25519",
+                "-N",
+                "",
+                "-C",
+                name,
+                "-f",
+                directory.resolve(name).toString());
+        return read(name + ".pub").strip();
+    }
+
     public ExecOutcome run(String... command) {
         return logged(String.join(" ", command), () -> runUnlogged(new ProcessBuilder(command), ""));
     }

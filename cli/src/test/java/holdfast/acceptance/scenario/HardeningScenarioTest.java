@@ -39,14 +39,7 @@ final class HardeningScenarioTest extends Scenario {
         ClusterState before = ClusterState.of(cluster);
         assertOpenLogins();
 
-        holdfast.init(
-                "--approve-access",
-                "--admin-network=" + cluster.first().controllerAddress(),
-                "--admin-user",
-                ADMINISTRATOR,
-                "--backup-to=none",
-                "--update-channel=none",
-                "--mail=none");
+        holdfast.initWithAdministrator();
         assertThat(before.differencesTo(ClusterState.of(cluster)))
                 .as("changes by init")
                 .isEmpty();

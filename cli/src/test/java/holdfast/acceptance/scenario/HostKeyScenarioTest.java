@@ -39,7 +39,7 @@ final class HostKeyScenarioTest extends Scenario {
     void onlyTheProjectsHostKeyIdentifiesANode() {
         Node node = cluster.last();
         String projectKeys = holdfast.files().read(PROJECT_KEYS);
-        String otherKey = otherKey();
+        String otherKey = holdfast.files().createKey("other");
 
         holdfast.files().write(PROJECT_KEYS, withKey(projectKeys, node, otherKey));
         assertRefused(holdfast.expect(3, "scan", CHECK));
@@ -87,20 +87,6 @@ final class HostKeyScenarioTest extends Scenario {
         String output = run.out() + run.err();
         String command = output.substring(output.indexOf("inventory sync"));
         return Shell.words(command.lines().findFirst().orElseThrow());
-    }
-
-    private String otherKey() {
-        holdfast.files()
-                .run(
-                        "ssh-keygen",
-                        "-q",
-                        "-t",
-                        "ed25519",
-                        "-N",
-                        "",
-                        "-f",
-                        holdfast.files().directory() + "/other");
-        return holdfast.files().read("other.pub").strip();
     }
 
     /** Returns a known_hosts file in which the node has only this key. */

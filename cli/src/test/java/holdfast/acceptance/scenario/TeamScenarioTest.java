@@ -1,6 +1,5 @@
 package holdfast.acceptance.scenario;
 
-import static holdfast.acceptance.CleanUp.ADMINISTRATOR;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
@@ -36,28 +35,10 @@ final class TeamScenarioTest extends Scenario {
         cleanUp.restoreFirewall();
         cleanUp.restoreAccess();
         for (String name : List.of("old", "new", "spare")) {
-            cluster.workspace()
-                    .run(
-                            "ssh-keygen",
-                            "-q",
-                            "-t",
-                            "ed25519",
-                            "-N",
-                            "",
-                            "-C",
-                            name,
-                            "-f",
-                            key(name).toString());
+            cluster.workspace().createKey(name);
         }
 
-        holdfast.init(
-                "--approve-access",
-                "--admin-network=" + cluster.first().controllerAddress(),
-                "--admin-user",
-                ADMINISTRATOR,
-                "--backup-to=none",
-                "--update-channel=none",
-                "--mail=none");
+        holdfast.initWithAdministrator();
         holdfast.expect(0, "fix", "--yes", ACCESS);
         git(holdfast, "init", "-q", "-b", "main");
         git(holdfast, "init", "-q", "-b", "main", "--bare", remote());
