@@ -272,6 +272,22 @@ final class SyncTest extends OwnState {
     }
 
     @Test
+    void otherHostsOnTheLineOfAReplacedKeyKeepTheirKey() throws IOException {
+        String current = "pve3 ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIOMqqnkVzrm0SdG6UOoqKLsabgH5C9okWi0dh2l9GKJl";
+        String old = current.substring("pve3".length()).replace("GKJl", "GKJm") + " comment";
+        Path file = Files.write(
+                directory.resolve("keys"),
+                List.of("pve3,nas" + old, "a,PVE3,b" + old, "pve*" + old, "pve3,!pve4" + old, "@revoked pve3,c" + old));
+        HostKeyFile keys = new HostKeyFile(new OutputFile("--known-hosts", file));
+
+        assertThat(keys.replace(current)).isTrue();
+
+        assertThat(Files.readAllLines(file))
+                .containsExactly("nas" + old, "a,b" + old, "pve*,!pve3" + old, "@revoked pve3,c" + old, current);
+        assertThat(keys.replace(current)).isFalse();
+    }
+
+    @Test
     void revokedKeyIsNeverOffered() throws IOException {
         try (SimulatedCluster cluster = SimulatedCluster.start(2)) {
             hosts(", ring0_addr: 192.0.2.1N", 1);

@@ -1,6 +1,7 @@
 package holdfast.remote.node.ssh;
 
 import holdfast.remote.node.HostKey;
+import holdfast.remote.node.ssh.config.SshPatterns;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -9,6 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Looks up host keys in text in {@code known_hosts} format (sshd(8)), including hashed names. */
 public final class KnownKeys {
@@ -29,13 +31,29 @@ public final class KnownKeys {
         return new KnownKeys(KnownHosts.read(file));
     }
 
-    /** Returns the text without the lines that have a plain key for the name, as {@code ssh-keygen -R} does. */
+    /** Returns the text without the plain keys of the name. Other hosts on the same line keep their key. */
     public static String without(String text, String name) {
         List<String> lines = new ArrayList<>(List.of(text.split("(?<=\n)", -1)));
         of(text).lines.find(name).stream()
                 .filter(entry -> entry.marker() == KnownHosts.Marker.PLAIN)
-                .forEach(entry -> lines.set(entry.line() - 1, ""));
+                .map(entry -> entry.line() - 1)
+                .forEach(index -> lines.set(index, forOtherHosts(lines.get(index), name)));
         return String.join("", lines);
+    }
+
+    /** Returns the line without the name, or nothing if it applies to no other host. */
+    private static String forOtherHosts(String line, String name) {
+        String[] hostsAndKey = line.stripLeading().split("(?=[ \t])", 2);
+        List<String> others = Stream.of(hostsAndKey[0].split(",", -1))
+                .filter(host -> !host.isEmpty() && !host.equalsIgnoreCase(name))
+                .toList();
+        boolean isHashed = hostsAndKey[0].startsWith("|");
+        if (isHashed || others.stream().allMatch(host -> host.startsWith("!"))) {
+            return "";
+        }
+        String hosts = String.join(",", others);
+        String exception = SshPatterns.matchesHost(name, hosts) ? ",!" + name : "";
+        return hosts + exception + hostsAndKey[1];
     }
 
     /** Whether this key is marked as revoked for the name. */
