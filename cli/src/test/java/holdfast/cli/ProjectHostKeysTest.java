@@ -68,10 +68,14 @@ final class ProjectHostKeysTest {
     }
 
     private String run(String directory, int code, String line) throws IOException, InterruptedException {
+        return run("", directory, code, line);
+    }
+
+    private String run(String setUp, String directory, int code, String line) throws IOException, InterruptedException {
         String[] words = "%s -F %s/ssh_config".formatted(line, home).split(" ");
         // holdfast edits a file only if it can keep the file's group.
         String before = "chgrp $(id -g) known_hosts */fleet.known_hosts; cd %s; ".formatted(directory);
-        Launched run = Launched.in(home, before, words);
+        Launched run = Launched.in(home, before + setUp, words);
         assertThat(run.code()).as(run.output()).isEqualTo(code);
         return run.output();
     }
@@ -140,14 +144,64 @@ final class ProjectHostKeysTest {
 
     @Test
     @Tag("exhaustive")
+    void syncWritesOnlyToTheFileThatTheSettingNames() throws Exception {
+        write("known_hosts", otherLine);
+        write("bare/fleet.yml", Files.readString(cluster.inventory()));
+        write("bare/fleet.known_hosts", "");
+        String setting = "export HOLDFAST_KNOWN_HOSTS=%s/bare/fleet.known_hosts; ".formatted(home);
+
+        run(setting, "bare", 0, "inventory sync --yes -i fleet.yml --fingerprint " + fingerprint());
+
+        assertThat(home.resolve("bare/fleet.known_hosts")).hasContent(nodeLine);
+        assertThat(home.resolve("known_hosts")).hasContent(otherLine);
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void initAcceptsAnotherSitesAddressesOnlyWithTheFingerprint() throws Exception {
+        cluster.close();
+        cluster = SimulatedCluster.start(2);
+        nodeLine = cluster.node(1).knownHostsLine();
+        Path clustersKeys = cluster.directory().resolve("known_hosts");
+        String otherSite = Files.readString(clustersKeys).replaceAll("AAAA\\S+", OTHER_KEY);
+        write("known_hosts", otherSite);
+        write("key", Files.readString(cluster.directory().resolve("id_ed25519")));
+        write(
+                "ssh_config",
+                Files.readString(cluster.sshConfig())
+                        .replace(clustersKeys.toString(), home + "/known_hosts")
+                        .replace(cluster.directory() + "/id_ed25519", home + "/key"));
+        String init = "init root@192.0.2.11 --yes -d second";
+        String wrong = new HostKey("ssh-ed25519", OTHER_KEY).fingerprint();
+
+        assertThat(run(".", 3, init + " --trust --known-hosts known_hosts"))
+                .contains("--fingerprint SHA256:FINGERPRINT");
+        assertThat(run(".", 2, init + " --fingerprint " + fingerprint())).contains("--trust");
+        run(".", 3, init + " --trust --fingerprint " + wrong);
+        assertThat(home.resolve("second/fleet.known_hosts")).doesNotExist();
+        write("known_hosts", otherSite + "@revoked " + nodeLine);
+        assertThat(run(".", 3, init + " --trust --fingerprint " + fingerprint()))
+                .contains("revoked");
+        write("known_hosts", otherSite);
+
+        run(".", 0, init + " --trust --fingerprint " + fingerprint());
+
+        assertThat(home.resolve("second/fleet.known_hosts"))
+                .content()
+                .contains(nodeLine, cluster.node(2).knownHostsLine());
+        run("second", 0, SCAN);
+        assertThat(home.resolve("known_hosts")).hasContent(otherSite);
+    }
+
+    @Test
+    @Tag("exhaustive")
     void syncKeepsTheUsersKeyOfAnotherProjectsNode() throws Exception {
         trustAll();
-        String thirdLine = otherLine.replace("rvvw", "rvvx");
-        write("known_hosts", thirdLine);
+        write("known_hosts", otherLine);
 
         run("right", 0, "inventory sync --yes -i ../wrong/fleet.yml --fingerprint " + fingerprint());
 
         assertThat(home.resolve("wrong/fleet.known_hosts")).hasContent(nodeLine);
-        assertThat(home.resolve("known_hosts")).hasContent(thirdLine);
+        assertThat(home.resolve("known_hosts")).hasContent(otherLine);
     }
 }

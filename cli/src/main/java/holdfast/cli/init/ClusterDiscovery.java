@@ -3,28 +3,40 @@ package holdfast.cli.init;
 import holdfast.cli.console.OutputFile;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
+import holdfast.cli.inventory.FingerprintOption;
 import holdfast.cli.inventory.MemberAddress;
 import holdfast.cli.inventory.MemberDiscovery;
 import holdfast.inventory.Inventory;
 import holdfast.inventory.discovery.Discovered;
+import holdfast.remote.node.LoginFailure;
+import holdfast.remote.node.NodeException;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Discovers clusters for a project's own inventory, and saves their host keys. */
 record ClusterDiscovery(
         Project project,
         @Nullable Path knownHosts,
+        FingerprintOption fingerprints,
         MemberDiscovery reader,
         LoginQuestions logins,
         boolean confirmsHostKeys) {
+
+    private static final String OTHER_SITE = """
+            If the key in your own known_hosts belongs to another site with the same address, do not remove it.
+            Show the fingerprint on the console of this project's node:
+              ssh-keygen -lf /etc/ssh/ssh_host_rsa_key.pub
+            Then run init again, and add: --trust --fingerprint SHA256:FINGERPRINT""";
 
     /**
      * Returns the cluster of a member; empty if that could not be read.
@@ -32,22 +44,36 @@ record ClusterDiscovery(
      * @param replacesKeys whether to discard the host keys that the project has
      */
     Optional<Discovered> read(MemberAddress member, boolean replacesKeys) throws IOException, InterruptedException {
-        OutputFile own = OutputFile.shared("--known-hosts", keys()).check(true);
+        // With a fingerprint, the user's file can have the keys of another site for the same addresses.
+        Optional<OutputFile> own = fingerprints.isGiven() && knownHosts == null
+                ? Optional.empty()
+                : Optional.of(OutputFile.shared("--known-hosts", keys()).check(true));
+        OutputFile projectKeys = OutputFile.shared("--directory", project.knownHosts());
+        boolean startsFile = replacesKeys || !projectKeys.exists();
         boolean hasOtherCluster = !replacesKeys && project.isStarted();
-        // Only this login prompts for a host key. The keys of the other members must match the cluster's.
-        reader.ssh().confirmHostKeys(confirmsHostKeys);
-        Optional<Discovered> found = reader.read(member, error -> {
+        List<NodeException> errors = new ArrayList<>();
+        Predicate<NodeException> resolves = error -> {
+            errors.add(error);
             var failure = new LoginQuestions.Failure(member.host(), error, /* lacksUser= */ false);
             return !logins.resolve(List.of(failure), hasOtherCluster).isEmpty();
-        });
+        };
+        // Only this login prompts for a host key. The keys of the other members must match the cluster's.
+        reader.ssh().confirmHostKeys(confirmsHostKeys);
+        Optional<Discovered> found = fingerprints.isGiven()
+                ? reader.readConfirmed(member, resolves, fingerprints, projectKeys)
+                : reader.read(member, resolves);
         reader.ssh().confirmHostKeys(false);
-        found.ifPresent(cluster -> {
+        if (found.isPresent()) {
+            Discovered cluster = found.get();
             PrintStream out = reader.screen().out();
             reader.show(cluster, out);
-            out.println(reader.saveKeys(cluster, own, /* replaces= */ false).summary());
-            out.println(reader.saveKeys(cluster, OutputFile.shared("--directory", project.knownHosts()), replacesKeys)
-                    .summary());
-        });
+            own.ifPresent(file -> out.println(
+                    reader.saveKeys(cluster, file, /* replaces= */ false).summary()));
+            out.println(reader.saveKeys(cluster, projectKeys, startsFile).summary());
+        } else if (!fingerprints.isGiven()
+                && errors.getLast().loginFailure().equals(Optional.of(LoginFailure.HOST_KEY_CHANGED))) {
+            reader.screen().err().println(OTHER_SITE);
+        }
         return found;
     }
 

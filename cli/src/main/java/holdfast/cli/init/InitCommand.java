@@ -3,6 +3,7 @@ package holdfast.cli.init;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.LoginPrompts;
 import holdfast.cli.console.Prompts;
+import holdfast.cli.console.UsageError;
 import holdfast.cli.settings.Trust;
 import holdfast.remote.session.Controller;
 import java.io.IOException;
@@ -56,7 +57,12 @@ public final class InitCommand implements Callable<Integer> {
         if (wantsNewTrustedProject && Controller.ifProxmox().isPresent()) {
             Trust.requireSafeUnderSudo(project.directory());
         }
-        options.ssh.options.useHostKeys(() -> project.hostKeys(Boolean.TRUE.equals(options.trust)));
+        boolean grantsTrust = Boolean.TRUE.equals(options.trust);
+        if (options.fingerprints.isGiven() && !grantsTrust && !project.isTrusted()) {
+            throw new UsageError(
+                    "--fingerprint stores the host keys only in the project, which is enough only if you trust the project; add --trust");
+        }
+        options.ssh.options.useHostKeys(() -> project.hostKeys(grantsTrust));
         return new InitWorkflow(new InitContext(options, project, prompts, environment)).run();
     }
 }

@@ -3,7 +3,9 @@ package holdfast.cli.init;
 import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Prompts;
+import holdfast.cli.console.UsageError;
 import holdfast.cli.inventory.AddressOption;
+import holdfast.cli.inventory.FingerprintOption;
 import holdfast.cli.options.ColourOption;
 import holdfast.cli.options.Connections;
 import holdfast.cli.options.StoreOptions;
@@ -63,6 +65,9 @@ final class InitOptions {
     @Nullable
     Path knownHosts;
 
+    @Mixin
+    FingerprintOption fingerprints = new FingerprintOption();
+
     @Option(names = "--why", paramLabel = "TEXT", description = "Reason for approving the first run as the baseline")
     @NotRepeated
     String why = "initial baseline, created by holdfast init";
@@ -101,6 +106,11 @@ final class InitOptions {
         ssh.options.validate();
         policy.validate();
         addresses.byNode();
+        fingerprints.validate();
+        if (fingerprints.isGiven() && members.isEmpty()) {
+            throw new UsageError(
+                    "--fingerprint confirms a host that you name, as in: holdfast init root@HOST; for a host of an inventory, use: holdfast inventory sync");
+        }
         mail.validate(prompts);
         if (!store.none()) {
             // An invalid address may contain a password, which must not be written to the settings.

@@ -64,7 +64,7 @@ record Project(Path directory) {
      * @param grantsTrust whether {@code --trust} was given
      */
     List<ProjectKeyFile> hostKeys(boolean grantsTrust) {
-        boolean isTrusted = grantsTrust || Trust.covers(directory) || Trust.covers(settings());
+        boolean isTrusted = grantsTrust || isTrusted();
         List<ProjectKeyFile> files = new ArrayList<>();
         if (Files.isRegularFile(settings())) {
             Settings.in(directory)
@@ -81,6 +81,10 @@ record Project(Path directory) {
                 .filter(setting -> setting.level() != Setting.Level.PROJECT)
                 .ifPresent(setting -> files.add(new ProjectKeyFile(Path.of(setting.value()), /* isTrusted= */ true)));
         return files;
+    }
+
+    boolean isTrusted() {
+        return Trust.covers(directory) || Trust.covers(settings());
     }
 
     Path knownHosts() {

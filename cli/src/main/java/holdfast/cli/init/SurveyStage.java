@@ -337,7 +337,8 @@ final class SurveyStage {
 
     private ClusterDiscovery discovery() {
         MemberDiscovery reader = new MemberDiscovery(ssh, options.addresses, init.notices(), init.screen());
-        return new ClusterDiscovery(project, options.knownHosts, reader, logins, confirmsHostKeys());
+        return new ClusterDiscovery(
+                project, options.knownHosts, options.fingerprints, reader, logins, confirmsHostKeys());
     }
 
     private boolean confirmsHostKeys() {

@@ -88,8 +88,8 @@ final class ChangedHostKeys {
     }
 
     /** Takes the nodes that present a key with one of these fingerprints. No member needs to verify such a key. */
-    void confirm(List<String> fingerprints) {
-        if (fingerprints.isEmpty()) {
+    void confirm(FingerprintOption fingerprints) {
+        if (!fingerprints.isGiven()) {
             return;
         }
         for (Scan.Seen node : List.copyOf(changed)) {
@@ -97,7 +97,7 @@ final class ChangedHostKeys {
             try {
                 Optional<HostKey> key = shown(target, ALL_TYPES).stream()
                         .map(ScannedHostKeys.Shown::key)
-                        .filter(one -> fingerprints.contains(one.fingerprint()))
+                        .filter(fingerprints::confirms)
                         .findFirst();
                 if (key.isPresent()) {
                     add(target.name(), Optional.of(host(node)), target, key.get(), List.of());

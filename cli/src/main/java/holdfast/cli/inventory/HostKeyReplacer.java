@@ -2,14 +2,13 @@ package holdfast.cli.inventory;
 
 import holdfast.cli.console.OutputFile;
 import holdfast.remote.node.HostKeyScanner;
-import java.nio.file.Files;
+import holdfast.remote.node.ProjectKeyFile;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
-/** Stores the confirmed new key of a node in the files that have an old one. */
+/** Stores the confirmed new key of a node in the files that decide on its login. */
 final class HostKeyReplacer {
 
     private HostKeyReplacer() {}
@@ -19,7 +18,7 @@ final class HostKeyReplacer {
      *
      * @param keys the file for new keys
      */
-    static List<Path> store(ChangedHostKeys.Replacement change, HostKeyFile keys) {
+    static List<Path> store(ChangedHostKeys.Replacement change, HostKeyFile keys, List<ProjectKeyFile> projectFiles) {
         List<Path> replaced = new ArrayList<>();
         Optional<HostKeyScanner.PinnedKeys> pinned = change.pinned();
         if (pinned.isPresent()) {
@@ -32,23 +31,20 @@ final class HostKeyReplacer {
         if (keys.replace(change.line())) {
             replaced.add(keys.output().file());
         }
-        for (Path own : change.files()) {
-            if (hasOldKey(own, change) && file(own).replace(change.line())) {
-                replaced.add(own);
+        keys.add(List.of(change.line()));
+        // The user's key can be that of another site's machine, so it stays unless it would prevent the login.
+        boolean isIdentified = projectFiles.stream()
+                .filter(ProjectKeyFile::isTrusted)
+                .anyMatch(
+                        project -> file(project.path()).keysOf(change.knownAs()).contains(change.key()));
+        if (!isIdentified) {
+            for (Path own : change.files()) {
+                if (file(own).replace(change.line())) {
+                    replaced.add(own);
+                }
             }
         }
-        keys.add(List.of(change.line()));
         return replaced;
-    }
-
-    /** If a trusted project identifies the node, any other key of the user can be that of another project's node. */
-    private static boolean hasOldKey(Path own, ChangedHostKeys.Replacement change) {
-        return Files.isRegularFile(own)
-                && change.pinned()
-                        .filter(pinned -> pinned.file().isTrusted())
-                        .map(pinned ->
-                                !Collections.disjoint(pinned.keys(), file(own).keysOf(change.knownAs())))
-                        .orElse(true);
     }
 
     private static HostKeyFile file(Path path) {

@@ -10,13 +10,19 @@ import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Version;
 import holdfast.cli.options.Connections;
 import holdfast.inventory.discovery.Discovered;
+import holdfast.remote.node.HostKey;
+import holdfast.remote.node.HostKeyScanner;
 import holdfast.remote.node.NodeException;
+import holdfast.remote.node.Phase;
+import holdfast.remote.node.ScannedHostKeys;
 import holdfast.remote.node.Target;
 import holdfast.remote.session.Sessions;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Discovers a cluster from one member, and saves its verified host keys. */
 public record MemberDiscovery(Connections ssh, AddressOption addresses, Notices notices, Terminal screen) {
@@ -31,10 +37,37 @@ public record MemberDiscovery(Connections ssh, AddressOption addresses, Notices 
     /** Like {@link #read(MemberAddress)}, but tries again while {@code resolves} changes the login options. */
     public Optional<Discovered> read(MemberAddress member, Predicate<NodeException> resolves)
             throws InterruptedException {
+        return read(member, resolves, first -> discover(first, /* isConfirmed= */ false));
+    }
+
+    /**
+     * Reads the cluster of a member that must present a confirmed key. The user's own keys can be those of another site,
+     * so they reject no member.
+     *
+     * @param projectKeys the file of a trusted project, which gets the confirmed key before the login
+     */
+    public Optional<Discovered> readConfirmed(
+            MemberAddress member,
+            Predicate<NodeException> resolves,
+            FingerprintOption fingerprints,
+            OutputFile projectKeys)
+            throws InterruptedException {
+        return read(member, resolves, first -> {
+            pin(first, fingerprints, new HostKeyFile(projectKeys));
+            return discover(first, /* isConfirmed= */ true);
+        });
+    }
+
+    private interface Attempt {
+        Discovered run(Target first) throws NodeException, InterruptedException;
+    }
+
+    private Optional<Discovered> read(MemberAddress member, Predicate<NodeException> resolves, Attempt attempt)
+            throws InterruptedException {
         while (true) {
             Target first = member.target(ssh);
             try {
-                return Optional.of(discover(first));
+                return Optional.of(attempt.run(first));
             } catch (NodeException e) {
                 if (!resolves.test(e)) {
                     screen.err()
@@ -49,12 +82,37 @@ public record MemberDiscovery(Connections ssh, AddressOption addresses, Notices 
         }
     }
 
-    private Discovered discover(Target first) throws NodeException, InterruptedException {
+    private void pin(Target first, FingerprintOption fingerprints, HostKeyFile projectKeys) throws NodeException {
+        try (Sessions sessions = ssh.sessions(List.of(), notices)) {
+            HostKeyScanner scanner = sessions.connector().scanner().orElseThrow();
+            HostKey key =
+                    scanner.scanKeys(first, OptionalInt.empty(), HostKey.TYPES, phase -> {}).keys().values().stream()
+                            .flatMap(result -> result instanceof ScannedHostKeys.Shown shown
+                                    ? Stream.of(shown.key())
+                                    : Stream.empty())
+                            .filter(fingerprints::confirms)
+                            .findFirst()
+                            .orElseThrow(
+                                    () -> new NodeException(
+                                            Phase.HOST_KEY,
+                                            "none of its host keys matches --fingerprint, so the address may lead to another machine; check your VPN and jump host, and give one fingerprint for each host that you name"));
+            // Only sync replaces a key of the project. The login rejects a revoked key.
+            if (scanner.pinnedKeys(first).isEmpty()) {
+                String name = scanner.endpoint(first, OptionalInt.empty()).knownAs();
+                projectKeys.add(List.of("%s %s %s".formatted(name, key.type(), key.base64())));
+            }
+        }
+    }
+
+    private Discovered discover(Target first, boolean isConfirmed) throws NodeException, InterruptedException {
         try (Sessions sessions = ssh.sessions(List.of(), notices);
                 LiveProgress live = notices.progress().start(1)) {
-            Discovered found = new Discovery(
-                            sessions, sessions.connector().scanner().orElseThrow(), FORKS, live, addresses.byNode())
-                    .run(first);
+            Discovery discovery = new Discovery(
+                    sessions, sessions.connector().scanner().orElseThrow(), FORKS, live, addresses.byNode());
+            if (isConfirmed) {
+                discovery.ignoreUsersKeys();
+            }
+            Discovered found = discovery.run(first);
             addresses.reportUnused(found, notices);
             return found;
         }

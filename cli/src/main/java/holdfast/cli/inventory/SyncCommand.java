@@ -90,13 +90,8 @@ final class SyncCommand implements Callable<Integer> {
     @NotRepeated
     private @Nullable Path knownHosts;
 
-    @Option(
-            names = "--fingerprint",
-            paramLabel = "SHA256:HASH",
-            description =
-                    "Replace a changed host key without a prompt if the new key has this fingerprint (repeatable)")
-    @NotRepeated
-    private List<String> fingerprints = new ArrayList<>();
+    @Mixin
+    private FingerprintOption fingerprints = new FingerprintOption();
 
     @Option(
             names = "--restored",
@@ -130,13 +125,7 @@ final class SyncCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         ssh.options.validate();
         addresses.byNode();
-        for (String fingerprint : fingerprints) {
-            if (!fingerprint.matches("SHA256:[A-Za-z0-9+/]{43}")) {
-                throw new UsageError(
-                        "--fingerprint: '%s' is not a fingerprint; use the word that starts with SHA256: in the output of this command on the node: ssh-keygen -lf /etc/ssh/ssh_host_rsa_key.pub"
-                                .formatted(Clean.line(fingerprint, 80)));
-            }
-        }
+        fingerprints.validate();
         int code = sync(new Notices(environment, false), List.of());
         // A node with a new host key was reinstalled, so it has none of the fixes.
         if (isEdited || hasReplacedKey) {
@@ -235,9 +224,8 @@ final class SyncCommand implements Callable<Integer> {
         if (knownHosts != null) {
             return knownHosts;
         }
-        List<String> inventoryFiles =
-                hosts.stream().map(host -> host.where().file()).toList();
-        return Settings.hostKeysOf(inventoryFiles).stream()
+        ssh.options.useProjectOf(hosts);
+        return ssh.options.projectHostKeys().stream()
                 .filter(ProjectKeyFile::isTrusted)
                 .map(ProjectKeyFile::path)
                 .findFirst()
@@ -260,7 +248,7 @@ final class SyncCommand implements Callable<Integer> {
     /** Returns whether the operator confirmed the new key, and it was stored. */
     private boolean replace(ChangedHostKeys.Replacement change, HostKeyFile keys, SyncView view) {
         String fingerprint = change.key().fingerprint();
-        boolean isGiven = fingerprints.contains(fingerprint);
+        boolean isGiven = fingerprints.confirms(change.key());
         view.replacement(change, isGiven);
         if (confirm.confirmation().isDryRun() || !(isGiven || confirmsAtPrompt())) {
             // Only a key that members have verified may be offered for pasting.
@@ -269,7 +257,7 @@ final class SyncCommand implements Callable<Integer> {
                             + (change.witnesses().isEmpty() ? "SHA256:FINGERPRINT" : fingerprint));
             return false;
         }
-        HostKeyReplacer.store(change, keys)
+        HostKeyReplacer.store(change, keys, ssh.options.projectHostKeys())
                 .forEach(file -> view.line("replaced the host key of %s in %s".formatted(change.name(), file)));
         // The entry may also be another name for the same member.
         change.former()

@@ -146,7 +146,7 @@ public final class SshOptionGroup implements SettingsAware {
     }
 
     /** Makes the host keys those of the project that these hosts belong to. */
-    void useProjectOf(List<Host> hosts) {
+    public void useProjectOf(List<Host> hosts) {
         inventoryFiles =
                 hosts.stream().map(host -> host.where().file()).distinct().toList();
     }

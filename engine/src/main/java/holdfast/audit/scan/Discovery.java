@@ -37,6 +37,7 @@ public final class Discovery {
     private final int forks;
     private final Progress progress;
     private final Map<String, String> addresses;
+    private boolean ignoresUsersKeys;
 
     /**
      * Creates a discovery.
@@ -53,6 +54,14 @@ public final class Discovery {
         this.scanner = scanner;
         this.forks = forks;
         this.progress = progress;
+    }
+
+    /**
+     * Lets the cluster's records identify a member for whose address the user knows another key. Revocations and the
+     * project's keys still apply. Use it only after the user has confirmed the first member's fingerprint.
+     */
+    public void ignoreUsersKeys() {
+        ignoresUsersKeys = true;
     }
 
     /** The first member's response, and how it was reached. */
@@ -211,7 +220,9 @@ public final class Discovery {
     }
 
     private ScannedHostKeys scanKeys(Roster.Entry entry, Target target, OptionalInt port) throws NodeException {
-        return scanner.scanKeys(target, port, KeyCheck.types(entry), phase -> progress.reached(entry.name(), phase));
+        ScannedHostKeys scanned =
+                scanner.scanKeys(target, port, KeyCheck.types(entry), phase -> progress.reached(entry.name(), phase));
+        return ignoresUsersKeys && scanner.pinnedKeys(target).isEmpty() ? scanned.withChangedAsUnknown() : scanned;
     }
 
     private boolean jumps(Target target) {

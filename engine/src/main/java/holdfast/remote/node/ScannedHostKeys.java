@@ -17,6 +17,15 @@ public record ScannedHostKeys(String address, Map<String, HostKeyResult> keys) {
         keys = Collections.unmodifiableMap(new LinkedHashMap<>(keys));
     }
 
+    /** Returns a copy in which a key counts as unknown if a different one is listed. A revoked key stays refused. */
+    public ScannedHostKeys withChangedAsUnknown() {
+        Map<String, HostKeyResult> results = new LinkedHashMap<>(keys);
+        results.replaceAll((type, result) -> result instanceof Shown(var key, Refused refused) && refused.isChanged()
+                ? new Shown(key, new NotKnown())
+                : result);
+        return new ScannedHostKeys(address, results);
+    }
+
     /** The result for one key type. */
     public sealed interface HostKeyResult {}
 
