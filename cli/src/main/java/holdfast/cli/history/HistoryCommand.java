@@ -180,6 +180,14 @@ public final class HistoryCommand implements Callable<Integer> {
         }
     }
 
+    private HistoryView view() {
+        return new HistoryView(terminal, store.typed(), this::isRunning);
+    }
+
+    private boolean isRunning(RecordedRun.Summary recorded) {
+        return RunLock.of(environment, recorded.id()).isHeld();
+    }
+
     private void note(String text) {
         terminal.err().println("note: " + Clean.line(text, 600));
     }
@@ -211,7 +219,7 @@ public final class HistoryCommand implements Callable<Integer> {
         int left = Math.max(0, all.size() - last);
         List<HistoryEntry> shown = all.subList(left, all.size());
         if (format.json()) {
-            terminal.out().print(HistoryJson.list(shown));
+            terminal.out().print(HistoryJson.list(shown, this::isRunning));
         } else if (shown.isEmpty() && (series != null || command != null)) {
             terminal.out().println("no runs match that series or command; run 'holdfast history' to list all runs");
         } else if (shown.isEmpty()) {
@@ -220,7 +228,7 @@ public final class HistoryCommand implements Callable<Integer> {
                             "no runs recorded in " + Clean.line(runs.directory().toString()));
             terminal.out().println("next: %s scan -i INVENTORY".formatted(ProgramName.asTyped()));
         } else {
-            HistoryView view = new HistoryView(terminal, store.typed());
+            HistoryView view = view();
             if (opened.isPresent()) {
                 view.trends(trends(opened.get(), shown));
             }
@@ -285,10 +293,9 @@ public final class HistoryCommand implements Callable<Integer> {
             same = opened.isPresent() ? latestStored(opened.get(), maintenance.get()) : Optional.empty();
         }
         if (format.json()) {
-            terminal.out().print(HistoryJson.one(recorded, same, maintenance));
+            terminal.out().print(HistoryJson.one(recorded, same, maintenance, isRunning(recorded.summary())));
         } else {
-            new HistoryView(terminal, store.typed())
-                    .one(environment.builtInChecks().get(), recorded, runs.undone(recorded), same, maintenance);
+            view().one(environment.builtInChecks().get(), recorded, runs.undone(recorded), same, maintenance);
         }
     }
 
@@ -308,7 +315,7 @@ public final class HistoryCommand implements Callable<Integer> {
         if (format.json()) {
             terminal.out().print(HistoryJson.one(run));
         } else {
-            new HistoryView(terminal, store.typed()).one(run);
+            view().one(run);
         }
     }
 }

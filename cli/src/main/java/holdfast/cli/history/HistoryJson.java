@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -24,13 +25,13 @@ final class HistoryJson {
     private HistoryJson() {}
 
     /** Returns an array with one object per run. */
-    static String list(List<HistoryEntry> runs) {
+    static String list(List<HistoryEntry> runs, Predicate<RecordedRun.Summary> isRunning) {
         ArrayNode array = JsonMapper.shared().createArrayNode();
         runs.forEach(run -> {
             ObjectNode json = array.addObject();
             run.recorded()
                     .ifPresentOrElse(
-                            recorded -> summary(json, recorded),
+                            recorded -> summary(json, recorded, isRunning.test(recorded)),
                             () -> run.stored().ifPresent(stored -> unrecorded(json, stored)));
             run.stored().ifPresent(stored -> stored(json, stored));
             run.maintenance().ifPresent(maintenance -> maintenance(json, maintenance));
@@ -111,10 +112,11 @@ final class HistoryJson {
     }
 
     /** Returns the summary fields and all details of one run. */
-    static String one(RecordedRun run, Optional<StoredRun> stored, Optional<RecordedMaintenance> maintenance) {
+    static String one(
+            RecordedRun run, Optional<StoredRun> stored, Optional<RecordedMaintenance> maintenance, boolean isRunning) {
         ObjectNode json = JsonMapper.shared().createObjectNode();
         Entry.Started started = run.started();
-        summary(json, run.summary());
+        summary(json, run.summary(), isRunning);
         json.put("finishedAt", run.ended().map(ended -> time(ended.at())).orElse(null));
         json.put("exitCode", run.ended().map(Entry.Ended::exitCode).orElse(null));
         json.put("torn", run.torn());
@@ -126,7 +128,7 @@ final class HistoryJson {
         strings(json.putArray("checks"), started.checks());
         json.put("undoes", started.undoes().map(HistoryJson::line).orElse(null));
         stored.ifPresent(known -> stored(json.putObject("stored"), known));
-        json.put("undo", run.canBeUndone() ? ProgramName.asTyped() + " undo " + line(run.id()) : null);
+        json.put("undo", run.canBeUndone() && !isRunning ? ProgramName.asTyped() + " undo " + line(run.id()) : null);
         maintenance.ifPresent(known -> maintenance(json, known));
         ArrayNode targets = json.putArray("targets");
         run.targets().forEach(target -> target(targets.addObject(), run, target));
@@ -146,7 +148,7 @@ final class HistoryJson {
         }
     }
 
-    private static void summary(ObjectNode json, RecordedRun.Summary run) {
+    private static void summary(ObjectNode json, RecordedRun.Summary run, boolean isRunning) {
         json.put("id", line(run.id()));
         json.put("command", line(run.started().command()));
         json.put("check", run.started().check());
@@ -158,6 +160,9 @@ final class HistoryJson {
         json.put("outcome", run.outcome().label());
         json.put("partlyApplied", run.partlyApplied());
         strings(json.putArray("changedNodes"), run.changedNodes());
+        if (isRunning) {
+            json.put("state", RecordedMaintenance.State.RUNNING.label());
+        }
     }
 
     private static void target(ObjectNode json, RecordedRun run, String target) {

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Prints recorded runs. All journal text is sanitized because it quotes node output. */
@@ -37,13 +38,16 @@ final class HistoryView {
 
     private final Terminal terminal;
     private final String store;
+    private final Predicate<RecordedRun.Summary> isRunning;
 
     /**
      * Creates the view.
      *
      * @param store the {@code --store} option as typed, or empty
+     * @param isRunning whether a process on this machine works on a run
      */
-    HistoryView(Terminal terminal, String store) {
+    HistoryView(Terminal terminal, String store, Predicate<RecordedRun.Summary> isRunning) {
+        this.isRunning = isRunning;
         this.store = store;
         this.terminal = terminal;
     }
@@ -63,7 +67,7 @@ final class HistoryView {
                         namesProjects ? clean(run.project()) : "",
                         clean(run.command()) + (run.check() ? " --check" : ""),
                         run.recorded()
-                                .map(recorded -> outcome(recorded, run.maintenance()))
+                                .map(recorded -> outcome(recorded, state(recorded, run.maintenance())))
                                 .orElse("-"),
                         clean(run.by().operator()),
                         run.by().shortCommit().orElse(""),
@@ -240,14 +244,15 @@ final class HistoryView {
             Optional<RecordedMaintenance> maintenance) {
         Entry.Started started = run.started();
         field("run", run.id() + (started.check() ? " (dry run: nothing was changed)" : ""));
-        field("outcome", outcome(run.summary(), maintenance));
+        Optional<State> state = state(run.summary(), maintenance);
+        boolean isInProgress = state.equals(Optional.of(State.RUNNING));
+        field("outcome", outcome(run.summary(), state));
         field(
                 "started",
                 "%s by %s on %s, holdfast %s"
                         .formatted(time(started.at()), started.operator(), started.controller(), started.version()));
         labels(started.by());
-        Optional<State> state = maintenance.map(RecordedMaintenance::state);
-        if (!state.equals(Optional.of(State.RUNNING))) {
+        if (!isInProgress) {
             field(
                     state.filter(one -> !one.hasEnded()).isPresent() ? "stopped" : "ended",
                     run.ended()
@@ -281,10 +286,14 @@ final class HistoryView {
         MaintenanceState.continuedBy(run).ifPresent(origin -> field("continues", origin));
         undone.forEach((target, undoRecord) -> field("undone", "%s, by %s".formatted(target, undoRecord.undo())));
         stored.ifPresent(this::stored);
-        run.targets().forEach(target -> target(run, target, maintenance));
+        run.targets().forEach(target -> target(run, target, maintenance, isInProgress));
         println("");
         if (run.targets().isEmpty()) {
             println("no changes recorded");
+        }
+        if (isInProgress) {
+            println("the run is still in progress on this machine");
+            return;
         }
         Optional<RecordedMaintenance> open =
                 maintenance.filter(one -> one.state() == State.PAUSED || one.state() == State.UNFINISHED);
@@ -300,33 +309,38 @@ final class HistoryView {
                         : "nothing to undo");
     }
 
-    private static String outcome(RecordedRun.Summary run, Optional<RecordedMaintenance> maintenance) {
+    /** A run other than a maintenance has a state only while it is running. */
+    private Optional<State> state(RecordedRun.Summary run, Optional<RecordedMaintenance> maintenance) {
         return maintenance
                 .map(RecordedMaintenance::state)
-                .filter(state -> state != State.DONE)
-                .map(State::label)
-                .orElseGet(run::description);
+                .or(() -> isRunning.test(run) ? Optional.of(State.RUNNING) : Optional.empty());
     }
 
-    private void target(RecordedRun run, String target, Optional<RecordedMaintenance> maintenance) {
+    private static String outcome(RecordedRun.Summary run, Optional<State> state) {
+        return state.filter(one -> one != State.DONE).map(State::label).orElseGet(run::description);
+    }
+
+    private void target(
+            RecordedRun run, String target, Optional<RecordedMaintenance> maintenance, boolean isInProgress) {
         println("");
         Optional<Entry.Finished> finished = run.finished(target);
         println(clean(target) + ": "
                 + finished.map(end ->
                                 end.state().label() + (end.message().isEmpty() ? "" : ", " + clean(end.message())))
-                        .orElseGet(() -> unfinished(run, target, maintenance)));
+                        .orElseGet(() -> unfinished(run, target, maintenance, isInProgress)));
         Optional.ofNullable(run.planned().get(target)).ifPresent(plan -> plan(target, plan));
         for (Entry.Step step : run.steps(target)) {
             detail(time(step.at()), step.displayName() + (step.message().isEmpty() ? "" : ": " + step.message()));
         }
     }
 
-    private static String unfinished(RecordedRun run, String target, Optional<RecordedMaintenance> maintenance) {
+    private static String unfinished(
+            RecordedRun run, String target, Optional<RecordedMaintenance> maintenance, boolean isInProgress) {
         if (run.started().check()) {
             return "planned";
         }
-        if (maintenance.isPresent() && maintenance.get().state() == State.RUNNING) {
-            return "at step " + maintenance.get().step(target).label();
+        if (isInProgress) {
+            return maintenance.map(one -> "at step " + one.step(target).label()).orElse("not finished yet");
         }
         if (maintenance.isPresent() && maintenance.get().isPaused(target)) {
             return "paused";
