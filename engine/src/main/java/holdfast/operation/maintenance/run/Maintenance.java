@@ -246,12 +246,16 @@ public final class Maintenance {
     }
 
     private NodeOutcome maintain(MaintainedNode node) {
+        if (state.step(node) == Step.GATE && isInterrupted()) {
+            return notStarted(node);
+        }
         MaintenanceRequest request = state.request();
         NodeTracker tracker = new NodeTracker(
                 node, lock(node), state.checkpoint(node.name()), journal, listener, pacing, request.waitLimit());
 
         trackers.put(node.name(), tracker);
         String reason;
+        boolean isInterrupted = false;
         try {
             if (state.wasAborted() && state.step(node) != Step.DONE) {
                 if (state.step(node) == Step.GATE) {
@@ -266,8 +270,11 @@ public final class Maintenance {
             }
             return ended(node, tracker.state());
         } catch (StopException | NodeException e) {
-            reason = String.valueOf(e.getMessage());
+            // The signal can also have ended a proxy command, so a failed read is no finding about the node.
+            isInterrupted = isInterrupted();
+            reason = (isInterrupted ? "interrupted\n" : "") + e.getMessage();
         } catch (InterruptedException e) {
+            isInterrupted = true;
             reason = (tracker.awaited().isEmpty()
                             ? "interrupted"
                             : "interrupted while waiting: " + String.join("\n", tracker.awaited()))
@@ -283,10 +290,19 @@ public final class Maintenance {
                 reason += "\n" + e.getMessage();
             }
         }
-        NodeOutcome.Status status =
-                tracker.state().step() == Step.GATE ? NodeOutcome.Status.REFUSED : NodeOutcome.Status.STOPPED;
+        boolean isRefused = tracker.state().step() == Step.GATE && !isInterrupted;
+        NodeOutcome.Status status = isRefused ? NodeOutcome.Status.REFUSED : NodeOutcome.Status.STOPPED;
         return withLock(NodeOutcome.of(
                 node, status, tracker.state(), reason.lines().toList(), guestStates(node, tracker.state())));
+    }
+
+    private boolean isInterrupted() {
+        try {
+            pacing.checkInterrupt();
+            return false;
+        } catch (InterruptedException e) {
+            return true;
+        }
     }
 
     private GuestStates guestStates(MaintainedNode node, Checkpoint reached) {

@@ -217,6 +217,7 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
     boolean jobsHang;
     boolean prefersLastPeer;
     Instant interruptAt = Instant.MAX;
+    Runnable beforeGuestPlan = () -> {};
     final Set<String> cephFlags = new HashSet<>();
 
     private final List<Event> events = new ArrayList<>();
@@ -545,6 +546,7 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
 
     @Override
     public GuestPlan guests(MaintainedNode node, HighAvailability ha, MaintenanceRequest request) throws NodeException {
+        beforeGuestPlan.run();
         return operation(() -> new GuestPlan(
                 runningOn(node.name())
                         .map(guest -> {
