@@ -13,6 +13,7 @@ import holdfast.audit.check.FaultId;
 import holdfast.audit.check.FaultMessage;
 import holdfast.audit.check.Faults;
 import holdfast.audit.check.Severity;
+import holdfast.audit.check.UnreadParts;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Clean;
 import holdfast.checks.host.Startup.Loader;
@@ -27,6 +28,7 @@ import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
 import holdfast.remote.remedy.Service;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -101,19 +103,26 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
                 .flatMap(reason -> Stream.ofNullable(STALE_LOADER.get(reason)))
                 .toList();
         Verdict verdict = evaluate(facts, stale);
-        if (verdict instanceof Verdict.Fail || verdict instanceof Verdict.Unknown) {
-            return verdict;
-        }
+        List<String> unread = new ArrayList<>(unread(facts));
         if (updates instanceof Reading.Unknown<List<String>>(var why)) {
-            return unknown(
-                    "could not determine whether GRUB gets updates: %s; check that 'debconf-show grub-efi-amd64' works on the node",
-                    why);
+            unread.add(
+                    "could not determine whether GRUB gets updates: %s; check that 'debconf-show grub-efi-amd64' works on the node"
+                            .formatted(why));
+        }
+        List<String> unrecognized = startup.unrecognized();
+        if (verdict instanceof Verdict.Fail fail) {
+            if (!unrecognized.isEmpty()) {
+                unread.add(Verdict.unrecognized(unrecognized).because());
+            }
+            return UnreadParts.recordIn(fail, unread);
+        }
+        if (!unread.isEmpty()) {
+            return unknown("%s", unread.getFirst());
         }
         if (stale.isEmpty()) {
             return verdict;
         }
         // A maintenance only warns of this failure, so it must not hide an unknown result.
-        List<String> unrecognized = startup.unrecognized();
         return unrecognized.isEmpty() ? failure(List.of(), stale) : Verdict.unrecognized(unrecognized);
     }
 
@@ -133,10 +142,8 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
     private static Verdict evaluate(Facts facts, List<BootFault> stale) {
         Startup startup = facts.startup();
         HostSetup host = startup.host();
-        Reading<String> sshd = usesSshd(facts.units()) ? startup.sshd() : Reading.known("starts");
-        KernelBoot kernel = host.isContainer()
-                ? new KernelBoot(List.of(), List.of(), "a container uses its host's kernel")
-                : KernelBoot.of(startup);
+        Reading<String> sshd = sshdState(facts);
+        KernelBoot kernel = kernel(startup);
         ServiceFaults services =
                 new ServiceFaults(facts.units(), host, startup.needsNftables().orElse(false));
         List<BootFault> obstacles = Stream.of(
@@ -155,23 +162,9 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
         if (!obstacles.isEmpty()) {
             return failure(obstacles, stale);
         }
-        if (sshd instanceof Reading.Unknown<String>(var why)) {
-            return unknown("could not determine whether sshd would start: %s", why);
-        }
-        if (facts.sshd() instanceof Reading.Unknown<NextLoad>(var why)) {
-            return unknown("could not determine whether sshd's files admit this login: %s", why);
-        }
-        if (facts.proxy() instanceof Reading.Unknown<NextLoad>(var why)) {
-            return unknown("could not determine whether pveproxy accepts its files: %s", why);
-        }
-        if (startup.needsNftables() instanceof Reading.Unknown<Boolean>(var why)) {
-            return unknown("proxmox-firewall.service is not enabled, and host.fw could not be read: %s", why);
-        }
-        if (!kernel.unread().isEmpty()) {
-            return unknown("%s", String.join("; ", kernel.unread()));
-        }
-        if (!host.isContainer() && host.network().filter(NetworkConfig::isEmpty).isPresent()) {
-            return unknown("/etc/network/interfaces configures no address, and other network managers are not checked");
+        List<String> unread = unread(facts);
+        if (!unread.isEmpty()) {
+            return unknown("%s", unread.getFirst());
         }
 
         if (!host.isContainer() && startup.loader() instanceof Loader.Other) {
@@ -193,7 +186,44 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
                 .evidence("systemd would start the node's services", "systemd-analyze verify");
     }
 
-    private static Verdict failure(List<BootFault> obstacles, List<BootFault> stale) {
+    private static Reading<String> sshdState(Facts facts) {
+        return usesSshd(facts.units()) ? facts.startup().sshd() : Reading.known("starts");
+    }
+
+    private static KernelBoot kernel(Startup startup) {
+        return startup.host().isContainer()
+                ? new KernelBoot(List.of(), List.of(), "a container uses its host's kernel")
+                : KernelBoot.of(startup);
+    }
+
+    /** Describes each part of the next boot that could not be evaluated. */
+    private static List<String> unread(Facts facts) {
+        Startup startup = facts.startup();
+        HostSetup host = startup.host();
+        List<String> parts = new ArrayList<>();
+        if (sshdState(facts) instanceof Reading.Unknown<String>(var why)) {
+            parts.add("could not determine whether sshd would start: " + why);
+        }
+        if (facts.sshd() instanceof Reading.Unknown<NextLoad>(var why)) {
+            parts.add("could not determine whether sshd's files admit this login: " + why);
+        }
+        if (facts.proxy() instanceof Reading.Unknown<NextLoad>(var why)) {
+            parts.add("could not determine whether pveproxy accepts its files: " + why);
+        }
+        if (startup.needsNftables() instanceof Reading.Unknown<Boolean>(var why)) {
+            parts.add("proxmox-firewall.service is not enabled, and host.fw could not be read: " + why);
+        }
+        List<String> ofKernel = kernel(startup).unread();
+        if (!ofKernel.isEmpty()) {
+            parts.add(String.join("; ", ofKernel));
+        }
+        if (!host.isContainer() && host.network().filter(NetworkConfig::isEmpty).isPresent()) {
+            parts.add("/etc/network/interfaces configures no address, and other network managers are not checked");
+        }
+        return parts;
+    }
+
+    private static Verdict.Fail failure(List<BootFault> obstacles, List<BootFault> stale) {
         List<BootFault> all = Stream.concat(obstacles.stream(), stale.stream()).toList();
         Remedy remedy = remedy(obstacles.isEmpty() ? stale : obstacles);
         return Faults.of(

@@ -3,7 +3,13 @@ package holdfast.checks.host;
 import static holdfast.testkit.CheckBench.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.audit.check.Evaluator;
+import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Severity;
+import holdfast.audit.check.UnreadParts;
+import holdfast.audit.check.Verdict;
+import holdfast.audit.result.Subjects;
+import holdfast.model.policy.Policies;
 import holdfast.remote.remedy.Change;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.Transcripts;
@@ -38,6 +44,26 @@ final class BootsTest {
         runs(on(node.with("nftables", "1")), "systemctl enable -q proxmox-firewall.service");
         on(node.with("nftables", "0")).passes();
         on(node.broken("nftables", "timed out")).isUnknown("host.fw could not be read");
+    }
+
+    @Test
+    void failureKeepsItsFingerprintAndSubjectsWithAnUnreadPart() {
+        Verdict.Fail read = failure(node().service("pveproxy", "active", "disabled"));
+        Verdict.Fail partlyRead = failure(node().service("pveproxy", "active", "disabled")
+                .service("proxmox-firewall", "active", "disabled")
+                .broken("nftables", "timed out"));
+        Subjects ofRead = Subjects.of("host.boots", read.identity());
+        Subjects ofPartlyRead = Subjects.of("host.boots", partlyRead.identity());
+
+        assertThat(FaultId.unqualified(partlyRead.identity())).isEqualTo(FaultId.unqualified(read.identity()));
+        assertThat(ofPartlyRead.faults()).isEqualTo(ofRead.faults());
+        assertThat(UnreadParts.in(ofRead.details())).isEmpty();
+        assertThat(UnreadParts.in(ofPartlyRead.details()).orElseThrow()).contains("host.fw could not be read");
+    }
+
+    private static Verdict.Fail failure(StartupNode node) {
+        return (Verdict.Fail)
+                Evaluator.node(new Boots(), node.source(), Policies.builtIn().base());
     }
 
     @Test

@@ -113,6 +113,24 @@ final class QuorumCommandTest {
     }
 
     @Test
+    void ignoredFaultLeavesAnUnreadPartOfTheNextBootUnknown() throws IOException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
+            cluster.node(3)
+                    .file("/etc/ssh/sshd_not_to_be_run", "")
+                    .file("/etc/fstab", "UUID=6d1e0f9a-root / nonsense defaults 0 1\n");
+            String fault = "--ignore-fault=pve3=sshd-not-to-be-run";
+            String unread = "--ignore-fault=pve3=host.boots unknown";
+
+            JsonNode unknown = json(cluster, "--without", "pve3", "--all-present", fault);
+            assertThat(unknown.get("decision").asString()).isNotIn("go", "no-go");
+            assertThat(unknown.toString()).contains("nonsense", "--ignore-fault 'pve3=host.boots unknown'");
+            reason(cluster, 1, "--without", "pve3", "--all-present", unread);
+            JsonNode passed = json(cluster, "--without", "pve3", "--all-present", fault, unread);
+            assertThat(passed.get("decision").asString()).isEqualTo("go");
+        }
+    }
+
+    @Test
     void unparsableFileIsNoGoWithCorosyncsError() throws IOException {
         try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
             for (int id = 1; id <= 3; id++) {

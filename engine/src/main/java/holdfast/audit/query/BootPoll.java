@@ -4,6 +4,7 @@ import holdfast.audit.check.BootFaultKind;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.Evaluator;
 import holdfast.audit.check.FaultEntry;
+import holdfast.audit.check.UnreadParts;
 import holdfast.audit.check.Verdict;
 import holdfast.audit.result.Subjects;
 import holdfast.inventory.Assignment;
@@ -46,7 +47,9 @@ public record BootPoll(Sessions sessions, List<Assignment> nodes, Check.OfNode<?
         for (int id : new TreeSet<>(result.lost())) {
             Optional<Assignment> member = responding(result.cluster().state(), id);
             if (member.isPresent()) {
-                decision = decide(decision, member.get().target().name(), evaluate(member.get()), ignored);
+                for (Verdict verdict : withUnreadParts(evaluate(member.get()))) {
+                    decision = decide(decision, member.get().target().name(), verdict, ignored);
+                }
             }
         }
         return result.with(decision);
@@ -68,6 +71,16 @@ public record BootPoll(Sessions sessions, List<Assignment> nodes, Check.OfNode<?
         } catch (NodeException e) {
             return new Verdict.Unknown(e.why());
         }
+    }
+
+    /** What a failed check could not read is a result of its own, so that an ignored fault does not hide it. */
+    private List<Verdict> withUnreadParts(Verdict verdict) {
+        List<Verdict> results = new ArrayList<>(List.of(verdict));
+        if (verdict instanceof Verdict.Fail fail) {
+            UnreadParts.in(Subjects.of(boots.id(), fail.identity()).details())
+                    .ifPresent(why -> results.add(new Verdict.Unknown(why)));
+        }
+        return results;
     }
 
     private QuorumDecision decide(QuorumDecision before, String node, Verdict verdict, List<IgnoredFault> ignored) {

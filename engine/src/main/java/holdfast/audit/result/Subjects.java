@@ -1,6 +1,7 @@
 package holdfast.audit.result;
 
 import holdfast.audit.check.ConfigNotes;
+import holdfast.audit.check.UnreadParts;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Digests;
 import holdfast.model.policy.Waiver;
@@ -112,6 +113,7 @@ public record Subjects(List<String> faults, List<String> details) {
                 faults.add("failed-logins");
                 details.add(text);
             } else if (circumstances.contains(parts[0])
+                    || parts[0].equals(UnreadParts.KEY)
                     || ConfigNotes.isNote(text)
                     || HARMLESS.matcher(entry).matches()) {
                 details.add(text);

@@ -4,6 +4,7 @@ import holdfast.audit.check.BootFaultKind;
 import holdfast.audit.check.FaultEntry;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.SkipReason;
+import holdfast.audit.check.UnreadParts;
 import holdfast.audit.result.Finding;
 import holdfast.model.proxmox.MemberLogins;
 import holdfast.model.quorum.IgnoredFault;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * A check that failed or is unknown. A waiver removes it, unless the check is one of {@link #GATES}; see {@link #during}.
@@ -36,6 +38,13 @@ public record OpenFinding(
 
     public OpenFinding(String check, boolean failed, boolean severe, String message, List<FaultEntry> faults) {
         this(check, failed, severe, message, faults, List.of(), List.of());
+    }
+
+    /** Like {@link #of}, with an unknown result for what a failed check could not read, so that no fault hides it. */
+    public static List<OpenFinding> allOf(Finding finding) {
+        Optional<OpenFinding> unread = UnreadParts.in(finding.basis().details())
+                .map(why -> new OpenFinding(finding.check(), /* failed= */ false, /* severe= */ true, why, List.of()));
+        return Stream.concat(of(finding).stream(), unread.stream()).toList();
     }
 
     /** Returns empty for a result that does not concern a maintenance. */

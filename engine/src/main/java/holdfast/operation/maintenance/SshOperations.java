@@ -341,7 +341,7 @@ public final class SshOperations implements Operations {
                 throw new NodeException(Phase.PROBE, "%s", finding.message());
             }
         }
-        return findings.stream().map(OpenFinding::of).flatMap(Optional::stream).toList();
+        return findings.stream().map(OpenFinding::allOf).flatMap(List::stream).toList();
     }
 
     @Override

@@ -3,6 +3,7 @@ package holdfast.operation.maintenance.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.audit.check.Severity;
+import holdfast.audit.check.UnreadParts;
 import holdfast.audit.result.Basis;
 import holdfast.audit.result.Finding;
 import holdfast.model.policy.Waiver;
@@ -36,8 +37,12 @@ class WaivedFaultsTest extends SimulatedRuns {
 
     /** Returns the result of a check that is waived entirely. */
     private static OpenFinding waived(String check, String... subjects) {
+        return OpenFinding.of(waivedResult(check, List.of(), subjects)).orElseThrow();
+    }
+
+    private static Finding waivedResult(String check, List<String> details, String... subjects) {
         Waiver waiver = new Waiver(check, List.of("*"), "later", "ops", LocalDate.MAX, List.of(subjects));
-        Finding finding = new Finding(
+        return new Finding(
                 check,
                 "",
                 Severity.HIGH,
@@ -47,8 +52,7 @@ class WaivedFaultsTest extends SimulatedRuns {
                 Finding.Repair.NONE,
                 Optional.of(waiver),
                 "",
-                Basis.of(List.of(subjects), List.of(), List.of(waiver)));
-        return OpenFinding.of(finding).orElseThrow();
+                Basis.of(List.of(subjects), details, List.of(waiver)));
     }
 
     private static MaintenanceRequest ignoring(MaintenanceRequest request, String node, String fault) {
@@ -96,6 +100,20 @@ class WaivedFaultsTest extends SimulatedRuns {
                 .contains(option(NO_INITRD))
                 .doesNotContain(option(NO_SSH));
         assertThat(refusals(ignoring(plain(), "a1", "host.boots unknown"))).contains(option(NO_SSH), option(NO_INITRD));
+    }
+
+    @Test
+    void ignoredFaultDoesNotPassOverAnUnreadPartOfItsCheck() throws InterruptedException {
+        Finding partlyRead = waivedResult(Gate.BOOTS, List.of(UnreadParts.KEY + " host.fw timed out"), NO_SSH);
+        fleet.nodes.get("a1").findings.addAll(OpenFinding.allOf(partlyRead));
+        List<IgnoredFault> both = List.of(new IgnoredFault("a1", NO_SSH), new IgnoredFault("a1", "host.boots unknown"));
+
+        assertThat(refusals(ignoring(plain(), "a1", NO_SSH)))
+                .contains("host.boots is unknown: host.fw timed out", option("host.boots unknown"))
+                .doesNotContain(option(NO_SSH));
+        assertThat(refusals(ignoring(plain(), "a1", "host.boots unknown"))).contains(option(NO_SSH));
+        assertThat(refusals(with(UPGRADE, "inPlace", true))).isEmpty();
+        assertThat(statuses(start(with(plain(), "ignoredFaults", both)))).containsOnly("DONE");
     }
 
     @Test
