@@ -246,9 +246,6 @@ public final class Maintenance {
     }
 
     private NodeOutcome maintain(MaintainedNode node) {
-        if (state.step(node) == Step.GATE && isInterrupted()) {
-            return notStarted(node);
-        }
         MaintenanceRequest request = state.request();
         NodeTracker tracker = new NodeTracker(
                 node, lock(node), state.checkpoint(node.name()), journal, listener, pacing, request.waitLimit());
