@@ -245,6 +245,8 @@ printf '%s\n' "$name" >>"$state/copies" &&
 rm -f "$state/trouble"
 echo "$to/$name: $size bytes"
 
+# The backup that verifies a fix, an undo or a rollback deletes no other backup.
+if rm "$state/delete-nothing" 2>/dev/null; then exit 0; fi
 # Remove only backups that this node has recorded. Another node with the same name may share the directory.
 old=$(head -n "-$keep" "$state/copies" | grep -x 'holdfast-[A-Za-z0-9-]*Z\.tar\.gz[.a-z]*' | tr '\n' ' ')
 if [ -n "$old" ] && there 60 "rm -f -- $old" </dev/null; then

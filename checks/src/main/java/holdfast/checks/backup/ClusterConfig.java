@@ -15,6 +15,7 @@ import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Recipient;
 import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyEntry;
 import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.remedy.Advice;
@@ -46,8 +47,22 @@ import java.util.stream.Stream;
 public final class ClusterConfig implements Check.WithFiles<ClusterConfig.Facts> {
 
     record Facts(ConfigBackups copies, Instant now, Source source, Optional<Remedy> refusal, boolean lacksAge) {
-        DailyBackup.Existing existing() {
-            return new DailyBackup.Existing(lacksAge, copies.exposed().problem());
+        DailyBackup.Existing existing(boolean hasWorkingTimer) {
+            return new DailyBackup.Existing(lacksAge, copies.exposed().problem(), hasWorkingTimer);
+        }
+
+        /** The timer works if it has started the script recently enough, even if that run failed. */
+        boolean hasWorkingTimer(Policy policy) {
+            Duration limit = Duration.ofHours(policy.get(PolicyKeys.BACKUP_MAX_HOURS));
+            boolean hasRun = copies.last()
+                    .filter(last -> last.made().plus(limit).isAfter(now)
+                            || !copies.lastError().isEmpty())
+                    .isPresent();
+            return copies.isScheduled() && source.script().isPresent() && hasRun;
+        }
+
+        BackupProtection protection() {
+            return BackupProtection.of(source.script(), copies);
         }
     }
 
@@ -89,7 +104,10 @@ public final class ClusterConfig implements Check.WithFiles<ClusterConfig.Facts>
 
     @Override
     public List<OwnFile> ownFiles() {
-        return List.of(OwnFile.of(DailyBackup.SCRIPT), OwnFile.of(DailyBackup.SERVICE), OwnFile.of(DailyBackup.TIMER));
+        return List.of(
+                OwnFile.of(DailyBackup.SCRIPT, "(keep|recipients)=.*"),
+                OwnFile.of(DailyBackup.SERVICE),
+                OwnFile.of(DailyBackup.TIMER));
     }
 
     @Override
@@ -105,11 +123,27 @@ public final class ClusterConfig implements Check.WithFiles<ClusterConfig.Facts>
                     .orElse("its former destination");
             return Optional.of(DailyBackup.removal(destination, present));
         }
-        Remedy remedy = DailyBackup.remedy(policy, "", facts.existing());
-        return Optional.of(
-                facts.refusal().orElse(null) instanceof Remedy.Refused refused && remedy instanceof Remedy.Steps steps
-                        ? refused.then(steps)
-                        : remedy);
+        DailyBackup.Existing node = facts.existing(/* hasWorkingTimer= */ false);
+        Remedy remedy =
+                DailyBackup.remedy(policy, "", settings -> facts.protection().replacedBy(settings, node));
+        if (!(remedy instanceof Remedy.Steps steps)) {
+            return Optional.of(remedy);
+        }
+        int keep = policy.get(PolicyKeys.BACKUP_KEEP);
+        if (facts.refusal().orElse(null) instanceof Remedy.Refused refused) {
+            return Optional.of(refused.then(steps));
+        }
+        if (facts.protection().isShortenedBy(keep) && !present.userKeys().contains(PolicyKeys.BACKUP_KEEP.path())) {
+            return Optional.of(Remedy.refused(
+                            "a lower retention deletes backups, and its number of %d comes only from the profile"
+                                    .formatted(keep),
+                            PolicyEntry.set(
+                                            PolicyKeys.BACKUP_KEEP,
+                                            facts.protection().keep())
+                                    .step("set the number of backups that you want to keep in the policy"))
+                    .then(steps));
+        }
+        return Optional.of(steps);
     }
 
     /** The script keeps its own settings if the policy has none. */
@@ -123,7 +157,8 @@ public final class ClusterConfig implements Check.WithFiles<ClusterConfig.Facts>
                 .alsoEvidence(List.of("a custom template backup/copy.sh must list that directory too"));
         return script.settings()
                 .filter(any -> policy.get(PolicyKeys.BACKUP_TO).isEmpty())
-                .map(settings -> fault.remedy(DailyBackup.installation(settings, facts.existing())))
+                .map(settings -> fault.remedy(
+                        facts.protection().keptBy(settings, facts.existing(facts.hasWorkingTimer(policy)))))
                 .orElse(fault);
     }
 
@@ -270,7 +305,7 @@ public final class ClusterConfig implements Check.WithFiles<ClusterConfig.Facts>
     }
 
     /**
-     * Describes how the backup settings differ from the policy. A policy without a destination requires no settings.
+     * Describes how the backup settings fall short of the policy. A policy without a destination requires no settings.
      */
     private static Optional<String> policyMismatch(ConfigBackups.ConfigBackup last, Policy wanted) {
         if (wanted.get(PolicyKeys.BACKUP_TO).isEmpty()) {
@@ -284,13 +319,13 @@ public final class ClusterConfig implements Check.WithFiles<ClusterConfig.Facts>
             return Optional.of(
                     "backups are stored in %s, but the policy requires %s".formatted(Clean.line(last.to(), 200), to));
         }
-        if (!recipients.equals(last.recipients())) {
+        if (!recipients.isEmpty() && !recipients.equals(last.recipients())) {
             return Optional.of(
                     last.recipients().isEmpty()
                             ? "backups are not encrypted, although the policy sets backup.recipients"
                             : "the backups' encryption keys do not match backup.recipients");
         }
-        return last.keep().equals(Integer.toString(wanted.get(PolicyKeys.BACKUP_KEEP)))
+        return last.keptCount() >= wanted.get(PolicyKeys.BACKUP_KEEP)
                 ? Optional.empty()
                 : Optional.of("the number of backups to retain is set to %s, but the policy requires %d"
                         .formatted(Clean.line(last.keep(), 20), wanted.get(PolicyKeys.BACKUP_KEEP)));
@@ -326,13 +361,25 @@ public final class ClusterConfig implements Check.WithFiles<ClusterConfig.Facts>
                         .formatted(Plural.count(policy.get(PolicyKeys.BACKUP_MAX_HOURS), "hour")))
                 .actual(actual)
                 .evidence(evidence)
-                .remedy(facts.refusal()
-                        .orElseGet(() -> DailyBackup.remedy(
-                                policy,
-                                facts.copies()
-                                        .last()
-                                        .map(ConfigBackups.ConfigBackup::to)
-                                        .orElse(""),
-                                facts.existing())));
+                .remedy(facts.refusal().orElseGet(() -> remedy(facts, policy)));
+    }
+
+    private static Remedy remedy(Facts facts, Policy policy) {
+        boolean hasUnknownSettings = facts.copies().isScriptUntested()
+                && facts.source().script().flatMap(Script.Installed::settings).isEmpty();
+        if (hasUnknownSettings) {
+            return Remedy.refused(
+                    "%s was edited, and its destination, retention or recipients are not recognized"
+                            .formatted(DailyBackup.SCRIPT),
+                    "run the script once, so that it records its settings: systemctl start holdfast-backup.service",
+                    Advice.or(
+                            "remove the script; the fix then keeps the retention and encryption of the last backup: rm "
+                                    + DailyBackup.SCRIPT));
+        }
+        String previousTarget =
+                facts.copies().last().map(ConfigBackups.ConfigBackup::to).orElse("");
+        DailyBackup.Existing node = facts.existing(facts.hasWorkingTimer(policy));
+        return DailyBackup.remedy(
+                policy, previousTarget, settings -> facts.protection().keptBy(settings, node));
     }
 }

@@ -22,6 +22,7 @@ import java.util.stream.Stream;
  * The state of a node's configuration backups.
  *
  * @param last the newest verified backup
+ * @param recorded the number of backups that the script has made and not yet deleted
  * @param lastError the error of the run after it; empty if there was none
  * @param isScheduled whether a timer makes a backup each day
  * @param isScriptUntested whether the script was changed after the last successful run
@@ -30,6 +31,7 @@ import java.util.stream.Stream;
  */
 record ConfigBackups(
         Optional<ConfigBackup> last,
+        int recorded,
         String lastError,
         boolean isScheduled,
         boolean isScriptUntested,
@@ -58,6 +60,11 @@ record ConfigBackups(
             Set<String> recipients) {
         ConfigBackup {
             recipients = Set.copyOf(recipients);
+        }
+
+        /** Returns {@link #keep} as a number; 0 if it is none. */
+        int keptCount() {
+            return keep.matches("\\d{1,6}") ? Integer.parseInt(keep) : 0;
         }
 
         /** Returns what is wrong with the file; empty if nothing is known to be. */
@@ -141,6 +148,9 @@ record ConfigBackups(
     private static Reading<ConfigBackups> of(Sections sections) {
         return Reading.known(new ConfigBackups(
                 text(sections, "last").isBlank() ? Optional.empty() : Optional.of(lastBackup(sections)),
+                sections.section("recorded")
+                        .map(count -> Integer.valueOf(count.text().strip()))
+                        .orElse(0),
                 text(sections, "trouble").strip(),
                 text(sections, "timer").strip().equals("on"),
                 !text(sections, "untested").strip().equals("no"),

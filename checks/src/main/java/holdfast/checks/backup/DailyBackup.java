@@ -7,6 +7,7 @@ import holdfast.model.fact.linux.PackageFact;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEntry;
 import holdfast.model.policy.PolicyKeys;
+import holdfast.model.retention.RetentionSetting;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.AptLock;
@@ -19,12 +20,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** The fix that installs a script to back up a node's configuration once a day. The first backup verifies it. */
 public final class DailyBackup {
 
-    public static final String SCRIPT = "/etc/holdfast/backup.sh";
+    public static final String SCRIPT = RetentionSetting.Location.BACKUP_SCRIPT;
     public static final String SERVICE = "/etc/systemd/system/holdfast-backup.service";
     public static final String TIMER = "/etc/systemd/system/holdfast-backup.timer";
 
@@ -42,12 +44,13 @@ public final class DailyBackup {
             fi
             if [ -e @TIMER@ ]; then
                 systemctl daemon-reload
+                if [ -s @STATE@/copies ]; then touch @STATE@/delete-nothing; fi
                 timeout 75 systemctl start holdfast-backup.service
                 systemctl enable -q --now holdfast-backup.timer
             else
                 systemctl stop holdfast-backup.timer holdfast-backup.service
                 systemctl reset-failed holdfast-backup.service
-                rm -f @LINK@ @STATE@/trouble @STATE@/last
+                rm -f @LINK@ @STATE@/trouble @STATE@/last @STATE@/delete-nothing
                 if [ -d /etc/holdfast ]; then rmdir --ignore-fail-on-non-empty /etc/holdfast; fi
                 systemctl daemon-reload
             fi""".replace("@TIMER@", TIMER).replace("@LINK@", LINK).replace("@STATE@", "/var/lib/holdfast-backup");
@@ -83,8 +86,9 @@ public final class DailyBackup {
      *
      * @param lacksAge the result of {@link DailyBackup#lacksAge}
      * @param exposure describes the earlier backups that other users can read
+     * @param hasWorkingTimer whether the timer stays as it is, because its owner may have made it more frequent
      */
-    record Existing(boolean lacksAge, Optional<String> exposure) {}
+    record Existing(boolean lacksAge, Optional<String> exposure, boolean hasWorkingTimer) {}
 
     private DailyBackup() {}
 
@@ -102,8 +106,9 @@ public final class DailyBackup {
      * Returns the fix that sets up daily backups.
      *
      * @param previousTarget the previous destination; empty if there was none
+     * @param installing returns the fix for the policy's settings
      */
-    static Remedy remedy(Policy policy, String previousTarget, Existing node) {
+    static Remedy remedy(Policy policy, String previousTarget, Function<Script, Remedy.Steps> installing) {
         if (policy.get(PolicyKeys.BACKUP_TO).isEmpty()) {
             return Remedy.refused(
                     "the policy sets no backup destination",
@@ -123,12 +128,10 @@ public final class DailyBackup {
                     "backup.recipients contains both age and GPG keys, which cannot be combined",
                     "use either age keys or GPG keys");
         }
-        return installation(
-                new Script(
-                        policy.get(PolicyKeys.BACKUP_TO).get(),
-                        policy.get(PolicyKeys.BACKUP_KEEP),
-                        policy.get(PolicyKeys.BACKUP_RECIPIENTS)),
-                node);
+        return installing.apply(new Script(
+                policy.get(PolicyKeys.BACKUP_TO).get(),
+                policy.get(PolicyKeys.BACKUP_KEEP),
+                policy.get(PolicyKeys.BACKUP_RECIPIENTS)));
     }
 
     /** Reads whether the policy needs age, and the backup script would not find it. */
@@ -157,7 +160,7 @@ public final class DailyBackup {
     }
 
     /** Installs the current script with these settings, and makes a backup. */
-    static Remedy installation(Script settings, Existing node) {
+    static Remedy.Steps installation(Script settings, Existing node) {
         BackupTarget target = settings.target();
         List<Change> changes = new ArrayList<>();
         if (node.lacksAge()) {
@@ -168,8 +171,11 @@ public final class DailyBackup {
         }
         changes.addAll(List.of(
                 new Change.WriteFile(SCRIPT, "backup/copy.sh", settings),
-                new Change.WriteFile(SERVICE, "backup/holdfast-backup.service", new Service(target)),
-                new Change.WriteFile(TIMER, "backup/holdfast-backup.timer", new Timer()),
+                new Change.WriteFile(SERVICE, "backup/holdfast-backup.service", new Service(target))));
+        if (!node.hasWorkingTimer()) {
+            changes.add(new Change.WriteFile(TIMER, "backup/holdfast-backup.timer", new Timer()));
+        }
+        changes.addAll(List.of(
                 new Change.Validate("sh -n " + SCRIPT, "the backup script"),
                 new Change.Reload(RELOAD, "make the first backup and schedule a daily one", ServiceLoads.NONE)
                         .declaring(Effect.unit("holdfast-backup.timer"))
@@ -178,7 +184,7 @@ public final class DailyBackup {
                 .settlingWithin(SETTLE)
                 .advising(List.of(Advice.holdfast(
                         "set up daily backups with a systemd service and timer", "fix --checks backup.cluster-config")))
-                .caveat("undo removes the script and its timer, but retains the backups");
+                .caveat("an undo or a rollback deletes no backup, and keeps the higher number of backups");
         if (settings.recipients().isEmpty()) {
             steps = steps.noting(
                     "backups contain private keys and passwords, and are not encrypted because backup.recipients is empty");
@@ -188,8 +194,14 @@ public final class DailyBackup {
                     "%s; the fix neither moves nor deletes such files",
                     node.exposure().get());
         }
+        return steps;
+    }
+
+    /** Makes a complete {@link #installation} depend on a test of its destination. */
+    static Remedy.Steps tested(Remedy.Steps installation, Script settings) {
         return new DestinationAccess(
-                        target, /* isEncrypted= */ !settings.recipients().isEmpty())
-                .guarding(steps);
+                        settings.target(),
+                        /* isEncrypted= */ !settings.recipients().isEmpty())
+                .guarding(installation);
     }
 }

@@ -58,7 +58,9 @@ public final class Script implements Check.OfNode<Optional<Script.Installed>> {
         text.lines()
                 .map(line -> line.split("=", 2))
                 .filter(pair -> pair.length == 2)
-                .forEach(pair -> values.putIfAbsent(pair[0], pair[1]));
+                // The last assignment is the effective one.
+                .forEach(pair ->
+                        values.put(pair[0], pair[1].replaceAll("\"|\\s+#.*", "").strip()));
         String withdrawn = values.getOrDefault("withdrawn", "");
         if (!withdrawn.matches("yes|no")) {
             throw new IllegalArgumentException("the version of the backup script was not reported");

@@ -35,7 +35,10 @@ for my $destination (grep { !$seen{$_}++ } @destinations) {
 section("exposed", join "\n", grep { defined } (sort keys %exposed)[0 .. 999]) if %exposed;
 section("unexamined", join "\n", @unexamined) if @unexamined;
 
-section("timer", lstat("/etc/systemd/system/timers.target.wants/holdfast-backup.timer") ? "on" : "off");
+my $recorded = needed("$state/copies") =~ tr/\n//;
+section("recorded", $recorded) if $recorded;
+
+section("timer", -e "/etc/systemd/system/timers.target.wants/holdfast-backup.timer" ? "on" : "off");
 my $script = "/etc/holdfast/backup.sh";
 section("untested", $last && -e $script && (stat _)[9] > (stat "$state/last")[9] ? "yes" : "no");
 

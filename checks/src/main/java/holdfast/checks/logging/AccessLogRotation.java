@@ -3,14 +3,13 @@ package holdfast.checks.logging;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.FaultMessage;
 import holdfast.base.text.Plural;
+import holdfast.model.retention.RetentionSetting;
 import holdfast.remote.probe.FieldFlag;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Edit;
 import holdfast.remote.remedy.EditException;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * What logrotate does with the API access log.
@@ -26,7 +25,7 @@ record AccessLogRotation(
         int maxAge,
         @FieldFlag(yes = "size", no = "time") boolean bySize) {
 
-    static final String FILE = "/etc/logrotate.d/pve";
+    static final String FILE = RetentionSetting.Location.LOGROTATE;
 
     private record OldFiles(long count, long oldest) {}
 
@@ -94,17 +93,12 @@ record AccessLogRotation(
     /** Edits Proxmox VE's own stanza, because logrotate rejects a second one for the same log. */
     record SetCount(int count) implements Edit {
 
-        private static final Pattern LINE = Pattern.compile(
-                "(?m)^[^#\\n]*/var/log/pveproxy/access\\.log[^{]*\\{[^}]*?^[ \\t]*rotate[ \\t=]+(\\d+)");
-
         @Override
         public String apply(Optional<String> current) throws EditException {
-            String text = current.orElse("");
-            Matcher line = LINE.matcher(text);
-            if (!line.find()) {
-                throw new EditException("it has no rotate line for the access log; set rotate %d manually", count);
-            }
-            return text.substring(0, line.start(1)) + count + text.substring(line.end(1));
+            return RetentionSetting.ACCESS_LOG_FILES
+                    .setIn(current.orElse(""), Integer.toString(count))
+                    .orElseThrow(() -> new EditException(
+                            "it has no rotate line for the access log; set rotate %d manually", count));
         }
 
         @Override

@@ -1,24 +1,26 @@
 package holdfast.checks.logging;
 
+import static holdfast.model.retention.JournaldUnits.BYTES;
+import static holdfast.model.retention.JournaldUnits.SECONDS;
+
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.FaultMessage;
 import holdfast.base.text.Plural;
 import holdfast.model.access.LogPath;
+import holdfast.model.retention.JournaldUnits;
+import holdfast.model.retention.RetentionSetting;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.SourceReader;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.ServiceLoads;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** How long journald keeps its entries (journald.conf(5)). */
 public final class JournaldLimits {
 
-    public static final String DROP_IN = "/etc/systemd/journald.conf.d/zz-holdfast-retention.conf";
+    public static final String DROP_IN = RetentionSetting.Location.JOURNALD;
 
     /** Prints the MaxRetentionSec that journald would have without the drop-in. */
     static final String OTHER_AGE_LIMIT = Perl.command(SourceReader.code(SourceReader.SYSTEMD_SETTINGS) + """
@@ -31,18 +33,6 @@ public final class JournaldLimits {
     private static final long MEGABYTE = 1 << 20;
     private static final long MAX_FIXED_SIZE = 32 * 1024 * MEGABYTE;
     private static final long DEFAULT_CAP = 4096 * MEGABYTE;
-
-    private static final Pattern PART = Pattern.compile("(\\d{1,15}(?:\\.\\d+)?)([A-Za-z]*)");
-    private static final Map<String, Double> SECONDS = Map.of(
-            "|s|sec|seconds?", 1.0,
-            "m|min|minutes?", 60.0,
-            "h|hr|hours?", 3600.0,
-            "d|days?", 86_400.0,
-            "w|weeks?", 604_800.0,
-            "M|months?", 2_629_800.0,
-            "y|years?", 31_557_600.0);
-    private static final Map<String, Double> BYTES =
-            Map.of("B?", 1.0, "K", 0x1p10, "M", 0x1p20, "G", 0x1p30, "T", 0x1p40, "P", 0x1p50);
 
     /**
      * The model of the drop-in. It repeats the node's own limits where they suffice.
@@ -91,19 +81,9 @@ public final class JournaldLimits {
         usage = rows.all("short", UsageRow.class).stream().findFirst().map(row -> row.at(now));
     }
 
-    private static long quantity(String text, Map<String, Double> units) {
-        double sum = 0;
-        Matcher part = PART.matcher(text);
-        for (int at = 0; at < text.length(); at = part.end()) {
-            String unit = part.region(at, text.length()).lookingAt() ? part.group(2) : "?";
-            double factor = units.entrySet().stream()
-                    .filter(entry -> unit.matches(entry.getKey()))
-                    .findFirst()
-                    .orElseThrow(() -> new IllegalArgumentException("journald has the unrecognized limit " + text))
-                    .getValue();
-            sum += Double.parseDouble(part.group(1)) * factor;
-        }
-        return (long) sum;
+    private static long quantity(String text, JournaldUnits units) {
+        return units.parse(text)
+                .orElseThrow(() -> new IllegalArgumentException("journald has the unrecognized limit " + text));
     }
 
     private long sizeLimit(Usage now) {
@@ -182,8 +162,7 @@ public final class JournaldLimits {
     }
 
     List<Change> changes() {
-        long bytes =
-                usage.filter(this::isFull).map(this::needed).or(() -> maxUse).orElse(0L);
+        long bytes = Math.max(usage.filter(this::isFull).map(this::needed).orElse(0L), maxUse.orElse(0L));
         long files = usage.filter(now -> isFull(now) || hasTooManyFiles(now))
                 .map(now -> Math.max(Math.max(maxFiles, 1000), Math.max(2 * now.files(), bytes / (32 * MEGABYTE))))
                 .orElse(maxFiles);

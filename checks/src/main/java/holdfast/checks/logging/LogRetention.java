@@ -64,6 +64,7 @@ public final class LogRetention implements Check.WithFiles<LogRetention.Facts> {
 
     private static final String SCRIPT = ScriptFile.beside(LogRetention.class, "retention.pl");
 
+    private static final String EXPIRING = ScriptFile.beside(LogRetention.class, "expiring.pl");
     private static final String LINES = "stored (disk|memory)|short( \\d+){6}|rotated \\d+ \\d+|tasks \\d+";
 
     private static final Probe<Optional<AccessLogRotation>> ROTATION = ExpectedLines.of(
@@ -185,7 +186,7 @@ public final class LogRetention implements Check.WithFiles<LogRetention.Facts> {
             changes.addAll(edit);
         }
         Remedy.Steps steps = Remedy.steps(changes.toArray(Change[]::new))
-                .caveat("after an undo, the former limits delete older entries again");
+                .caveat("an undo or a rollback keeps the higher limits, because the former ones would delete logs");
         return facts.accessLog().isPresent()
                 ? steps.noting("dpkg prompts for %s when an upgrade changes that file", AccessLogRotation.FILE)
                 : steps;
@@ -205,12 +206,12 @@ public final class LogRetention implements Check.WithFiles<LogRetention.Facts> {
     public Optional<Remedy> reconcile(Facts facts, Policy policy, PresentFiles present) {
         int days = policy.get(PolicyKeys.LOGGING_DAYS);
         List<Change> changes = new ArrayList<>();
-        List<String> shortened = new ArrayList<>();
+        List<Change> losses = new ArrayList<>();
         present.text(JournaldLimits.DROP_IN).ifPresent(text -> {
             JournaldLimits.DropIn model = facts.journal().reconciled(text, present.context());
             changes.addAll(JournaldLimits.changes(model));
             if (facts.journal().isShortenedBy(model)) {
-                shortened.add("the journal's entries after " + Plural.count(model.days(), "day"));
+                losses.add(loss("the journal's entries", model.days(), "journal", "" + model.days()));
             }
         });
         // The file belongs to Proxmox VE, so only a record shows that its count is not the owner's choice.
@@ -218,20 +219,19 @@ public final class LogRetention implements Check.WithFiles<LogRetention.Facts> {
                 .filter(file -> file.origin() != PresentFiles.Origin.UNRECORDED)
                 .isPresent()) {
             facts.rotation().filter(rule -> rule.keepsTooMany(days)).ifPresent(rule -> {
-                changes.addAll(rule.keeping(AccessLogRotation.atLeastDefault(days)));
-                shortened.add(
-                        "the API access log after " + Plural.count(AccessLogRotation.atLeastDefault(days), "day"));
+                int kept = AccessLogRotation.atLeastDefault(days);
+                changes.addAll(rule.keeping(kept));
+                losses.add(loss("the API access log", kept, "access-log", "" + Math.ceilDiv(kept, rule.every())));
             });
         }
         if (changes.isEmpty()) {
             return Optional.empty();
         }
+        changes.addAll(losses);
         Remedy.Steps steps = Remedy.steps(changes.toArray(Change[]::new));
-        if (shortened.isEmpty()) {
+        if (losses.isEmpty()) {
             return Optional.of(steps);
         }
-        steps = steps.given(Change.Precondition.ends(
-                "%s; no undo restores deleted logs".formatted(String.join(" and ", shortened)), ""));
         return Optional.of(
                 present.userKeys().contains("logging.days")
                         ? steps
@@ -241,5 +241,16 @@ public final class LogRetention implements Check.WithFiles<LogRetention.Facts> {
                                         PolicyEntry.set(PolicyKeys.LOGGING_DAYS, PolicyEntry.Placeholder.DAYS)
                                                 .step("set the number of days that you want to keep in the policy"))
                                 .then(steps));
+    }
+
+    /**
+     * Returns the line of the plan that counts what a shorter retention deletes. A saved plan does not compare the count.
+     *
+     * @param arguments those of {@code expiring.pl}
+     */
+    private static Change loss(String log, int days, String... arguments) {
+        String ended = "%s after %s; no undo restores deleted logs".formatted(log, Plural.count(days, "day"));
+        return Change.Precondition.ends(ended + "; to be deleted", Perl.command(EXPIRING, arguments))
+                .identifiedBy(Change.Precondition.Identity.of(List.of(ended)));
     }
 }

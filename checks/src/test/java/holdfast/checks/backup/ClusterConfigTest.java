@@ -2,6 +2,7 @@ package holdfast.checks.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.base.text.Recipient;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
 import holdfast.testkit.CheckBench;
@@ -12,10 +13,13 @@ import java.time.Duration;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class ClusterConfigTest {
 
     private static final String REMOTE = "root@backup.example.com:/srv/pve";
+    private static final String RECIPIENT = "A".repeat(40);
     private static final String NAMED = "backup: { to: '%s' }".formatted(REMOTE);
 
     private static String section(String name, String text) {
@@ -35,6 +39,11 @@ final class ClusterConfigTest {
                     to.startsWith("/") ? section("file", "316506") : "",
                     "on",
                     "");
+        }
+
+        Node stricter() {
+            String settings = last.replace("keep 14\nrecipients ", "keep 60\nrecipients " + RECIPIENT);
+            return new Node(settings, error, file, timer, others);
         }
 
         Node failed(String why) {
@@ -119,7 +128,70 @@ final class ClusterConfigTest {
     }
 
     private static int keep(Remedy.Steps steps) {
-        return ((DailyBackup.Script) steps.written().getFirst().model()).keep();
+        return settings(steps).keep();
+    }
+
+    private static CheckBench withScript(Node node, String untested, String settings) {
+        String script = section("script", "withdrawn=no\nto=%s\n%s".formatted(REMOTE, settings));
+        FakeSource source = node.source(untested).outputs("backup.script", script + section("finished", ""));
+        return CheckBench.bench(new ClusterConfig(), source).under(NAMED);
+    }
+
+    private static DailyBackup.Script settings(Remedy.Steps steps) {
+        return (DailyBackup.Script) steps.written().getFirst().model();
+    }
+
+    @Test
+    void stricterNodePasses() {
+        Node.copied(REMOTE, Duration.ofHours(3)).stricter().bench().under(NAMED).passes();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"keep=60", "keep=\"60\"", "keep=60  # two months", "keep=14\nkeep=60"})
+    void fixKeepsTheRetentionAndEncryptionOfAnEditedScript(String keep) {
+        withScript(Node.copied(REMOTE, Duration.ofHours(3)), "yes", keep + "\nrecipients=" + RECIPIENT)
+                .fixedBy(steps -> {
+                    assertThat(settings(steps).keep()).isEqualTo(60);
+                    assertThat(settings(steps).recipients())
+                            .map(Recipient::text)
+                            .containsExactly(RECIPIENT);
+                    assertThat(steps.notes())
+                            .filteredOn(note -> note.contains("--reconcile"))
+                            .hasSize(2);
+                    assertThat(steps.written()).map(Change.WriteFile::path).doesNotContain(DailyBackup.TIMER);
+                });
+    }
+
+    @Test
+    void fixReplacesARecipientAndRaisesTheRetention() {
+        String other = "B".repeat(40);
+        withScript(Node.copied(REMOTE, Duration.ofHours(3)).stricter(), "no", "keep=60\nrecipients=" + RECIPIENT)
+                .under("backup: { to: '%s', keep: 90, recipients: [%s] }".formatted(REMOTE, other))
+                .fixedBy(steps -> {
+                    assertThat(settings(steps).keep()).isEqualTo(90);
+                    assertThat(settings(steps).recipients())
+                            .map(Recipient::text)
+                            .containsExactly(other);
+                });
+    }
+
+    @Test
+    void unrecognizedSettingsComeFromTheLastRunOfTheScript() {
+        Node old = Node.copied(REMOTE, Duration.ofDays(3)).stricter();
+        withScript(old, "yes", "keep=$((2 * 30))").refusesToFix("are not recognized");
+        withScript(old, "no", "keep=$((2 * 30))").fixedBy(steps -> {
+            assertThat(settings(steps).keep()).isEqualTo(60);
+            assertThat(settings(steps).recipients()).hasSize(1);
+            assertThat(steps.written()).map(Change.WriteFile::path).contains(DailyBackup.TIMER);
+        });
+    }
+
+    @Test
+    void newScriptKeepsTheBackupsOfARemovedOne() {
+        new Node("", "", section("recorded", "47"), "off", "")
+                .bench()
+                .under(NAMED)
+                .fixedBy(steps -> assertThat(keep(steps)).isEqualTo(47));
     }
 
     @Test

@@ -29,9 +29,9 @@ final class DestinationAccessTest {
     /** Returns the fix as a plan has it, if ssh runs this script. */
     private Remedy planned(String destination, String ssh, Recipient... recipients) {
         new ScriptNode(root).file("/etc/machine-id", "0123abcd\n").program("ssh", "[ \"$1\" != -G ] || exit 0\n" + ssh);
-        Remedy.Steps fix = (Remedy.Steps) DailyBackup.installation(
-                new DailyBackup.Script(new BackupTarget(destination), 3, List.of(recipients)),
-                new DailyBackup.Existing(false, Optional.empty()));
+        DailyBackup.Script settings = new DailyBackup.Script(new BackupTarget(destination), 3, List.of(recipients));
+        Remedy.Steps fix = DailyBackup.tested(
+                DailyBackup.installation(settings, new DailyBackup.Existing(false, Optional.empty(), false)), settings);
         Change.Precondition query = Queries.query(fix, "backup destination");
         return query.keeping().orElseThrow().apply(Queries.run(query.command(), root));
     }

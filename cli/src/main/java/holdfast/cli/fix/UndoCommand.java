@@ -104,6 +104,10 @@ public final class UndoCommand implements Callable<Integer> {
     @NotRepeated
     private boolean fromNodes;
 
+    @Option(names = "--revoke", description = "Also delete an API token that is in use; its secret cannot be restored")
+    @NotRepeated
+    private boolean revoke;
+
     @Mixin
     private InventoryLoader inventory;
 
@@ -220,7 +224,8 @@ public final class UndoCommand implements Callable<Integer> {
                                                 editor,
                                                 this::journals,
                                                 since(in.recorded().get(), archive),
-                                                omitted::add)
+                                                omitted::add,
+                                                revoke)
                                         .plan(
                                                 in.recorded().get(),
                                                 in.superseded(),

@@ -15,18 +15,7 @@ final class TokenScenarioTest extends Scenario {
     void tokenWorksUntilItIsRotatedOrRevoked() {
         cleanUp.restoreAccess();
 
-        holdfast.expect(
-                0,
-                "token",
-                "create",
-                TOKEN,
-                "--yes",
-                "--with-user",
-                "--role=PVEAuditor",
-                "--path=/vms",
-                "--owner=tests",
-                "--purpose=acceptance",
-                "--secret-file=first");
+        create(TOKEN, "first");
         assertThat(statuses(TOKEN, "first")).containsOnly(200);
 
         holdfast.expect(0, "token", "rotate", TOKEN, "--yes", "--secret-file=second");
@@ -41,8 +30,47 @@ final class TokenScenarioTest extends Scenario {
         assertThat(statuses(ROTATED, "second")).containsOnly(401);
     }
 
+    @Test
+    void undoDeletesATokenInUseOnlyWithRevoke() {
+        cleanUp.restoreAccess();
+        String unused = "acceptance@pve!unused" + System.currentTimeMillis();
+        create(unused, "unused");
+        holdfast.expect(0, "undo", "last", "--yes");
+
+        create(TOKEN, "first");
+        // The member that has created the token does not see this call.
+        assertThat(client.statusWithToken(cluster.last(), TOKEN, secret("first")))
+                .isEqualTo(200);
+        assertThat(holdfast.expect(1, "undo", "last", "--yes").out())
+                .containsIgnoringWhitespaces(TOKEN + " is in use")
+                .contains("--revoke");
+        assertThat(statuses(TOKEN, "first")).containsOnly(200);
+
+        holdfast.expect(0, "undo", "last", "--yes", "--revoke");
+        assertThat(statuses(TOKEN, "first")).containsOnly(401);
+    }
+
+    private void create(String token, String secretFile) {
+        holdfast.expect(
+                0,
+                "token",
+                "create",
+                token,
+                "--yes",
+                "--with-user",
+                "--role=PVEAuditor",
+                "--path=/vms",
+                "--owner=tests",
+                "--purpose=acceptance",
+                "--secret-file=" + secretFile);
+    }
+
+    private String secret(String file) {
+        return holdfast.files().read("project/" + file).strip();
+    }
+
     private List<Integer> statuses(String token, String secretFile) {
-        String secret = holdfast.files().read("project/" + secretFile).strip();
+        String secret = secret(secretFile);
         return cluster.fromEveryNode(node -> client.statusWithToken(node, token, secret));
     }
 }

@@ -26,7 +26,7 @@ final class LoggingRealTest {
             + " apt-get -y -qq --no-install-recommends -o Dpkg::Options::=--force-unsafe-io install %s 2>&1";
 
     private static final String STATE = "dpkg-query -W 'rsyslog*'; systemctl is-active rsyslog;"
-            + " cat /etc/logrotate.d/pve /etc/systemd/journald.conf.d/* /etc/rsyslog.d/* 2>&1; ls /var/spool/rsyslog 2>&1; :";
+            + " cat /etc/rsyslog.d/* 2>&1; ls /var/spool/rsyslog 2>&1; :";
 
     @TempDir
     @SuppressWarnings("NullAway.Init")
@@ -62,6 +62,8 @@ final class LoggingRealTest {
             assertThat(directory.resolve("asked")).content().startsWith("pve1 holdfast-marker-");
             fix.undo(fixed);
             assertThat(node.sh(STATE)).isEqualTo(before);
+            assertThat(node.sh("cat /etc/logrotate.d/pve /etc/systemd/journald.conf.d/zz-*"))
+                    .contains("rotate 7", "MaxRetentionSec=7day");
         } finally {
             collector.sh("systemctl stop collector");
         }

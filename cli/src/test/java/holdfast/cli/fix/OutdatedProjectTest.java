@@ -272,7 +272,8 @@ final class OutdatedProjectTest {
         String script = node.read(SCRIPT);
 
         assertThat(fix(behind, BACKUP + " --reconcile").exits(1).text()).contains("--remove-entry backup.to=");
-        assertThat(fix(behind.policy(plain), BACKUP).exits(1).text())
+        fix(behind.policy(plain), BACKUP).exits(0);
+        assertThat(fix(behind, BACKUP + " --reconcile").exits(1).text())
                 .contains("--remove-entry backup.recipients=" + RECIPIENT);
         assertThat(node.read(SCRIPT)).isEqualTo(script);
     }

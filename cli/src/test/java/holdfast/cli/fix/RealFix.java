@@ -214,7 +214,12 @@ final class RealFix {
         entries.addAll(run.journal);
         try (SshConnector connector = connector()) {
             return new holdfast.operation.fix.undo.Undoer(
-                            sessions(connector), InventoryLogins.READ_ONLY, List::of, SinceRun.UNKNOWN, note -> {})
+                            sessions(connector),
+                            InventoryLogins.READ_ONLY,
+                            List::of,
+                            SinceRun.UNKNOWN,
+                            note -> {},
+                            false)
                     .plan(
                             new holdfast.operation.journal.RecordedRun(run.id, entries, false),
                             Set.of(),

@@ -170,6 +170,32 @@ final class ReconcileTest {
     }
 
     @Test
+    void failedBackupCheckIsReconciledInOneRun() throws IOException {
+        try (SimulatedCluster cluster = newNode()) {
+            String check = "backup.cluster-config";
+            String policy = "backup: { to: 'ops@nas:/%s', keep: %d }";
+            fix(cluster, policy.formatted("a", 60), check);
+
+            assertThat(fix(cluster, policy.formatted("b", 14), check).out())
+                    .containsIgnoringWhitespaces("still keeps 60 backups");
+            assertThat(ownFiles(cluster).toString()).contains("to='ops@nas:/b'\nkeep=60");
+            assertThat(fix(cluster, policy.formatted("c", 14), check, "--reconcile")
+                            .out())
+                    .containsPattern("ends +the retention of 60");
+            assertThat(ownFiles(cluster).toString()).contains("to='ops@nas:/c'\nkeep=14");
+
+            Path templates = directory.resolve("templates");
+            Files.writeString(
+                    Files.createDirectories(templates.resolve("backup")).resolve("holdfast-backup.timer.ftl"),
+                    "[Timer]\nOnCalendar=hourly\n");
+            fix(cluster, policy.formatted("d", 14), check, "--reconcile", "--templates=" + templates);
+            assertThat(ownFiles(cluster).toString()).contains("to='ops@nas:/d'", "OnCalendar=hourly");
+            fix(cluster, policy.formatted("e", 14), check);
+            assertThat(ownFiles(cluster).toString()).contains("to='ops@nas:/e'", "OnCalendar=hourly");
+        }
+    }
+
+    @Test
     void retentionIsShortenedOnlyByThePolicyItself() throws IOException {
         try (SimulatedCluster cluster = newNode()) {
             fix(cluster, "profile: enhanced", "logging.retention");

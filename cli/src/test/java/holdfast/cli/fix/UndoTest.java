@@ -348,6 +348,12 @@ final class UndoTest extends OwnState {
                 return List.of("%s was not undone: %s%s".formatted(one, undone.out(), undone.err()));
             }
             Map<String, String> after = state(node);
+            if (one == Case.JOURNAL_DELETED_EARLY) {
+                // The former limit would delete entries.
+                return after.toString().contains("MaxRetentionSec=7day")
+                        ? List.of()
+                        : List.of(one + ": " + undone.out());
+            }
             return Stream.concat(before.keySet().stream(), after.keySet().stream())
                     .distinct()
                     .filter(path -> !Objects.equals(before.get(path), after.get(path)))

@@ -78,6 +78,26 @@ final class TokenLifecycleTest extends OwnState {
 
     @Test
     @Tag("exhaustive")
+    void undoRefusesATokenWhoseUseCannotBeRuledOut() throws IOException {
+        try (SimulatedCluster cluster = TokenNodes.start(2)) {
+            output(cluster, 0, create(ID, "--yes", "--secret-file", file("one")));
+            cluster.node(2).without("/var/log/pveproxy/access.log");
+            List<String> words = new ArrayList<>(List.of("undo", "last", "--yes"));
+            words.addAll(TokenNodes.with(cluster));
+
+            Invocation refused = Program.of(cluster).run(words);
+            assertThat(refused.code()).as(refused.out()).isEqualTo(1);
+            assertThat(refused.out()).contains("pve2", "--revoke");
+            assertThat(cluster.node(1).read(USERS)).contains(ID);
+
+            words.add("--revoke");
+            assertThat(Program.of(cluster).run(words).code()).isZero();
+            assertThat(cluster.node(1).read(USERS)).doesNotContain(ID);
+        }
+    }
+
+    @Test
+    @Tag("exhaustive")
     void undoKeepsWhatItDidNotCreate() throws IOException {
         try (SimulatedCluster cluster = TokenNodes.start(1)) {
             output(cluster, 0, create(ID, "--yes", "--secret-file", file("one")));

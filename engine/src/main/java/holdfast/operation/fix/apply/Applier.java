@@ -349,6 +349,8 @@ final class Applier {
             PlannedFile file = plan.files().get(i);
             if (file.keptOnNode() || file.changes()) {
                 script.call("keep", NodeScript.number(i), file.path(), file.beforeDigest());
+                String number = NodeScript.number(i);
+                file.retained().ifPresent(text -> script.callWithBytes(text, "retain", number));
             }
         }
         for (int i = 0; i < plan.commands().size(); i++) {

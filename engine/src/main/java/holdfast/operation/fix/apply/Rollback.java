@@ -1,6 +1,7 @@
 package holdfast.operation.fix.apply;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.Digests;
 import holdfast.operation.fix.login.Logins;
 import holdfast.operation.fix.node.NodeScript;
 import holdfast.operation.fix.plan.Outcome;
@@ -224,7 +225,11 @@ public final class Rollback {
         for (int i = 0; i < attempt.plan.files().size(); i++) {
             PlannedFile file = attempt.plan.files().get(i);
             Optional<String> now = NodeScript.value(status.output(), "file " + NodeScript.number(i));
-            if (file.restorable() && now.isPresent() && !now.get().equals(file.beforeDigest())) {
+            String restored = file.retained().map(Digests::sha256).orElse(file.beforeDigest());
+            if (file.restorable()
+                    && now.isPresent()
+                    && !now.get().equals(restored)
+                    && !now.get().equals(file.beforeDigest())) {
                 return Optional.empty();
             }
         }

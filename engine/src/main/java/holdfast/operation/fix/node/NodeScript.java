@@ -41,6 +41,7 @@ import java.util.stream.Collectors;
  * files/NNN/path       the file's path
  * files/NNN/content    its previous content, with owner and mode; or
  * files/NNN/absent     the file did not exist
+ * files/NNN/retained   what a rollback restores instead, if the run has raised a retention in the file
  * files/NNN/began      exists once holdfast started to change the file
  * files/NNN/after      the digest of the new content
  * files/NNN/made       the first directory that was created for the file

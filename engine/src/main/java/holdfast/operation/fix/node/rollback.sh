@@ -10,6 +10,7 @@
 #   sh rollback --services start the services that were running before the run and have stopped
 #
 # files/N/path      the file; files/N/content: its previous content; files/N/absent: it did not exist
+# files/N/retained  is restored instead, if the previous content would delete backups or logs
 # commands/N/undo   reverses a command                 reload   reloads the services
 # services          services that must be running      later    the run that followed this one
 PATH=/usr/sbin:/usr/bin:/sbin:/bin
@@ -32,8 +33,11 @@ log_step() { if command -v logger >/dev/null; then logger -t holdfast -- "run $R
 withdrawn_markers=
 withdrawn() { [ -n "$withdrawn_markers" ] && [ -e "$1/content" ] && grep -qF -e "$withdrawn_markers" -- "$1/content"; }
 
+# Whether the file has the content to restore. Sets $content to the copy with that content, or to nothing for a removal.
 same() {
-    if [ -e "$1/absent" ]; then [ ! -e "$path" ] && [ ! -L "$path" ]; else cmp -s -- "$1/content" "$path"; fi
+    content=$1/content
+    if [ -e "$1/retained" ]; then content=$1/retained; elif [ -e "$1/absent" ]; then content=; fi
+    if [ -z "$content" ]; then [ ! -e "$path" ] && [ ! -L "$path" ]; else cmp -s -- "$content" "$path"; fi
 }
 
 # Whether the file has the content that this run wrote.
@@ -76,8 +80,8 @@ restore() {
     if exposed "$path" >/dev/null; then
         # The other account has removed or redirected the directory, so waiting would not help.
         (enter "$dir") || return 3
-        if [ -e "$1/absent" ]; then remove_exposed "$path" && remove_made "$1"; else replace_exposed "$path" "$1/content"; fi || return 1
-    elif [ -e "$1/absent" ]; then
+        if [ -z "$content" ]; then remove_exposed "$path" && remove_made "$1"; else replace_exposed "$path" "$content"; fi || return 1
+    elif [ -z "$content" ]; then
         rm -f -- "$path" || return 1
         remove_made "$1"
     else
@@ -85,14 +89,14 @@ restore() {
         case $path in
         /etc/pve/*)
             # pmxcfs sets owners and modes by path.
-            cat -- "$1/content" >"$tmp" && mv -T -- "$tmp" "$path" || { rm -f -- "$tmp"; return 1; }
+            cat -- "$content" >"$tmp" && mv -T -- "$tmp" "$path" || { rm -f -- "$tmp"; return 1; }
             ;;
         *)
-            { cp -p -- "$1/content" "$tmp" && flush_step flush "$tmp" && mv -T -- "$tmp" "$path"; } || {
+            { cp -p -- "$content" "$tmp" && flush_step flush "$tmp" && mv -T -- "$tmp" "$path"; } || {
                 rm -f -- "$tmp"
                 # On a full disk, overwrite the file in place if the old content is not larger.
-                [ "$(stat -c %s -- "$path")" -ge "$(stat -c %s -- "$1/content")" ] || return 1
-                dd if="$1/content" of="$path" conv=notrunc 2>/dev/null && truncate -s "$(stat -c %s -- "$1/content")" -- "$path" || return 1
+                [ "$(stat -c %s -- "$path")" -ge "$(stat -c %s -- "$content")" ] || return 1
+                dd if="$content" of="$path" conv=notrunc 2>/dev/null && truncate -s "$(stat -c %s -- "$content")" -- "$path" || return 1
             }
             ;;
         esac
@@ -240,7 +244,10 @@ restore_all() {
         IFS= read -r path <"$d/path"
         run_on "$path" 30 /bin/sh "$S/rollback" --one "$d" "$hold" 9>&-
         case $? in
-        0) echo "@restored $path" ;;
+        0)
+            echo "@restored $path"
+            if [ -e "$d/retained" ]; then echo "@note $path keeps the higher retention, because the former one would delete data"; fi
+            ;;
         3) echo "@left-alone $path has been modified since this run and was not restored" ;;
         4) echo "@note $path is not restored: its previous content damages the node" ;;
         75)

@@ -161,6 +161,13 @@ keep() {
     fi
 }
 
+# retain NUMBER: stores the Base64 content on standard input, which a rollback restores instead of the backup.
+retain() {
+    copy=$S/files/$1/retained
+    if [ -e "$S/files/$1/content" ]; then cp -p -- "$S/files/$1/content" "$copy"; else (umask 022 && true >"$copy"); fi &&
+        base64 -d >"$copy" || fail_write "$S"
+}
+
 # keep_undo NUMBER PURPOSE: stores the undo command from standard input.
 keep_undo() {
     mkdir -p "$S/commands/$1" && printf '%s\n' "$2" >"$S/commands/$1/purpose" && cat >"$S/commands/$1/undo" || fail_write "$S"

@@ -34,6 +34,11 @@ public record AccessSummary(
                 gains, ends, Stream.concat(remains.stream(), more.stream()).toList(), reversal, nodes, isUnknown);
     }
 
+    public AccessSummary ending(List<String> more) {
+        return new AccessSummary(
+                gains, Stream.concat(ends.stream(), more.stream()).toList(), remains, reversal, nodes, isUnknown);
+    }
+
     public AccessSummary comparing(List<AccessComparison> compared) {
         return new AccessSummary(gains, ends, remains, reversal, compared, isUnknown);
     }

@@ -220,9 +220,10 @@ public record TargetPlan(
         return checks.stream().anyMatch(check -> check.changes().contains(new Change.ShowDiff(file.named())));
     }
 
-    /** Whether there is anything to do. */
+    /** Whether there is anything to do. An undo that keeps a retention is recorded even if it writes nothing. */
     public boolean changes() {
         return leftBy.isPresent()
+                || (isUndo && !files.isEmpty())
                 || files.stream().anyMatch(PlannedFile::changes)
                 || !commands.isEmpty()
                 || !reloads.isEmpty();

@@ -189,7 +189,8 @@ public final class PolicyDifferences {
         Optional<Remedy.Steps> fix = Reconciliation.fixOf(finding);
         List<String> removed = Reconciliation.removed(steps);
         // A file that the check's own fix writes is no difference, unless the policy no longer wants it.
-        fix.map(Reconciliation::paths)
+        Reconciliation.exactFixOf(finding)
+                .map(Reconciliation::paths)
                 .ifPresent(fixed -> changes.keySet().removeIf(path -> fixed.contains(path) && !removed.contains(path)));
         if (changes.isEmpty() && fix.isEmpty()) {
             return Optional.empty();

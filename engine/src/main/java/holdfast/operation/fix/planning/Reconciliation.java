@@ -35,6 +35,11 @@ record Reconciliation(
         return finding.remedy().filter(Remedy.Steps.class::isInstance).map(Remedy.Steps.class::cast);
     }
 
+    /** Returns the check's own fix, unless it leaves a stricter setting that only the reconciliation changes. */
+    static Optional<Remedy.Steps> exactFixOf(Finding finding) {
+        return fixOf(finding).filter(fix -> !fix.changes().contains(new Change.KeepsStricter()));
+    }
+
     static List<String> paths(Remedy.Steps steps) {
         return steps.changes().stream().flatMap(Change::paths).toList();
     }
@@ -54,8 +59,9 @@ record Reconciliation(
      */
     List<Finding> findings(Set<String> overwritten) {
         // A fix would only rewrite a file that the policy no longer needs.
-        Optional<Remedy.Steps> fix = fixOf(finding)
-                .filter(own -> refusal.isPresent() || removed(steps).isEmpty());
+        Optional<Remedy.Steps> fix = refusal.isPresent() || changes.isEmpty()
+                ? fixOf(finding)
+                : exactFixOf(finding).filter(_ -> removed(steps).isEmpty());
         String message = fix.isPresent() ? finding.message() : String.join("; ", new LinkedHashSet<>(changes.values()));
         Remedy.Steps all = fix.map(this::addedTo).orElse(steps);
         List<String> edited = new ArrayList<>();
@@ -80,6 +86,10 @@ record Reconciliation(
 
     /** Adds the steps for the other files to the check's own fix, and what the policy ends. */
     private Remedy.Steps addedTo(Remedy.Steps fix) {
+        // The fix's own query could plan it again without the added steps.
+        if (refusal.isEmpty() && !changes.isEmpty() && isPartOfSteps(fix)) {
+            return steps;
+        }
         List<String> fixed = paths(fix);
         Set<Change> all = new LinkedHashSet<>(fix.changes());
         for (Change change : refusal.isEmpty() ? steps.changes() : List.<Change>of()) {
@@ -90,6 +100,15 @@ record Reconciliation(
             }
         }
         return fix.part(List.copyOf(all), fix.needs());
+    }
+
+    private boolean isPartOfSteps(Remedy.Steps fix) {
+        return steps.risk() == fix.risk()
+                && steps.needs().containsAll(fix.needs())
+                && fix.changes().stream()
+                        .filter(change -> !(change instanceof Change.Precondition query
+                                && query.keeping().isPresent()))
+                        .allMatch(steps.changes()::contains);
     }
 
     /** A file without a record may have manual edits, and a removed one the settings of a custom template. */

@@ -125,7 +125,8 @@ public final class UndoFromNodes {
                         .<Entry>flatMap(Collection::stream)
                         .toList(),
                 false);
-        Plan plan = new Undoer(sessions, InventoryLogins.READ_ONLY, List::of, SinceRun.UNKNOWN, omitted)
+        Plan plan = new Undoer(
+                        sessions, InventoryLogins.READ_ONLY, List::of, SinceRun.UNKNOWN, omitted, /* revokes= */ false)
                 .plan(recorded, Set.of(), nodes, Optional.empty());
         refusals.addAll(plan.refusals());
         return new Plan(

@@ -10,6 +10,7 @@ import holdfast.inventory.Assignment;
 import holdfast.model.proxmox.Membership;
 import holdfast.model.record.NodeWork;
 import holdfast.model.record.PendingChange;
+import holdfast.model.retention.HigherRetention;
 import holdfast.operation.fix.guard.AccessQueries;
 import holdfast.operation.fix.guard.ReloadGuard;
 import holdfast.operation.fix.login.InventoryLogins;
@@ -71,19 +72,23 @@ public final class Undoer {
     private final Supplier<List<RecordedRun>> journals;
     private final SinceRun since;
     private final Consumer<String> omitted;
+    private final UsedTokens usedTokens;
 
     /**
      * Creates a planner.
      *
      * @param journals all recorded runs, which show who was a member; read only if needed
      * @param omitted receives what the undo leaves as it is, such as a member that has left
+     * @param revokes whether it may delete an API token that is in use
      */
     public Undoer(
             Sessions sessions,
             InventoryLogins inventory,
             Supplier<List<RecordedRun>> journals,
             SinceRun since,
-            Consumer<String> omitted) {
+            Consumer<String> omitted,
+            boolean revokes) {
+        this.usedTokens = new UsedTokens(sessions, revokes);
         this.since = since;
         this.journals = journals;
         this.omitted = omitted;
@@ -239,11 +244,13 @@ public final class Undoer {
             List<PlannedCommand> commands,
             List<Change.Reload> reloads,
             Optional<String> leftBy,
-            AccessSummary access) {
+            AccessSummary access,
+            List<String> notes) {
 
         /** Runs only the rollback script that an interrupted run left on the node. */
         static Steps rollback(String stateDirectory) {
-            return new Steps(List.of(), List.of(), List.of(), Optional.of(stateDirectory), AccessSummary.NONE);
+            return new Steps(
+                    List.of(), List.of(), List.of(), Optional.of(stateDirectory), AccessSummary.NONE, List.of());
         }
     }
 
@@ -287,7 +294,7 @@ public final class Undoer {
                 return Optional.empty();
             }
             TargetPlan undo = targetPlan(run, entry, executor, verified, session, steps.get());
-            return Optional.of(examined(run, entry, session, undo));
+            return Optional.of(usedTokens.permitted(run.id(), entry, examined(run, entry, session, undo)));
         }
     }
 
@@ -342,12 +349,17 @@ public final class Undoer {
         }
         // A file whose keys are withheld only appears restored, so the run's commands must still be reversed.
         boolean hasCommandsLeft = !withheldKeys.isEmpty() && !entry.commands().isEmpty();
-        if (isRestored(entry, files) && !hasCommandsLeft) {
+        UndoneProtections protections = new UndoneProtections(entry, files);
+        List<String> retained = protections.retained();
+        if (isRestored(entry, files) && !hasCommandsLeft && retained.isEmpty()) {
             return Optional.empty();
         }
-        AccessSummary access = guard.access(withheldKeys);
+        AccessSummary access = guard.access(withheldKeys).ending(protections.ended());
         since.requireNotRewritten(run.id(), entry, guard::isUndone);
-        return Optional.of(new Steps(files, commands(run, entry), reloads(entry), Optional.empty(), access));
+        List<PlannedCommand> commands = commands(run, entry);
+        boolean onlyRetains = !retained.isEmpty() && commands.isEmpty() && isRestored(entry, files);
+        List<Change.Reload> reloads = onlyRetains ? List.of() : reloads(entry);
+        return Optional.of(new Steps(files, commands, reloads, Optional.empty(), access, retained));
     }
 
     /** Combines the steps with the node's current cluster membership. */
@@ -371,6 +383,7 @@ public final class Undoer {
                 entry.members().isEmpty() ? Optional.empty() : Optional.of(inCluster.orElse(entry.target()));
         List<String> notes = new ArrayList<>(withdrawnFileNotes(entry));
         reverted(run, entry).ifPresent(notes::add);
+        notes.addAll(steps.notes());
         return new TargetPlan(
                 entry.target(),
                 Stage.of(entry),
@@ -507,7 +520,8 @@ public final class Undoer {
             String written = file.afterDigest().orElse(PlannedFile.ABSENT);
             if (!file.keptOnNode()
                     && withdrawn(file.before()).isEmpty()
-                    && !written.equals(file.beforeDigest().orElse(PlannedFile.ABSENT))
+                    && !written.equals(PlannedFile.digest(
+                            UndoneProtections.restored(file, file.after().map(Undoer::text))))
                     && NodeScript.value(status, "file " + NodeScript.number(i)).equals(Optional.of(written))) {
                 return true;
             }
@@ -607,6 +621,14 @@ public final class Undoer {
                     expected = look.digest();
                 }
             }
+            // A retention that was raised since the run is no conflict, because it stays.
+            if (file.after().isPresent()
+                    && look.text()
+                            .equals(HigherRetention.keptIn(
+                                    file.path(), file.after().map(Undoer::text), look.text()))) {
+                expected = look.digest();
+            }
+            before = HigherRetention.keptIn(file.path(), before, look.text());
             String former = file.beforeDigest().orElse(PlannedFile.ABSENT);
             if (!look.digest().equals(former)) {
                 conflicts.compare(
