@@ -1,15 +1,17 @@
 # Runs a fleet from this repository. holdfast's guide "Run a fleet from Git" explains the setup.
 #
 #   a merge request              validate
-#   the default branch           validate, plan, and the manual jobs canary and apply
+#   the default branch           validate-protected, plan, and the manual jobs canary and apply
 #   a schedule                   scan
 #   "New pipeline" + UNDO_RUN    undo-plan, and the manual job undo
 #
 # CI/CD variables:
 #   HOLDFAST_IMAGE    an image that you have built from holdfast's Containerfile
-#   SSH_KEY           the pipeline's private key. Type File, and protected, so that no merge request gets it
 #   CANARY            optional: the hosts that get each plan first
-#   HOLDFAST_NOTIFY   optional, protected: where the scan sends alerts, such as webhook=https://...
+# Secrets. Protect each, so that no merge request gets it, and give it the environment scope "fleet":
+#   SSH_KEY           the pipeline's private key, of type File
+#   VAULT_PASSWORD    optional: the password of Ansible Vault
+#   HOLDFAST_NOTIFY   optional: where the scan sends alerts, such as webhook=https://...
 workflow:
   rules:
     - if: $CI_PIPELINE_SOURCE == "merge_request_event"
@@ -62,7 +64,18 @@ default:
 validate:
   stage: validate
   rules:
-    - if: $CI_PIPELINE_SOURCE != "schedule" && ($UNDO_RUN == null || $UNDO_RUN == "")
+    - if: $CI_PIPELINE_SOURCE == "merge_request_event" && $CI_COMMIT_REF_PROTECTED != "true"
+  script: [holdfast-job validate]
+
+# Any runner can take a job without a tag, and would get the protected variables. This job has no environment, so it
+# fails if a secret lacks its scope.
+validate-protected:
+  stage: validate
+  tags: [fleet]
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "schedule" || $UNDO_RUN
+      when: never
+    - if: $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH || $CI_COMMIT_REF_PROTECTED == "true"
   script: [holdfast-job validate]
 
 plan:

@@ -3,9 +3,9 @@
 #
 # Requirements:
 # - An image built from the Containerfile (none is published).
-# - The repository secrets SSH_KEY, KNOWN_HOSTS and PGPASS.
+# - The secrets SSH_KEY, KNOWN_HOSTS and PGPASS in the environment "fleet". Limit its deployment branches to main.
 # - db-ca.crt, the CA certificate of the database server, next to fleet.yml.
-# - Runners that can reach the nodes.
+# - The runner group "fleet", whose runners can reach the nodes. Limit it to this workflow on main.
 name: holdfast
 on:
   schedule:
@@ -17,7 +17,9 @@ env:
   HOLDFAST_STORE: jdbc:postgresql://db.example.com/holdfast?user=holdfast&sslmode=verify-full&sslrootcert=db-ca.crt
 jobs:
   scan:
-    runs-on: self-hosted
+    runs-on:
+      group: fleet
+    environment: fleet
     container:
       image: registry.example.com/holdfast:1
       options: --user root
@@ -59,7 +61,8 @@ jobs:
   report:
     needs: scan
     if: ${{ !cancelled() }}
-    runs-on: self-hosted
+    runs-on:
+      group: fleet
     container:
       image: registry.example.com/holdfast:1
       options: --user root

@@ -3,10 +3,15 @@
 #
 # Requirements:
 # - An image built from the Containerfile (none is published).
-# - The CI/CD variables SSH_KEY, KNOWN_HOSTS and PGPASS, of type File.
+# - The CI/CD variables SSH_KEY, KNOWN_HOSTS and PGPASS, of type File. Protect them, and give them the environment scope "fleet".
 # - db-ca.crt, the CA certificate of the database server, next to fleet.yml.
-# - Runners that can reach the nodes.
+# - Protected runners with the tag "fleet" that can reach the nodes, and a protected default branch.
+workflow:
+  rules:
+    - if: $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
+
 default:
+  tags: [fleet]
   image:
     name: registry.example.com/holdfast:1
     entrypoint: [""]
@@ -17,6 +22,9 @@ variables:
 scan:
   stage: test
   parallel: 8
+  environment:
+    name: fleet
+    action: access
   variables:
     # A failed preparation, or a Java that cannot start, also exits with 1.
     HOLDFAST_FINDINGS_EXIT_CODE: "10"

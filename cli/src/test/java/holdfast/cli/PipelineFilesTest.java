@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -102,6 +103,65 @@ final class PipelineFilesTest {
         assertThat(run(Map.of("SSH_KEY", ""), "holdfast-job plan"))
                 .startsWith("2")
                 .contains("SSH_KEY is not set");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"s3cret, '', SSH_KEY", "'', s3cret, VAULT_PASSWORD", "s3cret, s3cret, SSH_KEY and VAULT_PASSWORD"})
+    void validateFailsIfItReceivesASecret(String key, String password, String named) throws Exception {
+        assertThat(run(Map.of("SSH_KEY", key, "VAULT_PASSWORD", password), "holdfast-job validate"))
+                .startsWith("2")
+                .contains("received " + named + ",")
+                .doesNotContain("s3cret");
+        assertThat(home.resolve("call")).doesNotExist();
+    }
+
+    /** Returns a keyword of a GitLab job, which can also come from a template or from the defaults. */
+    private static JsonNode inherited(JsonNode pipeline, JsonNode job, String keyword) {
+        if (job.has(keyword)) {
+            return job.get(keyword);
+        }
+        return job.has("extends")
+                ? inherited(pipeline, pipeline.get(job.get("extends").asString()), keyword)
+                : pipeline.path("default").path(keyword);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"gitlab/.gitlab-ci.yml, plan canary apply undo-plan undo scan", "sharded/gitlab.yml, scan"})
+    void gitlabRunsProtectedJobsOnlyOnTheFleetsRunner(String file, String withSecrets) throws IOException {
+        JsonNode pipeline = read(file);
+        List<String> inEnvironment = new ArrayList<>();
+        for (String name : pipeline.propertyNames()) {
+            JsonNode job = pipeline.get(name);
+            if (!job.has("script")) {
+                continue;
+            }
+            if (inherited(pipeline, job, "environment")
+                    .path("name")
+                    .asString("")
+                    .equals("fleet")) {
+                inEnvironment.add(name);
+            }
+            if (!inherited(pipeline, job, "tags").path(0).asString("").equals("fleet")) {
+                assertThat(job.path("rules")
+                                .valueStream()
+                                .map(rule -> rule.path("if").asString("")))
+                        .as("the rules of %s, which any runner can take", name)
+                        .containsExactly(
+                                "$CI_PIPELINE_SOURCE == \"merge_request_event\" && $CI_COMMIT_REF_PROTECTED != \"true\"");
+            }
+        }
+        assertThat(inEnvironment).containsExactly(withSecrets.split(" "));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"github/holdfast.yml, fleet", "sharded/github.yml, scan"})
+    void githubGivesSecretsOnlyToTheFleetsEnvironmentAndRunners(String file, String name) throws IOException {
+        JsonNode workflow = read(file);
+        JsonNode job = workflow.path("jobs").path(name);
+        assertThat(job.toString()).contains("secrets.SSH_KEY");
+        assertThat(job.path("environment").asString("")).isEqualTo("fleet");
+        assertThat(job.at("/runs-on/group").asString("")).isEqualTo("fleet");
+        assertThat(workflow.toString().replace(job.toString(), "")).doesNotContain("secrets.");
     }
 
     @Test
