@@ -8,6 +8,7 @@ import holdfast.cli.backup.BackupCommand;
 import holdfast.cli.checks.ChecksCommand;
 import holdfast.cli.console.Commands;
 import holdfast.cli.console.Environment;
+import holdfast.cli.console.InvalidUtf8;
 import holdfast.cli.console.MemoryAdvice;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
@@ -45,6 +46,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -109,8 +111,12 @@ public final class Main implements Runnable {
     public static void main(String[] args) {
         Environment environment = Environment.ofProcess();
         Terminal terminal = environment.terminal();
+        Optional<String> invalid = InvalidUtf8.find(List.of(args), System.getenv(), System.getProperty("user.dir"));
         int code;
-        if (args.length == 1 && (args[0].equals("--version") || args[0].equals("-V"))) {
+        if (invalid.isPresent()) {
+            terminal.err().println("holdfast: " + invalid.get());
+            code = ExitCode.USAGE;
+        } else if (args.length == 1 && (args[0].equals("--version") || args[0].equals("-V"))) {
             // Handled before picocli is loaded, which halves the startup time.
             terminal.out().println(Version.line());
             code = terminal.checkWriteError() ? ExitCode.INCOMPLETE : ExitCode.OK;

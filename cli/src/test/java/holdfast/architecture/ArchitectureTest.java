@@ -160,6 +160,14 @@ final class ArchitectureTest {
             .because("comparing the same two runs must always give the same differences");
 
     @ArchTest
+    static final ArchRule programs_start_in_the_users_locale = noClasses()
+            .that()
+            .resideOutsideOfPackages("holdfast.base.process", "holdfast.lab..")
+            .should()
+            .accessTargetWhere(member("java\\.lang\\.(?:ProcessBuilder\\.start|Runtime\\.exec).*"))
+            .because("UserLocale must remove the locale that the launcher has set for Java");
+
+    @ArchTest
     static final ArchRule only_notifications_and_downloads_use_http = noClasses()
             .that()
             .resideOutsideOfPackages("holdfast.output.notify", "holdfast.output.download", "holdfast.lab..")

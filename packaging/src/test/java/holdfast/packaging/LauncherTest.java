@@ -24,6 +24,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The launcher produces the same output with and without a cache, even if the cache is damaged. */
 @Tag("integration")
@@ -170,5 +173,80 @@ final class LauncherTest {
         assertThat(start("", Map.of("HOLDFAST_CACHE", empty.toString()), "checks"))
                 .isEqualTo(expected);
         assertThat(start("", Map.of("HOLDFAST_CACHE", "/proc/no"), "checks")).isEqualTo(expected);
+    }
+
+    /** The shell creates the names and arguments, so that the test's own locale does not matter. */
+    private LaunchResult inProject(String locale, String arguments) throws IOException, InterruptedException {
+        String script = """
+                unset LANG LC_ALL LC_CTYPE; %s
+                launcher=$PWD/holdfast; u=$(printf '\\303\\274'); latin=$(printf '\\374')
+                project=$(mktemp -d "$PWD/projectXXXXXX"); trap 'rm -rf "$project"' EXIT
+                mkdir "$project/M${u}nchen" "$project/M${latin}nchen"; cd "$project/M${u}nchen"
+                cat >"pr${u}fen" <<'END'
+                #!/bin/sh
+                echo "${LC_ALL-unset} ${LANG-unset}" >"${0%%/*}/seen"
+                echo '{"all": {"hosts": ["pve1"]}, "_meta": {"hostvars": {}}}'
+                END
+                chmod 755 "pr${u}fen"
+                %s
+                exit
+                """;
+        return start(script.formatted(locale, arguments), cached());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "true, unset unset",
+        "export LANG=C, unset C",
+        "export LC_ALL=POSIX, POSIX unset",
+        "export LANG=xx_XX.UTF-8, unset xx_XX.UTF-8",
+        "export LC_ALL=C.UTF-8, C.UTF-8 unset"
+    })
+    void textIsUtf8AndOtherProgramsKeepTheLocale(String locale, String seenByProgram) throws Exception {
+        LaunchResult result = inProject(locale, """
+                "$launcher" inventory list -i "$PWD/pr${u}fen" >/dev/null && cat seen &&
+                    "$launcher" checks "pr${u}fen"
+                """);
+        assertThat(result.out()).as(result.err()).startsWith(seenByProgram + "\n");
+        assertThat(result.err()).contains("pr\u00fcfen");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "\"$launcher\" waive time.skew --why \"pr${latin}fen\", argument 4",
+        "HOLDFAST_STORE=M${latin}ller \"$launcher\" checks, HOLDFAST_STORE",
+        "cd \"../M${latin}nchen\" && \"$launcher\" validate, working directory"
+    })
+    void invalidUtf8IsAnError(String command, String named) throws Exception {
+        LaunchResult result = inProject("true", command);
+        assertThat(result.err()).contains(named + " is not valid UTF-8");
+        assertThat(result.code()).isEqualTo(2);
+    }
+
+    /** Proxmox VE gives a new VM the features of Westmere, and gave it those of kvm64 before version 8. */
+    @ParameterizedTest
+    @ValueSource(strings = {"Westmere", "kvm64"})
+    @Tag("qemu-user")
+    @Tag("exhaustive")
+    void cacheWorksOnAnOlderProcessor(String processor) throws IOException, InterruptedException {
+        assumeThat(System.getProperty("os.arch")).isEqualTo("amd64");
+        Path jdk = Path.of(System.getProperty("java.home"));
+        Path emulated = Files.createTempDirectory(checkout, "jdk");
+        Files.copy(jdk.resolve("release"), emulated.resolve("release"));
+        Path java = Files.createDirectory(emulated.resolve("bin")).resolve("java");
+        // With this mode, Java fails if it cannot use the cache.
+        Files.writeString(java, """
+                #!/bin/sh
+                echo "$*" >'%s/arguments'
+                exec qemu-x86_64 -cpu %s '%s/bin/java' -XX:AOTMode=on "$@"
+                """.formatted(emulated, processor, jdk));
+        Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwx------"));
+
+        LaunchResult result = start("JAVA_HOME='%s'; ".formatted(emulated), cached(), "checks", "time.skew");
+
+        assertThat(emulated.resolve("arguments")).content().contains("-XX:AOTCache=" + cache);
+        assertThat(result.code()).as(result.out() + result.err()).isZero();
+        assertThat(result.out())
+                .isEqualTo(start("", cached(), "checks", "time.skew").out());
     }
 }

@@ -312,7 +312,8 @@ final class PackageTest {
         try {
             assertThat(run(List.of("docker", "run", "--rm", "--network", "none", tag, "demo")))
                     .contains("changed, verified and confirmed");
-            String job = "cd && git init -q . && echo pve1 >hosts && holdfast-job validate -i hosts";
+            String job =
+                    "cd && git init -q . && f=$(printf 'M\\303\\274nchen') && echo pve1 >$f && holdfast-job validate -i $f";
             assertThat(run(List.of("docker", "run", "--rm", "--network", "none", "--entrypoint", "sh", tag, "-c", job)))
                     .contains("No errors in 1 host");
         } finally {

@@ -18,9 +18,13 @@ record ConsoleInput(InputStream in, PrintStream err) implements Terminal.Input {
     public Optional<String> line(String prompt) {
         try (OnInterrupt interrupted =
                 OnInterrupt.printing(() -> err.println("\nholdfast: interrupted at the prompt"))) {
-            return console()
+            Optional<String> answer = console()
                     .map(console -> Optional.ofNullable(console.readLine("%s", prompt)))
                     .orElseGet(() -> read(prompt));
+            if (answer.filter(InvalidUtf8::isIn).isPresent()) {
+                throw new UsageError("the answer is not valid UTF-8; set your terminal to UTF-8");
+            }
+            return answer;
         }
     }
 

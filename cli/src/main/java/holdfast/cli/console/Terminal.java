@@ -1,5 +1,6 @@
 package holdfast.cli.console;
 
+import holdfast.base.process.UserLocale;
 import holdfast.base.text.AdviceLayout;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -71,7 +72,7 @@ public record Terminal(
     public static final String WARNING_COLOR = "35";
 
     public static Terminal ofProcess() {
-        Map<String, String> environment = System.getenv();
+        Map<String, String> environment = UserLocale.environment();
         boolean out = Boolean.getBoolean("holdfast.stdout.terminal");
         boolean err = Boolean.getBoolean("holdfast.stderr.terminal");
         String locale = Optional.ofNullable(environment.get("LC_ALL"))

@@ -34,7 +34,7 @@ public final class Subprocess implements AutoCloseable {
     }
 
     public static Subprocess start(ProcessBuilder program) throws IOException {
-        return new Subprocess(program.start());
+        return new Subprocess(UserLocale.start(program));
     }
 
     /**

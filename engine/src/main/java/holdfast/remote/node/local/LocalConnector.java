@@ -1,5 +1,6 @@
 package holdfast.remote.node.local;
 
+import holdfast.base.process.UserLocale;
 import holdfast.remote.node.Command;
 import holdfast.remote.node.Connection;
 import holdfast.remote.node.Connector;
@@ -45,7 +46,7 @@ public final class LocalConnector implements Connector {
             long end = System.nanoTime() + command.deadline().toNanos();
             Process process;
             try {
-                process = new ProcessBuilder("/bin/sh", "-c", command.line()).start();
+                process = UserLocale.start(new ProcessBuilder("/bin/sh", "-c", command.line()));
             } catch (IOException e) {
                 throw new NodeException(e, Phase.PROBE, "cannot start /bin/sh: %s", String.valueOf(e.getMessage()));
             }

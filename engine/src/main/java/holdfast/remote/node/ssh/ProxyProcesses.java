@@ -1,5 +1,6 @@
 package holdfast.remote.node.ssh;
 
+import holdfast.base.process.UserLocale;
 import holdfast.remote.node.ssh.config.SshEnvironment;
 import holdfast.remote.probe.ScriptFile;
 import java.io.IOException;
@@ -47,20 +48,19 @@ final class ProxyProcesses {
                 .apply("SSH_AUTH_SOCK")
                 .ifPresent(agent -> program.environment().put("SSH_AUTH_SOCK", agent));
         program.environment().put(MARK, Long.toString(sweeper().pid()));
-        return program.start();
+        return UserLocale.start(program);
     }
 
     private synchronized Process sweeper() throws IOException {
         if (sweeper == null) {
-            sweeper = new ProcessBuilder(
+            sweeper = UserLocale.start(new ProcessBuilder(
                             "/bin/sh",
                             "-c",
                             ScriptFile.beside(ProxyProcesses.class, "end-proxies.sh"),
                             "holdfast",
                             MARK)
                     .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                    .redirectError(ProcessBuilder.Redirect.DISCARD)
-                    .start();
+                    .redirectError(ProcessBuilder.Redirect.DISCARD));
         }
         return sweeper;
     }
