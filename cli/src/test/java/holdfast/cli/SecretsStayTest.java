@@ -16,10 +16,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -66,6 +69,21 @@ final class SecretsStayTest {
                     1795390000.1 pve1 pvedaemon[1]: authentication failure; rhost=::ffff:192.0.2.9 user=%1$s@pam msg=no such user ('%1$s@pam')
                     1795390001.1 pve1 sshd[7]: Failed password for invalid user %1$s from 192.0.2.9 port 5 ssh2
                     """));
+
+    private static final String TRIES = "/etc/ssh/sshd_config.d/00-holdfast-max-auth-tries.conf";
+    private static final String ROOT_LOGIN = "/etc/ssh/sshd_config.d/00-holdfast-root-login.conf";
+    private static final String SCRIPT = "/etc/holdfast/backup.sh";
+
+    /** Lines that an administrator appends to holdfast's files. */
+    private static final Map<String, String> ADDED = Map.of(
+            TRIES,
+            "# the password is %1$s\nSetEnv KEY=%1$s\n",
+            ROOT_LOGIN,
+            "Match User deploy\n    SetEnv API_KEY=%s\n",
+            "/etc/systemd/system/holdfast-backup.service",
+            "Environment=RESTIC_PASSWORD=%1$s\nExecStartPost=/usr/bin/report --token \\\n    %1$s --quiet\n",
+            SCRIPT,
+            "curl https://monitor.example.invalid/%1$s\nPASSWORD=%1$s");
 
     private static final String ID = "svc-01@pve!fresh";
 
@@ -162,6 +180,118 @@ final class SecretsStayTest {
         assertThat(node.exchanges().stream().map(EmbeddedNode.Exchange::printed).collect(Collectors.joining()))
                 .contains("/usr/bin/ask-ldap", "TLS session ticket:")
                 .doesNotContain(LargeAccess.SECRET);
+    }
+
+    /** Lets the node fail the checks that write the files of {@link #ADDED}. */
+    private SimulatedNode unhardened() {
+        return cluster.node(1)
+                .file("/etc/ssh/sshd_config", "Include sshd_config.d/*.conf\nPermitRootLogin yes\nUsePAM yes\n")
+                .without("/etc/ssh/sshd_config.d/00-root.conf")
+                .without("/var/lib/holdfast-backup/last")
+                .without("/etc/systemd/system/timers.target.wants/holdfast-backup.timer");
+    }
+
+    /** Runs a fix with a policy that differs for each number. */
+    private Invocation fix(int number, String... more) throws IOException {
+        Path policy = Files.writeString(directory.resolve("policy.yml"), """
+                sshd: { max_auth_tries: %1$d, root_login: 'no', root_login_from: [198.51.100.%1$d] }
+                backup: { to: 'ops@nas:/copies', keep: 2%1$d }
+                """.formatted(number));
+        List<String> words =
+                new ArrayList<>(List.of("fix", "-l", cluster.node(1).name(), "--policy", policy.toString()));
+        words.addAll(List.of("--checks", "sshd.max-auth-tries,sshd.root-login,backup.cluster-config", "--diff"));
+        for (String format : List.of("markdown", "html", "json")) {
+            words.addAll(List.of("--report", format + "=" + file(invocations.size() + "." + format)));
+        }
+        words.addAll(List.of(more));
+        return run(words.toArray(String[]::new));
+    }
+
+    /** Applies such a fix, and returns the ID of its run. */
+    private String applied(int number, String... more) throws IOException {
+        Invocation fix = fix(
+                number,
+                Stream.concat(Stream.of("--yes", "--confirm-timeout", "15"), Stream.of(more))
+                        .toArray(String[]::new));
+        Matcher id = Pattern.compile("holdfast undo (\\S+)").matcher(fix.out());
+        assertThat(id.find()).as(fix.out() + fix.err()).isTrue();
+        assertThat(run("history", id.group(1)).code()).isZero();
+        assertThat(run("history", id.group(1), "--format", "json").code()).isZero();
+        return id.group(1);
+    }
+
+    private static void addLines(SimulatedNode node, Collection<String> paths) {
+        paths.forEach(path -> node.file(path, node.read(path) + ADDED.get(path).formatted(LargeAccess.SECRET)));
+    }
+
+    private static Map<String, String> editedFiles(SimulatedNode node) {
+        return ADDED.keySet().stream().collect(Collectors.toMap(path -> path, node::read));
+    }
+
+    private void checkAddedValuesAreHidden() throws IOException {
+        checkOutput(List.of(LargeAccess.SECRET));
+        checkLocalFiles(List.of(LargeAccess.SECRET));
+    }
+
+    @Test
+    void valuesOfDiscardedLinesAreHiddenAndAnUndoRestoresThem() throws IOException {
+        SimulatedNode node = unhardened();
+        String first = applied(2);
+        addLines(node, ADDED.keySet());
+
+        assertThat(run("undo", first, "--check").out())
+                .contains("been modified", "+Environment=***", "+Match User deploy");
+        assertThat(fix(3, "--reconcile", "--check").out()).contains("--overwrite " + SCRIPT);
+        Map<String, String> edited = editedFiles(node);
+
+        List<String> overwriting = new ArrayList<>(List.of("--reconcile"));
+        ADDED.keySet().forEach(path -> overwriting.add("--overwrite=" + path));
+        String discarded = applied(4, overwriting.toArray(String[]::new));
+        assertThat(editedFiles(node).values()).noneMatch(text -> text.contains(LargeAccess.SECRET));
+        assertThat(run("undo", discarded, "--diff", "--yes", "--confirm-timeout", "15")
+                        .out())
+                .contains("+Environment=***", "+Match User deploy", "-MaxAuthTries 4");
+        assertThat(editedFiles(node)).isEqualTo(edited);
+        checkAddedValuesAreHidden();
+    }
+
+    @Test
+    void valuesAreHiddenInFilesWithoutARecordAndInRemovedFiles() throws IOException {
+        SimulatedNode node = unhardened();
+        node.file(TRIES, "MaxAuthTries 2 # %1$s\nSetEnv KEY=%1$s\n".formatted(LargeAccess.SECRET));
+        node.file(SCRIPT, "to='ops@nas:/copies'\nkeep=1\nexport PASSWORD=%s\n".formatted(LargeAccess.SECRET));
+
+        assertThat(fix(3, "--reconcile", "--check").out()).contains("SetEnv ***", "-export ***");
+        assertThat(fix(10, "--reconcile", "--check", "--overwrite", TRIES).out())
+                .contains("-SetEnv ***");
+        checkAddedValuesAreHidden();
+    }
+
+    @Test
+    void valuesOfKeptLinesAreHiddenButAnUntrustedRecordHidesNothingThatItAdds() throws IOException {
+        // A simulated node rewrites the PATH of the backup script, which damages the record of such a run.
+        String sshdOnly = "--skip-tags=backup";
+        SimulatedNode node = unhardened();
+        String first = applied(2, sshdOnly);
+        addLines(node, List.of(TRIES, ROOT_LOGIN));
+        assertThat(run("undo", first, "--check", "--from-nodes").out()).contains("been modified", "+SetEnv ***");
+        assertThat(fix(3, sshdOnly, "--reconcile", "--check", "--out", file("plan.json"))
+                        .out())
+                .contains(
+                        "-MaxAuthTries 2",
+                        "SetEnv ***",
+                        "-Match User root Address 198.51.100.2",
+                        "+Match User root Address 198.51.100.3");
+        String kept = applied(3, sshdOnly, "--reconcile");
+        assertThat(List.of(node.read(TRIES), node.read(ROOT_LOGIN)))
+                .allMatch(text -> text.contains(LargeAccess.SECRET));
+        assertThat(run("undo", kept, "--check", "--from-nodes").out()).contains("+MaxAuthTries 2", "SetEnv ***");
+        checkAddedValuesAreHidden();
+
+        String discarded = applied(4, sshdOnly, "--reconcile", "--overwrite", TRIES);
+        checkAddedValuesAreHidden();
+        assertThat(run("undo", discarded, "--check", "--from-nodes").out())
+                .contains("+SetEnv KEY=" + LargeAccess.SECRET);
     }
 
     private void everythingThatReads() throws IOException {

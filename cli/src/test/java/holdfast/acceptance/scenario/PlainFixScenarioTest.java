@@ -44,6 +44,30 @@ final class PlainFixScenarioTest extends Scenario {
     }
 
     @Test
+    void noOutputShowsTheValueOfAnAddedLine() {
+        Node node = cluster.first();
+        cleanUp.removeAdministrator(List.of(node));
+        cleanUp.restore(node, "systemctl reload ssh", DROP_IN);
+        limitTries(5);
+        holdfast.expect(0, "fix", "--yes", "-l", node.name(), TRIES + ",host.admin-account");
+        node.sh("printf '# hunter2\\nSetEnv API_KEY=hunter2\\n' >>%s && systemctl reload ssh".formatted(DROP_IN));
+
+        String refused = holdfast.expect(1, "undo", "last", "--check").out();
+        limitTries(4);
+        String kept = holdfast.expect(0, "fix", "--yes", "-l", node.name(), TRIES, "--diff")
+                .out();
+        limitTries(3);
+        String discarded = holdfast.expect(
+                        0, "fix", "--yes", "-l", node.name(), TRIES, "--diff", "--overwrite", DROP_IN)
+                .out();
+        String restored = holdfast.expect(0, "undo", "last", "--yes", "--diff").out();
+
+        assertThat(List.of(refused, kept, discarded, restored))
+                .allSatisfy(output -> assertThat(output).contains("SetEnv ***").doesNotContain("hunter2"));
+        assertThat(node.sh(SETTINGS)).contains("API_KEY=hunter2");
+    }
+
+    @Test
     void justExpiredTokenAndPermissionToCreateAPoolStay() {
         Node node = cluster.first();
         cleanUp.restoreAccess();

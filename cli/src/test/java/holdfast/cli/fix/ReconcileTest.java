@@ -113,7 +113,7 @@ final class ReconcileTest {
             assertThat(cluster.node(1).read(TRIES)).contains("# mine");
 
             assertThat(tries(cluster, 4, "--reconcile", "--overwrite", TRIES).out())
-                    .contains("-# mine");
+                    .contains("-MaxAuthTries 2", "-# ***");
             assertThat(cluster.node(1).read(TRIES)).contains("MaxAuthTries 4");
         }
     }

@@ -6,9 +6,11 @@ import holdfast.base.text.Digests;
 import holdfast.operation.journal.Entry;
 import holdfast.remote.remedy.WithdrawnContent;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 /**
@@ -24,6 +26,7 @@ import java.util.regex.Pattern;
  * @param mode the octal mode for a new file
  * @param keptOnNode whether the content never leaves the node: a command replaces it, and the only backup is on the
  *     node
+ * @param disclosure the lines that the diff shows with their values
  */
 public record PlannedFile(
         String path,
@@ -33,7 +36,8 @@ public record PlannedFile(
         Optional<String> after,
         String beforeDigest,
         String mode,
-        boolean keptOnNode) {
+        boolean keptOnNode,
+        Disclosure disclosure) {
 
     /** The digest that a node reports for a missing file. */
     public static final String ABSENT = "absent";
@@ -45,6 +49,39 @@ public record PlannedFile(
     private static final Pattern WITH_URLS = Pattern.compile("/etc/apt/.*|/etc/pve/datacenter\\.cfg");
 
     private static final Pattern USER_INFO = Pattern.compile("(?<=://)[^/\\s]*@");
+
+    private static final String NO_NEWLINE = "   (no newline at end of file)";
+
+    /** Plans an edit, whose diff shows the values of the lines that it changes. */
+    public PlannedFile(
+            String path,
+            String named,
+            Optional<String> before,
+            Optional<String> staged,
+            Optional<String> after,
+            String beforeDigest,
+            String mode,
+            boolean keptOnNode) {
+        this(
+                path,
+                named,
+                before,
+                staged,
+                after,
+                beforeDigest,
+                mode,
+                keptOnNode,
+                Disclosure.ofEdit(named, before, after));
+    }
+
+    public PlannedFile disclosing(Disclosure lines) {
+        return new PlannedFile(path, named, before, staged, after, beforeDigest, mode, keptOnNode, lines);
+    }
+
+    /** An undo shows no value that the plan of the undone change has hidden. */
+    public PlannedFile undoing(Entry.FileChange change) {
+        return disclosing(Disclosure.ofUndo(change.diff(), before, after));
+    }
 
     /** Whether the file is on the cluster file system, which has no per-file owners or modes. */
     public boolean onClusterFileSystem() {
@@ -58,7 +95,7 @@ public record PlannedFile(
 
     public PlannedFile endingAs(String text) {
         return new PlannedFile(
-                path, named, before, Optional.of(text), Optional.of(text), beforeDigest, mode, keptOnNode);
+                path, named, before, Optional.of(text), Optional.of(text), beforeDigest, mode, keptOnNode, disclosure);
     }
 
     /** Whether it is written before the validation. */
@@ -97,13 +134,47 @@ public record PlannedFile(
 
     /**
      * The unified diff as {@code diff -u} prints it; empty when nothing changes. It appears in reports, so it omits the
-     * credentials in URLs, and the unchanged lines of files that typically have them.
+     * values that are not disclosed, the credentials in URLs, and the unchanged lines of files that typically have them.
      */
     public List<String> diff() {
-        return keptOnNode ? List.of() : diff(named, before, after);
+        return keptOnNode ? List.of() : diff(named, before, after, disclosure);
     }
 
+    /** Compares two versions of a node's file. */
+    public static List<String> diff(
+            String name, Optional<String> before, Optional<String> after, Disclosure disclosure) {
+        UnaryOperator<String> view = disclosure.view(name, before, after);
+        List<String> shown = new ArrayList<>();
+        for (String line : unified(name, before, after)) {
+            boolean isHeader = shown.size() < 2 || line.startsWith("@@");
+            if (isHeader) {
+                shown.add(line);
+            } else {
+                String text = withoutMark(line.substring(1));
+                String mark = line.substring(1 + text.length());
+                shown.add(withoutCredentials(line.charAt(0) + view.apply(text) + mark));
+            }
+        }
+        return List.copyOf(shown);
+    }
+
+    /** Compares two versions of one of the project's files. */
     public static List<String> diff(String name, Optional<String> before, Optional<String> after) {
+        return unified(name, before, after).stream()
+                .map(PlannedFile::withoutCredentials)
+                .toList();
+    }
+
+    /** Returns a line of a diff without the mark of a missing final newline. */
+    static String withoutMark(String line) {
+        return line.endsWith(NO_NEWLINE) ? line.substring(0, line.length() - NO_NEWLINE.length()) : line;
+    }
+
+    private static String withoutCredentials(String line) {
+        return USER_INFO.matcher(line).replaceAll("***@");
+    }
+
+    private static List<String> unified(String name, Optional<String> before, Optional<String> after) {
         if (before.equals(after)) {
             return List.of();
         }
@@ -112,9 +183,7 @@ public record PlannedFile(
         String to = after.isPresent() ? name : "/dev/null";
         int context = WITH_URLS.matcher(name).matches() ? 0 : 3;
         List<String> diff =
-                UnifiedDiffUtils.generateUnifiedDiff(from, to, old, DiffUtils.diff(old, lines(after)), context).stream()
-                        .map(line -> USER_INFO.matcher(line).replaceAll("***@"))
-                        .toList();
+                UnifiedDiffUtils.generateUnifiedDiff(from, to, old, DiffUtils.diff(old, lines(after)), context);
         // Creating or removing an empty file is a change with no lines to show.
         return diff.isEmpty() ? List.of("--- " + from, "+++ " + to) : diff;
     }
@@ -132,7 +201,7 @@ public record PlannedFile(
         // Mark a missing final newline, as diff(1) does.
         return java.util.stream.Stream.concat(
                         lines.stream().limit(lines.size() - 1L),
-                        java.util.stream.Stream.of(lines.get(lines.size() - 1) + "   (no newline at end of file)"))
+                        java.util.stream.Stream.of(lines.get(lines.size() - 1) + NO_NEWLINE))
                 .toList();
     }
 

@@ -6,6 +6,7 @@ import holdfast.audit.check.PresentFiles.Origin;
 import holdfast.base.template.Templates;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.operation.fix.plan.LineMask;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.EditException;
 import holdfast.remote.remedy.Remedy;
@@ -49,7 +50,11 @@ record FileComparison(List<OwnFile> ownFiles, PresentFiles present, Templates te
         if (wanted.equals(file.text())) {
             return Optional.empty();
         }
-        Optional<String> values = values(policyLines(write.path(), file.text()), policyLines(write.path(), wanted));
+        List<String> wantedLines = policyLines(write.path(), wanted);
+        List<String> presentLines = policyLines(write.path(), file.text()).stream()
+                .map(line -> wantedLines.contains(line) ? line : LineMask.apply(write.path(), line))
+                .toList();
+        Optional<String> values = values(presentLines, wantedLines);
         if (values.isPresent()) {
             return values;
         }

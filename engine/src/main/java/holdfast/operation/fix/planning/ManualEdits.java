@@ -7,6 +7,8 @@ import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.model.policy.Policy;
 import holdfast.operation.fix.node.FileOverlay;
+import holdfast.operation.fix.plan.Disclosure;
+import holdfast.operation.fix.plan.LineMask;
 import holdfast.operation.fix.plan.PlanException;
 import holdfast.operation.fix.plan.PlannedCheck;
 import holdfast.operation.fix.plan.PlannedFile;
@@ -18,6 +20,7 @@ import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.WithdrawnContent;
 import holdfast.remote.session.RootSession;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -34,6 +37,9 @@ public final class ManualEdits {
 
     /** For each file with kept lines, its content without them. */
     private final Map<String, String> rendered = new LinkedHashMap<>();
+
+    /** For each file that is replaced or removed as a whole, holdfast's own lines. */
+    private final Map<String, Disclosure> ownLines = new HashMap<>();
 
     private final List<String> notes = new ArrayList<>();
 
@@ -58,13 +64,13 @@ public final class ManualEdits {
      */
     String keptIn(String path, Optional<String> present, String source, String text)
             throws NodeException, PlanException {
+        ownLines.put(path, Disclosure.ofWrite("", text));
         if (present.isEmpty()
                 || present.get().equals(text)
                 || WithdrawnContent.in(present).isPresent()) {
             return text;
         }
-        List<AddedLines.Write> writes =
-                new UnrecordedFile(path, source, text).completed(OwnFileReader.writes(session, path), present.get());
+        List<AddedLines.Write> writes = new UnrecordedFile(path, source, text).completed(writes(path), present.get());
         AddedLines edit = AddedLines.of(path, present.get(), writes, text);
         String merged = edit.mergedInto(text);
         if (merged.equals(text)) {
@@ -90,11 +96,12 @@ public final class ManualEdits {
 
     /** Refuses to remove a file that a fix has created if settings were added to it. */
     void requireRemovable(String path, Optional<String> present) throws NodeException, PlanException {
-        if (present.isEmpty() || overwriting.paths().contains(path)) {
+        if (present.isEmpty()) {
             return;
         }
-        List<AddedLines.Write> writes = OwnFileReader.writes(session, path);
-        if (writes.stream().anyMatch(write -> write.before().isEmpty())) {
+        List<AddedLines.Write> writes = writes(path);
+        if (!overwriting.paths().contains(path)
+                && writes.stream().anyMatch(write -> write.before().isEmpty())) {
             Set<String> settings = settings(
                     AddedLines.of(path, present.get(), writes, writes.getLast().after()));
             if (!settings.isEmpty()) {
@@ -106,12 +113,29 @@ public final class ManualEdits {
         }
     }
 
+    /** Reads the recorded writes of a file, and notes the lines that they have introduced. */
+    private List<AddedLines.Write> writes(String path) throws NodeException, PlanException {
+        List<AddedLines.Write> writes = OwnFileReader.writes(session, path);
+        Disclosure introduced = writes.stream()
+                .filter(write -> !write.isUndo())
+                .map(write -> Disclosure.ofWrite(write.before(), write.after()))
+                .reduce(Disclosure.NONE, Disclosure::and);
+        ownLines.merge(path, introduced, Disclosure::and);
+        return writes;
+    }
+
+    /** Limits the values in the diff of a replaced or removed file to those of holdfast's own lines. */
+    PlannedFile masked(PlannedFile file) {
+        return file.disclosing(ownLines.getOrDefault(file.named(), file.disclosure()));
+    }
+
     /** Returns only the keywords of the added lines, because a value can be a password. */
     private static Set<String> settings(AddedLines edit) {
         Set<String> keywords = new LinkedHashSet<>();
+        List<String> masked = LineMask.apply(edit.path(), edit.text().lines().toList());
         for (Line line : edit.added()) {
             if (!line.isComment()) {
-                keywords.add(Clean.line(line.words().split("[ =]", 2)[0], 60));
+                keywords.add(Clean.line(masked.get(line.number()).strip().split("[\\s=(]", 2)[0], 60));
             }
         }
         return keywords;

@@ -482,7 +482,8 @@ public final class Planner {
                         "your template is based on a withdrawn version: remove it, or base it on the current version");
             }
             String mode = NewFileMode.of(path, changes);
-            return new PlannedFile(look.real(), path, look.text(), staged, text, look.digest(), mode, false);
+            return edits.masked(
+                    new PlannedFile(look.real(), path, look.text(), staged, text, look.digest(), mode, false));
         } catch (EditException e) {
             throw new PlanException("%s cannot be edited: %s".formatted(path, e.why()), "inspect %s".formatted(path));
         }

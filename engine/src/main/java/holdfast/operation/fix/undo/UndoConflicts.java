@@ -1,6 +1,7 @@
 package holdfast.operation.fix.undo;
 
 import holdfast.base.text.Plural;
+import holdfast.operation.fix.plan.Disclosure;
 import holdfast.operation.fix.plan.PlanException;
 import holdfast.operation.fix.plan.PlannedFile;
 import holdfast.operation.journal.Entry;
@@ -25,7 +26,10 @@ final class UndoConflicts {
     void compare(Entry.FileChange file, Optional<String> present, boolean isAsWritten) {
         if (!isAsWritten) {
             modified.add(file.path());
-            diffs.addAll(PlannedFile.diff(file.path(), file.after().map(Undoer::text), present));
+            Optional<String> written = file.after().map(Undoer::text);
+            Disclosure ofRun =
+                    Disclosure.ofWrite(file.before().map(Undoer::text).orElse(""), written.orElse(""));
+            diffs.addAll(PlannedFile.diff(file.path(), written, present, ofRun));
             closesRoot |= present.filter(UndoGuard::closesRoot).isPresent();
         } else if (ReleaseChange.isOfRelease(file)) {
             ofRelease.add(file.path());

@@ -296,6 +296,27 @@ public final class UndoFromNodes {
         }
     }
 
+    /**
+     * An undo hides the values that the recorded diff hides. A record must not hide what it would add, so its diff gets
+     * each line that it restores.
+     */
+    private static Entry.FileChange hidingNothing(Entry.FileChange file) {
+        String restored = Stream.of(file.before().map(Undoer::text).orElse("").split("\n"))
+                .map("\n-"::concat)
+                .collect(Collectors.joining());
+        return new Entry.FileChange(
+                file.path(),
+                file.before(),
+                file.after(),
+                file.existed(),
+                file.exists(),
+                file.beforeDigest(),
+                file.afterDigest(),
+                file.live(),
+                file.keptOnNode(),
+                file.diff() + restored);
+    }
+
     /** A record cannot reduce the verification. A plan shows only the purpose of a validation, so that becomes its command. */
     private static Entry.Planned confined(Entry.Planned read, String target, RecordsPoll.OfNode node, NodeRecord record)
             throws PlanException {
@@ -315,7 +336,7 @@ public final class UndoFromNodes {
                         .filter(check -> check.matches("[\\w.-]{1,80}"))
                         .toList(),
                 /* guarded= */ true,
-                read.files(),
+                read.files().stream().map(UndoFromNodes::hidingNothing).toList(),
                 read.commands(),
                 read.validations().stream()
                         .map(one -> new Entry.Purpose(one.command(), one.command()))

@@ -613,17 +613,18 @@ public final class Undoer {
                         file, look.text(), /* isAsWritten= */ look.digest().equals(expected));
             }
             files.add(new PlannedFile(
-                    look.real(),
-                    file.path(),
-                    look.text(),
-                    file.live() ? look.text() : before,
-                    before,
-                    look.digest(),
-                    Optional.ofNullable(backups.get(file.path()))
-                            .map(looks::get)
-                            .flatMap(RemoteFiles.RemoteFile::mode)
-                            .orElse("0644"),
-                    false));
+                            look.real(),
+                            file.path(),
+                            look.text(),
+                            file.live() ? look.text() : before,
+                            before,
+                            look.digest(),
+                            Optional.ofNullable(backups.get(file.path()))
+                                    .map(looks::get)
+                                    .flatMap(RemoteFiles.RemoteFile::mode)
+                                    .orElse("0644"),
+                            false)
+                    .undoing(file));
         }
         conflicts.requireNone(ReleaseChange.since(entry, since, session));
         return files;
