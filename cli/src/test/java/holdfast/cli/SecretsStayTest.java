@@ -221,7 +221,11 @@ final class SecretsStayTest {
     }
 
     private static void addLines(SimulatedNode node, Collection<String> paths) {
-        paths.forEach(path -> node.file(path, node.read(path) + ADDED.get(path).formatted(LargeAccess.SECRET)));
+        ADDED.forEach((path, lines) -> {
+            if (paths.contains(path)) {
+                node.file(path, node.read(path) + lines.formatted(LargeAccess.SECRET));
+            }
+        });
     }
 
     private static Map<String, String> editedFiles(SimulatedNode node) {

@@ -190,8 +190,8 @@ final class LauncherTest {
                 chmod 755 "pr${u}fen"
                 %s
                 exit
-                """;
-        return start(script.formatted(locale, arguments), cached());
+                """.formatted(locale, arguments);
+        return start(script, cached());
     }
 
     @ParameterizedTest

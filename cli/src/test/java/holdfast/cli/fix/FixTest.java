@@ -20,6 +20,7 @@ import holdfast.cli.Program;
 import holdfast.lab.embedded.Fault;
 import holdfast.lab.embedded.SimulatedCluster;
 import holdfast.lab.embedded.SimulatedNode;
+import holdfast.operation.fix.plan.LineMask;
 import holdfast.operation.journal.Entry;
 import holdfast.operation.journal.Entry.State;
 import holdfast.operation.journal.JournalException;
@@ -306,9 +307,15 @@ final class FixTest extends OwnState {
             Invocation fixed = fix(cluster, all(only, "--diff"));
             assertThat(fixed.code()).isZero();
             assertThat(printedDiff(fixed.out(), file)).isEqualTo(printedDiff(dry.out(), file));
-            List<String> after =
-                    DiffUtils.patch(before, UnifiedDiffUtils.parseUnifiedDiff(printedDiff(dry.out(), file)));
-            assertThat(cluster.node(1).read(file)).isEqualTo(String.join("\n", after) + "\n");
+            List<String> after = DiffUtils.patch(
+                    LineMask.apply(file, before), UnifiedDiffUtils.parseUnifiedDiff(printedDiff(dry.out(), file)));
+            // The diff hides the comments that were already in the file.
+            List<String> written = cluster.node(1)
+                    .read(file)
+                    .lines()
+                    .map(line -> before.contains(line) ? LineMask.apply(file, line) : line)
+                    .toList();
+            assertThat(after).isEqualTo(written);
         }
     }
 

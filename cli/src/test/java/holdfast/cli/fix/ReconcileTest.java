@@ -147,7 +147,7 @@ final class ReconcileTest {
         try (SimulatedCluster cluster = newNode()) {
             cluster.node(1).file(TRIES, "# An earlier template.\nMaxAuthTries 3\n");
             assertThat(tries(cluster, 3).out()).doesNotContain(DIFFERS);
-            assertThat(tries(cluster, 4, "--reconcile", "--check").out()).contains("-# An earlier template.");
+            assertThat(tries(cluster, 4, "--reconcile", "--check").out()).contains("-# ***", "-MaxAuthTries 3");
         }
     }
 
