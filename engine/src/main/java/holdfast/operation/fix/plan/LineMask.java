@@ -27,6 +27,7 @@ public final class LineMask {
             "(?i:%s)[\\s=][\\w\\s=\"@.,:/*?!%%()+^-]*".formatted(PUBLIC_KEYWORDS),
             "[A-Za-z][\\w-]*:?[\\s=]+(?:yes|no|true|false)",
             "(?:keep=|rotate )\\d+",
+            "/var/log/[\\w./*-]+ \\{|daily|weekly|monthly|missingok|(?:delay)?compress|notifempty",
             "(?:to|recipients)='[\\w@.:/ -]*'",
             "(?:server|pool) [\\w.:-]+(?: iburst)?",
             "(?:deb|URIs:) https?://(?:enterprise|download)\\.proxmox\\.com/[\\w/ -]*"));

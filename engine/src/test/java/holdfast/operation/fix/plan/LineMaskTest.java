@@ -45,6 +45,8 @@ final class LineMaskTest {
                 "Port 2222",
                 "ignoreip = %(known/ignoreip)s 192.0.2.7",
                 "keep=14",
+                "/var/log/pveproxy/access.log {",
+                "\tdaily",
                 "[Service]",
                 ""
             })
