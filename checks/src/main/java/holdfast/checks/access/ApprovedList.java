@@ -28,6 +28,7 @@ import holdfast.model.access.AccessDiff.Difference;
 import holdfast.model.access.AccessList;
 import holdfast.model.access.AccessList.AclEntry;
 import holdfast.model.access.AclPaths;
+import holdfast.model.access.Permissions;
 import holdfast.model.access.Principal;
 import holdfast.model.access.TemporaryRole;
 import holdfast.model.access.UserConfig;
@@ -155,6 +156,12 @@ public final class ApprovedList implements AccessCheck {
                             () -> simulation.remove(grant));
         }
         Access after = access.with(simulation.after());
+        for (Grant grant : blockers.isEmpty() ? restricting(access, extra, after) : List.<Grant>of()) {
+            blockers.add(
+                    "%s is not in the access list, but its removal would grant privileges that it now withholds"
+                            .formatted(grant.description()),
+                    Advice.holdfast("approve intended changes by updating the access list", "access export"));
+        }
         if (!extra.isEmpty() && !after.hasAdministrator()) {
             blockers.add(
                     "no administrator would be able to log in after the fix",
@@ -234,6 +241,38 @@ public final class ApprovedList implements AccessCheck {
                 .ifPresentOrElse(
                         why -> blockers.add(why, "review the role in user.cfg, or change it in the access list"),
                         () -> simulation.role(name, privileges));
+    }
+
+    /** Returns the extra entries that override a wider one, as NoAccess does. */
+    private static List<Grant> restricting(Access access, List<Grant> extra, Access after) {
+        PermissionSimulation removal = new PermissionSimulation(access.config());
+        extra.forEach(removal::remove);
+        Permissions without = new Permissions(removal.after());
+        List<Grant> restricting = new ArrayList<>();
+        for (Grant grant : extra) {
+            List<Principal> holders = grant.subject().kind() == Principal.Kind.GROUP
+                    ? access.permissions().usersOf(grant.subject()).stream()
+                            .map(Principal::user)
+                            .toList()
+                    : List.of(grant.subject());
+            for (Principal holder : holders) {
+                Set<String> gained = new HashSet<>(
+                        without.at(holder, grant.path()).privileges().keySet());
+                gained.retainAll(after.permissions()
+                        .at(holder, grant.path())
+                        .privileges()
+                        .keySet());
+                gained.removeAll(access.permissions()
+                        .at(holder, grant.path())
+                        .privileges()
+                        .keySet());
+                if (!gained.isEmpty()) {
+                    restricting.add(grant);
+                    break;
+                }
+            }
+        }
+        return restricting;
     }
 
     /** Returns why an entry that is not in the list must not be removed. */

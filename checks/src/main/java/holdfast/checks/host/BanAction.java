@@ -49,11 +49,14 @@ record BanAction(
     }
 
     boolean covers(int port) {
-        return ports.stream()
-                .map(RANGE::matcher)
-                .filter(Matcher::matches)
-                .anyMatch(range -> Integer.parseInt(range.group(1)) <= port
-                        && port <= Integer.parseInt(range.group(range.group(2) == null ? 1 : 2)));
+        return ports.stream().anyMatch(range -> covers(range, port));
+    }
+
+    static boolean covers(String ports, int port) {
+        Matcher range = RANGE.matcher(ports);
+        return range.matches()
+                && Integer.parseInt(range.group(1)) <= port
+                && port <= Integer.parseInt(range.group(range.group(2) == null ? 1 : 2));
     }
 
     boolean hasFailed() {

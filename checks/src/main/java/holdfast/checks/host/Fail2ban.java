@@ -91,12 +91,32 @@ public final class Fail2ban {
      * @param exempt the networks that are never banned
      * @param sshPorts the ports that sshd listens on
      * @param otherJails the operator's own enabled jails, which get the same exemptions
+     * @param bannedPorts the ports of sshd, and any others that its jail already blocks
+     * @param maxRetry the limit for the API, as are both times
      */
-    public record Jail(int port, List<Cidr> exempt, List<Integer> sshPorts, List<JailName> otherJails) {
+    public record Jail(
+            int port,
+            List<Cidr> exempt,
+            List<Integer> sshPorts,
+            List<JailName> otherJails,
+            List<JailValue> bannedPorts,
+            JailValue maxRetry,
+            JailValue findTime,
+            JailValue banTime) {
         public Jail {
+            bannedPorts = List.copyOf(bannedPorts);
             exempt = List.copyOf(exempt);
             sshPorts = List.copyOf(sshPorts);
             otherJails = List.copyOf(otherJails);
+        }
+    }
+
+    /** A number, a time or a range of ports. */
+    public record JailValue(String text) implements Printable {
+        public JailValue {
+            if (!text.matches("[\\w:-]{1,31}")) {
+                throw new IllegalArgumentException("not a valid value for a fail2ban jail");
+            }
         }
     }
 
@@ -166,11 +186,15 @@ public final class Fail2ban {
                         .distinct()
                         .toList(),
                 state.sshPorts(),
-                others.stream().map(JailName::new).toList());
+                others.stream().map(JailName::new).toList(),
+                state.limits().portsWith(state.sshPorts()),
+                state.limits().maxRetry(),
+                state.limits().findTime(),
+                state.limits().banTime());
         Remedy.Steps steps = Remedy.steps(changes(state, jail).toArray(Change[]::new))
                 .guarded()
                 .noting(
-                        "with the built-in template, an address is banned for an hour after five failed API logins within an hour; SSH keeps the node's own limits (by default, a ten-minute ban after five failures within ten minutes)")
+                        "with the built-in template, an address is banned for an hour after five failed API logins within an hour, unless the jail is already stricter; SSH keeps the node's own limits (by default, a ten-minute ban after five failures within ten minutes)")
                 .noting(
                         "cluster members, firewall.admin_networks and this machine's address are never banned, and your own exemptions are preserved");
         if (state.bans().hasOtherActions()) {

@@ -53,6 +53,7 @@ record Fail2banState(
         Optional<List<Cidr>> clusterNetworks,
         List<Cidr> listed,
         Bans bans,
+        JailLimits limits,
         List<String> apiClients,
         String startError) {
 
@@ -177,6 +178,8 @@ record Fail2banState(
                         .map(section -> networks(section.text())),
                 networks(text(sections, "listed")),
                 Bans.parse(sections),
+                JailLimits.parse(
+                        sections.section("limits").map(Sections.Section::text).orElse("")),
                 text(sections, "api-clients").lines().toList(),
                 Clean.line(sections.text("start-error").orElse(""), 200)));
     }

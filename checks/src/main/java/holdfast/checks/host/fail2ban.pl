@@ -24,6 +24,24 @@ section("configured", join("", map {
     my ($exempt) = $dump =~ /^\['set', '\Q$_\E', 'addignoreip'(.*)/m;
     "$_\t@{[($exempt // '') =~ /'([^']+)'/g]}\n"
 } sort $dump =~ /^\['add', '([^'\s]+)'/mg), $invalid);
+section("limits", join "\n", api_limits(), ssh_jail_ports());
+
+# Rows: NAME, the value as a number, and as it is written.
+sub api_limits {
+    my @rows;
+    for my $name (qw(maxretry findtime bantime)) {
+        my ($text) = $dump =~ /^\['set', 'holdfast-proxmox', '$name', '?([^'\]]+)/m or next;
+        my ($number) = $text eq "1h" ? 3600 : $text =~ /^-?\d+\z/ ? $text : client("--str2sec", $text) =~ /^(-?\d+)/ or next;
+        push @rows, "$name $number " . ($text =~ /^-?\w+\z/ ? $text : $number);
+    }
+    return @rows;
+}
+
+sub ssh_jail_ports {
+    my ($ports) = $dump =~ /^\['multi-set', 'sshd', 'action', .*?\['port', '([^']*)'\]/m or return;
+    return map { "port $_" } map { /^[a-z][a-z-]*$/ ? scalar(getservbyname($_, "tcp")) // () : $_ } $ports =~ /([\w:-]+)/g;
+}
+
 # Only the test looks for the jails' log files. Other errors can quote a setting, and with it an API key.
 my $test = $installed && $unit =~ /^ActiveState=failed$/m ? (output("fail2ban-client", "-t"))[0] : "";
 my $harmless = qr/Have not found any log file for [\w.-]+ jail|While reading from '[\w.\/-]+' \[line +\d+\]/;

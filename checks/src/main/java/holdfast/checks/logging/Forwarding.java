@@ -67,6 +67,20 @@ public final class Forwarding implements Check.WithFiles<Forwarding.Facts> {
             return (rows.has("through-syslog") ? path.syslogGap() : path.journalGap()).or(path::accessLogGap);
         }
 
+        /** Returns the policy's transport, unless the drop-in has a stricter one for the same collector. */
+        LogTransport transport(Policy policy) {
+            return stricterTransport().filter(_ -> isCurrent()).orElse(policy.get(PolicyKeys.LOGGING_TRANSPORT));
+        }
+
+        Optional<LogTransport> stricterTransport() {
+            return rows.value("stricter").map(name -> name.equals("tls") ? LogTransport.TLS : LogTransport.TCP);
+        }
+
+        /** Whether the drop-in has the policy's collector, and at least its transport. */
+        boolean isCurrent() {
+            return rows.values("drop-in").contains("current");
+        }
+
         /** The text comes from the node and reaches a command on the controller, so its form is checked. */
         Optional<String> marker() {
             return rows.all("marker").stream()
@@ -81,6 +95,7 @@ public final class Forwarding implements Check.WithFiles<Forwarding.Facts> {
 
     private static final String LINES =
             "rsyslog [a-z-]+ [a-z-]+( [a-z-]+)?|linked|driver|inputs|late-module|own-input /\\S+|through-syslog|drop-in (current|other)"
+                    + "|stricter (tls|tcp)|same-host|pinned"
                     + "|module im(file|journal)|running \\S+\\.service|unread /\\S+|marker (sent|pending)( \\S+)?"
                     + "|connection \\S+:\\d+ (sending|idle|plain|stalled) \\S+\\.service( [a-z-]+)?";
 
@@ -133,7 +148,7 @@ public final class Forwarding implements Check.WithFiles<Forwarding.Facts> {
         if (!(verdict instanceof Verdict.Pass passed) || LogCollector.of(policy).isEmpty()) {
             return verdict;
         }
-        return switch (policy.get(PolicyKeys.LOGGING_TRANSPORT)) {
+        return switch (facts.state().orElseThrow().transport(policy)) {
             case TLS -> passed;
             case TCP -> passed.and("; plain TCP is not encrypted");
             case UDP ->
@@ -146,7 +161,8 @@ public final class Forwarding implements Check.WithFiles<Forwarding.Facts> {
 
     @Override
     public List<OwnFile> ownFiles() {
-        return List.of(OwnFile.of(Rsyslog.DROP_IN), OwnFile.of(Rsyslog.INPUTS), OwnFile.of(Rsyslog.CA));
+        return List.of(
+                OwnFile.of(Rsyslog.DROP_IN, Rsyslog.POLICY_LINES), OwnFile.of(Rsyslog.INPUTS), OwnFile.of(Rsyslog.CA));
     }
 
     @Override
@@ -155,7 +171,7 @@ public final class Forwarding implements Check.WithFiles<Forwarding.Facts> {
             return Optional.empty();
         }
         if (policy.get(PolicyKeys.LOGGING_COLLECTOR).isPresent()) {
-            return facts.state().map(state -> Rsyslog.remedy(state.rows(), policy));
+            return facts.state().map(state -> Rsyslog.reconciliation(state, policy));
         }
         Remedy.Steps removal = Rsyslog.removal(present);
         return Optional.of(
@@ -280,7 +296,7 @@ public final class Forwarding implements Check.WithFiles<Forwarding.Facts> {
     private static Verdict disconnected(State state, String target, Policy policy) {
         KeywordRows rows = state.rows();
         // A forwarder that receives nothing opens no connection.
-        Verdict.Fail failed = notSending(rows.leading("connection", Connection.class), target, policy)
+        Verdict.Fail failed = notSending(rows.leading("connection", Connection.class), target, isUdp(state, policy))
                 .comparedOn("not-sending")
                 .expected("a connection that delivers the logs")
                 .actual("none")
@@ -321,7 +337,7 @@ public final class Forwarding implements Check.WithFiles<Forwarding.Facts> {
             return fixable(fail("%s does not start at boot", unit).comparedOn("disabled", unit), state, policy);
         }
         String peer = sending.peer();
-        boolean byUdp = isUdp(policy) && state.rows().has("drop-in");
+        boolean byUdp = isUdp(state, policy) && state.rows().has("drop-in");
         return state.gap()
                 .map(Forwarding::lost)
                 .orElseGet(() -> pass("%s sends the logs to %s", unit, peer)
@@ -332,9 +348,8 @@ public final class Forwarding implements Check.WithFiles<Forwarding.Facts> {
                                 byUdp ? "/var/spool/rsyslog/holdfast-sent" : "ss -tip"));
     }
 
-    private static boolean isUdp(Policy policy) {
-        return policy.get(PolicyKeys.LOGGING_COLLECTOR).isPresent()
-                && policy.get(PolicyKeys.LOGGING_TRANSPORT) == LogTransport.UDP;
+    private static boolean isUdp(State state, Policy policy) {
+        return policy.get(PolicyKeys.LOGGING_COLLECTOR).isPresent() && state.transport(policy) == LogTransport.UDP;
     }
 
     private static Verdict lost(Gap gap) {
@@ -353,9 +368,9 @@ public final class Forwarding implements Check.WithFiles<Forwarding.Facts> {
                 : "add %s to the inputs of the forwarder".formatted(file);
     }
 
-    private static Verdict.Fail notSending(List<Connection> connections, String target, Policy policy) {
+    private static Verdict.Fail notSending(List<Connection> connections, String target, boolean byUdp) {
         if (connections.isEmpty()) {
-            return isUdp(policy)
+            return byUdp
                     ? fail(
                             "holdfast's rsyslog drop-in does not send to %s, and another UDP sender needs logging.verify_command",
                             target)
@@ -376,7 +391,7 @@ public final class Forwarding implements Check.WithFiles<Forwarding.Facts> {
                         .journalGap()
                         .or(state.path()::accessLogGap)
                         .<Remedy>map(gap -> Remedy.refused(gap.text(), gap.advice()))
-                        .orElseGet(() -> Rsyslog.remedy(state.rows(), policy)));
+                        .orElseGet(() -> Rsyslog.remedy(state, policy)));
     }
 
     private static Verdict.Fail described(Verdict.Fail failed) {

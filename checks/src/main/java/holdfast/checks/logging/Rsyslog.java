@@ -37,6 +37,9 @@ public final class Rsyslog {
 
     public static final String CA = "/etc/rsyslog.d/holdfast-ca.pem";
 
+    /** The lines of the drop-in with the collector, the transport and the CAs. */
+    static final String POLICY_LINES = "action\\(type=\"omfwd\" .*|streamDriver\\.CAFile=.*";
+
     private static final Pattern TARGET = Pattern.compile("target=\"([\\w.:-]{1,253})\"");
     private static final int QUEUE_MEGABYTES = 256;
     private static final Duration LIMIT = Duration.ofSeconds(45);
@@ -101,11 +104,10 @@ public final class Rsyslog {
 
     private Rsyslog() {}
 
-    /** Whether the node's drop-in has the policy's collector and CAs. */
+    /** Whether the node's drop-in has the policy's collector and CAs. A CA of its own is stricter than none. */
     static boolean matches(Forwarding.State state, Policy policy) {
-        return state.rows().values("drop-in").contains("current")
-                && state.ca()
-                        .equals(certificates(policy).stream().map(Pem::text).collect(Collectors.joining("\n")));
+        String listed = certificates(policy).stream().map(Pem::text).collect(Collectors.joining("\n"));
+        return state.isCurrent() && (listed.isEmpty() || state.ca().equals(listed));
     }
 
     private static List<Pem> certificates(Policy policy) {
@@ -114,7 +116,51 @@ public final class Rsyslog {
                 : List.of();
     }
 
-    static Remedy remedy(KeywordRows rows, Policy policy) {
+    /** Returns the protection that the policy's drop-in would end. A CA belongs to its collector. */
+    private static Optional<String> loss(Forwarding.State state, Policy policy) {
+        Optional<String> ofTransport = state.stricterTransport()
+                .map(transport -> transport == LogTransport.TLS
+                        ? "the encryption of the forwarded logs"
+                        : "the reliable delivery of the forwarded logs over TCP");
+        boolean dropsCa = !state.ca().isEmpty()
+                && certificates(policy).isEmpty()
+                && (state.isCurrent() || state.rows().has("same-host"));
+        return ofTransport.or(() -> Optional.of("the restriction of the collector's certificate to your own CA")
+                .filter(_ -> dropsCa));
+    }
+
+    /** Returns the plain fix, which never rewrites a drop-in that is stricter than the policy. */
+    static Remedy remedy(Forwarding.State state, Policy policy) {
+        KeywordRows rows = state.rows();
+        Optional<String> loss = loss(state, policy)
+                .or(() -> Optional.of("the pinning of the collector's certificate")
+                        .filter(_ -> rows.has("pinned")));
+        if (loss.isEmpty()) {
+            return steps(rows, policy, policy.get(PolicyKeys.LOGGING_TRANSPORT), /* writes= */ true);
+        }
+        boolean lacksInput = rows.has("running") && rows.has("unread");
+        if (!matches(state, policy) || lacksInput) {
+            return Remedy.refused(
+                    "the fix would rewrite %s, and end %s".formatted(DROP_IN, loss.get()),
+                    "if your policy is outdated, update your clone; otherwise check logging.transport and logging.collector_ca",
+                    Advice.holdfast("or, to give up that protection", "fix --reconcile --checks logging.forwarding"));
+        }
+        Remedy restart = steps(rows, policy, state.transport(policy), /* writes= */ false);
+        return restart instanceof Remedy.Steps steps ? steps.describing(new Change.KeepsStricter()) : restart;
+    }
+
+    /** Returns the steps that write the policy's drop-in, whatever the node has. */
+    static Remedy reconciliation(Forwarding.State state, Policy policy) {
+        Remedy remedy = steps(state.rows(), policy, policy.get(PolicyKeys.LOGGING_TRANSPORT), /* writes= */ true);
+        Optional<String> loss = loss(state, policy);
+        // The check can fail until then, if the collector has changed first. The marked line verifies the steps.
+        return remedy instanceof Remedy.Steps steps && loss.isPresent()
+                ? steps.given(Change.Precondition.ends(loss.get(), ""))
+                        .describing(new Change.Incomplete(Optional.empty()))
+                : remedy;
+    }
+
+    private static Remedy steps(KeywordRows rows, Policy policy, LogTransport transport, boolean writes) {
         Optional<LogCollector> collector =
                 LogCollector.of(policy).filter(one -> Names.isHost(one.host()) && one.port() < 65_536);
         if (collector.isEmpty()) {
@@ -144,8 +190,7 @@ public final class Rsyslog {
         UnitRow row = rows.leading("rsyslog", UnitRow.class).getFirst();
         ServiceUnit unit =
                 new ServiceUnit("rsyslog.service", row.load(), row.active(), row.unitFile(), rows.has("linked"));
-        LogTransport transport = policy.get(PolicyKeys.LOGGING_TRANSPORT);
-        List<Change> changes = files(collector.get(), rows, policy);
+        List<Change> changes = writes ? files(collector.get(), rows, policy) : new ArrayList<>();
         if (!rows.has("driver")) {
             changes.addAll(PackageFact.installation(transport == LogTransport.TLS ? "rsyslog-openssl" : "rsyslog"));
         }

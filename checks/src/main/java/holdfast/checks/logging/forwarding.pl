@@ -45,6 +45,9 @@ sub sources {
 my $config = active_lines($drop_in);
 my $configured = $config =~ /\bprotocol\s*=\s*"udp"/i ? "udp" : $config =~ /\bstreamDriver[.]?Mode\s*=\s*"1"/i ? "tls" : "tcp";
 my $named = $host ne "" && $config =~ /\btarget="\Q$host\E"/ && $config =~ /\bport="$port"/;
+my %protection = (udp => 0, tcp => 1, tls => 2);
+my $is_stricter = $host ne "" && $config ne "" && $protection{$configured} > $protection{$transport};
+$transport = $configured if $named && $is_stricter;
 my $is_current = $named && $configured eq $transport;
 my %collector = $host eq "" || $named || !@running ? () : map { $_ => 1 } $host, (output("getent", "ahosts", $host))[0] =~ /^(\S+)/mg;
 
@@ -108,6 +111,14 @@ sub own_inputs {
     return (map { "module $_\n" } grep { $all =~ /$load$_\b/ } qw(imfile imjournal)), (map { "own-input $_\n" } @read),
         $main =~ /(?:IncludeConfig|include\s*[(]).*${load}imfile\b/si ? "late-module\n" : ();
 }
+# Rows for what the drop-in protects better than a new one would.
+sub protections {
+    my $same_host = $host ne "" && $config =~ /\btarget="\Q$host\E"/;
+    return $is_stricter ? "stricter $configured\n" : (),
+        $same_host && $config =~ /\Q$ca\E/ && !$is_current ? "same-host\n" : (),
+        $same_host && $config =~ m{AuthMode\s*=\s*"x509/fingerprint"}i ? "pinned\n" : ();
+}
+
 my $library = $transport eq "tls" ? "lmnsd_ossl.so" : "imfile.so";
 sub driver { return (grep { -e "$_/rsyslog/$library" } entries("/usr/lib")) ? "driver\n" : () }
 section("state", join "",
@@ -116,7 +127,7 @@ section("state", join "",
     driver(),
     -e $inputs ? "inputs\n" : (),
     $config eq "" ? () : $is_current ? "drop-in current\n" : "drop-in other\n",
-    own_inputs(),
+    protections(), own_inputs(),
     (map { "running $_->{Id}\n" } @running),
     sources($links),
     $links,

@@ -2,15 +2,32 @@ package holdfast.checks.pveproxy;
 
 import holdfast.remote.remedy.Edit;
 import holdfast.remote.remedy.EditException;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Comments out the cipher suites in {@code /etc/default/pveproxy}. Proxmox VE's default list (pve-http-server,
+ * Replaces the cipher suites in {@code /etc/default/pveproxy}. Proxmox VE's default list (pve-http-server,
  * AnyEvent.pm) contains only suites with forward secrecy, and none that TLS 1.1 supports.
+ *
+ * @param kept the part of the default list that remains; empty for all of it
  */
-record DefaultCiphers() implements Edit {
+record DefaultCiphers(List<String> kept) implements Edit {
+
+    private static final List<String> DEFAULTS = Stream.of(
+                    "AES256-GCM-SHA384", "CHACHA20-POLY1305", "AES128-GCM-SHA256", "AES256-SHA384", "AES128-SHA256")
+            .flatMap(suite -> Stream.of("ECDHE-ECDSA-" + suite, "ECDHE-RSA-" + suite))
+            .toList();
+
+    /** Returns the edit that enables no suite besides these, if one of them is in the default list. */
+    static DefaultCiphers within(List<String> enabled) {
+        return new DefaultCiphers(
+                enabled.containsAll(DEFAULTS)
+                        ? List.of()
+                        : enabled.stream().filter(DEFAULTS::contains).toList());
+    }
 
     private static final Pattern CIPHERS = Pattern.compile("\\s*(?:export\\s+)?CIPHERS=.*");
 
@@ -30,11 +47,14 @@ record DefaultCiphers() implements Edit {
                 ? text
                 : text.lines()
                         .map(line -> (CIPHERS.matcher(line).matches() ? "#" + line : line) + "\n")
-                        .collect(Collectors.joining());
+                        .collect(Collectors.joining(
+                                "", "", kept.isEmpty() ? "" : "CIPHERS=\"%s\"\n".formatted(String.join(":", kept))));
     }
 
     @Override
     public String purpose() {
-        return "comment out the CIPHERS line to use the Proxmox VE default ciphers";
+        return kept.isEmpty()
+                ? "comment out the CIPHERS line to use the Proxmox VE default ciphers"
+                : "limit CIPHERS to those of its suites that are also Proxmox VE defaults";
     }
 }

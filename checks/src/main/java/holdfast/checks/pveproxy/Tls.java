@@ -21,6 +21,7 @@ import holdfast.remote.remedy.Service;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Checks that the API port rejects protocols older than TLS 1.2, and cipher suites without forward secrecy. */
@@ -40,6 +41,11 @@ public final class Tls implements Check.OfNode<Tls.Facts> {
     record Facts(ApiEndpoint endpoint, Reading<Certificates> files) {}
 
     private static final String FILE = "/etc/default/pveproxy";
+
+    /** Proxmox VE also reads the file with bash. OpenSSL expands names such as HIGH, and prints nothing for an invalid list. */
+    private static final String ENABLED_SUITES =
+            "bash -c '. \"$0\" >/dev/null && openssl ciphers -- \"$CIPHERS\"' '%s' 2>/dev/null | tr : '\\n'"
+                    .formatted(FILE);
 
     /** An invalid value takes the API down at the next reload, although the reload exits with 0. */
     static final Change.Validate ACCEPTED = new Change.Validate(
@@ -121,10 +127,28 @@ public final class Tls implements Check.OfNode<Tls.Facts> {
                     "a reload would replace the certificate being served with a different one, so the certificate must be fixed first",
                     "see certificate.served");
         }
+        Remedy.Steps typical = steps(endpoint, new DefaultCiphers(List.of()));
+        return ciphers(endpoint).isEmpty()
+                ? typical
+                : typical.given(Change.Precondition.keeps(
+                        ENABLED_SUITES,
+                        "the default list could enable further cipher suites",
+                        new WithinEnabled(endpoint)));
+    }
+
+    /** A record, so that equal facts give equal remedies. */
+    private record WithinEnabled(ApiEndpoint endpoint) implements Function<List<String>, Remedy> {
+        @Override
+        public Remedy apply(List<String> suites) {
+            return steps(endpoint, DefaultCiphers.within(suites));
+        }
+    }
+
+    private static Remedy.Steps steps(ApiEndpoint endpoint, DefaultCiphers edit) {
         List<Change> changes = new ArrayList<>();
         // Without such a line, pveproxy has not been reloaded since the line was removed.
         if (!ciphers(endpoint).isEmpty()) {
-            changes.add(new Change.EditFile(FILE, new DefaultCiphers(), false));
+            changes.add(new Change.EditFile(FILE, edit, false));
         }
         changes.add(ACCEPTED);
         changes.add(ApiEndpoint.RELOAD);

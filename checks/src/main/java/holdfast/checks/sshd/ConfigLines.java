@@ -50,6 +50,13 @@ record ConfigLines(String main, List<Line> lines, Optional<Line> include, List<L
         return !matches.isEmpty();
     }
 
+    /** Returns the line that sets a keyword for the connections that no Match block changes. */
+    Optional<Line> global(String keyword) {
+        return lines.stream()
+                .filter(line -> line.keyword().equals(keyword) && line.match().isEmpty())
+                .findFirst();
+    }
+
     /** Returns, for each criterion that tests the source, whether this address meets it. */
     List<Boolean> addressMatches(String address) {
         List<Boolean> results = new ArrayList<>();

@@ -129,7 +129,12 @@ public final class Crypto implements Check.WithFiles<Sshd> {
                     .ifPresent(settings::add);
         }
         Remedy.Steps steps = steps(facts, settings, Map.of());
-        return Optional.of(restored.isEmpty() ? steps : steps.describing(olderClients(restored)));
+        return Optional.of(
+                restored.isEmpty()
+                        ? steps
+                        : steps.describing(olderClients(restored))
+                                .given(Change.Precondition.ends(
+                                        "the exclusion of the SSH MACs " + String.join(" and ", restored), "")));
     }
 
     private static boolean isAllowedByOtherFiles(Sshd facts, String mac) {

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Sets an sshd keyword in the drop-in that all check files share. */
 final class KeywordFix {
@@ -47,6 +48,8 @@ final class KeywordFix {
             "none|/[\\w./-]+",
             String.join("|", ALGORITHMS),
             "\\w[\\w@.,-]*");
+
+    private static final String STARTUPS = "\\d{1,9}:\\d{1,9}:\\d{1,9}";
 
     /** The values that members need from each other. */
     private static final Map<String, String> IN_CLUSTER = Map.of(
@@ -89,6 +92,10 @@ final class KeywordFix {
                             .formatted(name, value),
                     manually);
         }
+        if (keyword.equals("maxstartups") && !causes.isEmpty() && loosensStartups(value, deviation)) {
+            return Remedy.refused(
+                    "'%s %s' would loosen one of the node's three limits".formatted(name, value), manually);
+        }
         return DropInFix.refusal(sshd, DROP_IN, List.of())
                 .or(() -> causes.stream()
                         .flatMap(line -> overriding(name, line).stream())
@@ -121,6 +128,21 @@ final class KeywordFix {
                 .filter(value -> !value.isEmpty() && deviation.wanted().keySet().containsAll(deviation.attributes()))
                 .map(value -> ALGORITHMS.contains(keyword) ? String.join(",", ValueType.words(value)) : value)
                 .map(value -> value.equals(ValueType.UNLIMITED) ? "0" : value);
+    }
+
+    /** Compares two values of the form START:RATE:FULL. A higher rate of dropped connections is stricter. */
+    private static boolean loosensStartups(String wanted, Deviation deviation) {
+        String found = deviation
+                .found()
+                .flatMap(item -> item.value("value").toOptional())
+                .orElse("");
+        if (!wanted.matches(STARTUPS) || !found.matches(STARTUPS)) {
+            return false;
+        }
+        int[] then =
+                Stream.of(wanted.split(":", -1)).mapToInt(Integer::parseInt).toArray();
+        int[] now = Stream.of(found.split(":", -1)).mapToInt(Integer::parseInt).toArray();
+        return then[0] > now[0] || then[1] < now[1] || then[2] > now[2];
     }
 
     private static boolean isFixable(String keyword, String value) {

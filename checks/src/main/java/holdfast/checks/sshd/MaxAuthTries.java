@@ -91,7 +91,21 @@ public final class MaxAuthTries implements Check.WithFiles<Sshd> {
                                 "MaxAuthTries %s in %s is in the block 'Match %s', which a drop-in file does not override"
                                         .formatted(line.value(), line.place(), line.match()),
                                 "edit that line manually")))
-                .orElseGet(() -> steps(facts, limit));
+                .orElseGet(() -> general(facts) < limit
+                        ? steps(facts, general(facts)).describing(new Change.KeepsStricter())
+                        : steps(facts, limit));
+    }
+
+    /** Returns the limit outside the Match blocks. */
+    private static int general(Sshd facts) {
+        return facts.callers().stream()
+                .filter(caller -> new DropInFix.Cause(KEYWORD, caller)
+                        .winner(facts.written())
+                        .filter(line -> !line.match().isEmpty())
+                        .isEmpty())
+                .mapToInt(MaxAuthTries::tries)
+                .max()
+                .orElseGet(() -> most(facts));
     }
 
     private static Remedy.Steps steps(Sshd facts, int limit) {
@@ -125,10 +139,15 @@ public final class MaxAuthTries implements Check.WithFiles<Sshd> {
                         "remove the limit of %d login attempts, because sshd's own limit of %d meets the policy"
                                 .formatted(most(facts), then))
                 : steps(facts, limit);
+        int now = general(facts);
         return Optional.of(
-                then > most(facts)
+                then > now
                         ? steps.describing(AccessEffect.granting(
-                                "%d SSH login attempts per connection instead of %d".formatted(then, most(facts))))
+                                        "%d SSH login attempts per connection instead of %d".formatted(then, now)))
+                                .given(Change.Precondition.ends(
+                                        "the limit of %s per connection"
+                                                .formatted(Plural.count(now, "SSH login attempt")),
+                                        ""))
                         : steps);
     }
 

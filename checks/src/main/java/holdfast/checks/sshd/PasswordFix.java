@@ -90,7 +90,13 @@ record PasswordFix(PasswordSources sources, Policy policy) {
                             .toList(),
                     steps.needs());
         }
-        return new LoginRules(facts, AccessRule.Layer.PASSWORDS, List.of(), new WithoutDropIn(facts, DROP_IN)::caller)
+        WithoutDropIn without = new WithoutDropIn(facts, DROP_IN);
+        if (facts.callers().stream()
+                .anyMatch(caller ->
+                        !caller.allowsPassword() && without.caller(caller).allowsPassword())) {
+            steps = steps.given(Change.Precondition.ends("the restriction of SSH logins to keys", ""));
+        }
+        return new LoginRules(facts, AccessRule.Layer.PASSWORDS, List.of(), without::caller)
                 .addTo(steps, sources.exceptions().passwordUsers(), List.of());
     }
 

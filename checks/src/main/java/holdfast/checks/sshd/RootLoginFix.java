@@ -1,5 +1,6 @@
 package holdfast.checks.sshd;
 
+import static holdfast.checks.sshd.PermitRootLogin.KEYWORD;
 import static holdfast.checks.sshd.SshRootLogin.DROP_IN;
 import static holdfast.model.policy.RootLogin.NO;
 import static holdfast.model.policy.RootLogin.PROHIBIT_PASSWORD;
@@ -33,22 +34,24 @@ final class RootLoginFix {
     static final String TUNNEL_ADVICE =
             "run the tunnel on each node with the destination 127.0.0.1, or on a machine that is not a member";
 
-    private static final String KEYWORD = "permitrootlogin";
-
     private final Sshd facts;
     private final Policy policy;
     private final LoginExceptions exceptions;
     private final RootSources sources;
 
-    /** Whether sshd blocks one of the policy's sources without the drop-in. */
-    private final boolean blocksSource;
+    /** The value that the drop-in gives all other addresses. It can be stricter than the policy's. */
+    private final PermitRootLogin general;
 
-    RootLoginFix(SshRootLogin.Facts facts, Policy policy, RootSources sources, boolean blocksSource) {
-        this.blocksSource = blocksSource;
+    /** The sources of the drop-in's block for logins with a key. */
+    private final List<Cidr> keySources;
+
+    RootLoginFix(SshRootLogin.Facts facts, Policy policy, RootSources sources, PermitRootLogin general) {
+        this.general = general;
         this.facts = facts.sshd();
         this.policy = policy;
         this.exceptions = policy.loginExceptions();
         this.sources = sources;
+        this.keySources = keySources(facts);
     }
 
     /** The drop-in's blocks for the policy's sources name the user first. */
@@ -63,6 +66,10 @@ final class RootLoginFix {
         Optional<ConfigLines.Line> laterMatch = DropInFix.laterMatch(facts, DROP_IN, causes(tooOpen.stream()))
                 .or(() -> DropInFix.overriddenMatch(
                         facts, DROP_IN, KEYWORD, caller -> sources.isTooOpen(caller) && !hasOwnBlock(caller)));
+        // Without the override, the blocks of later files would admit root again.
+        boolean keepsOverride =
+                isStricterThanPolicy() && PermitRootLogin.ownOverride(facts).isPresent();
+        boolean overrides = laterMatch.isPresent() || keepsOverride;
         Optional<Remedy> refusal = Restriction.refusal(
                         facts,
                         blocked.stream()
@@ -75,7 +82,7 @@ final class RootLoginFix {
                 .or(this::membersNeedPasswords)
                 // Overriding every later block with anything but "no" could allow logins that other blocks deny.
                 .or(() -> laterMatch
-                        .filter(line -> policy.get(PolicyKeys.SSHD_ROOT_LOGIN) != NO)
+                        .filter(line -> policy.get(PolicyKeys.SSHD_ROOT_LOGIN) != NO && !keepsOverride)
                         .map(RootLoginFix::notOverridden));
         if (refusal.isPresent()) {
             return refusal.get();
@@ -84,9 +91,9 @@ final class RootLoginFix {
                 compared(
                         DropInFix.steps(
                                 facts,
-                                new Change.WriteFile(DROP_IN, "sshd/root-login.conf", dropIn(laterMatch.isPresent())),
+                                new Change.WriteFile(DROP_IN, "sshd/root-login.conf", dropIn(overrides)),
                                 List.of(KEYWORD)),
-                        laterMatch.isPresent()),
+                        overrides),
                 laterMatch);
         Remedy.Steps steps =
                 sources.allowedForController() == NO ? change.needing(Remedy.Need.ROOT_NOT_FORCED) : change;
@@ -110,8 +117,9 @@ final class RootLoginFix {
         }
         Remedy.Steps steps = DropInFix.removal(
                 facts, DROP_IN, "let sshd's other files decide on root's login, as the policy allows");
+        Remedy.Steps named = PermitRootLogin.general(facts).replacedBy(PermitRootLogin.general(without.sshd()), steps);
         return Optional.of(new LoginRules(facts, AccessRule.Layer.ROOT_LOGIN, sources.members(), without::caller)
-                .addTo(steps, List.of(), sources.members()));
+                .addTo(named, List.of(), sources.members()));
     }
 
     private static List<DropInFix.Cause> causes(Stream<Sshd.Caller> failing) {
@@ -119,21 +127,45 @@ final class RootLoginFix {
     }
 
     private boolean hasOwnBlock(Sshd.Caller caller) {
-        return caller.isFrom(sources.members()) || caller.isFrom(keySources());
+        return caller.isFrom(sources.members()) || caller.isFrom(keySources);
     }
 
-    /** A block for these sources must not restrict what the policy allows for any address. */
-    private List<Cidr> keySources() {
-        return policy.get(PolicyKeys.SSHD_ROOT_LOGIN) == YES && !blocksSource ? List.of() : exceptions.rootFrom();
+    private List<Cidr> keySources(SshRootLogin.Facts node) {
+        if (general == PermitRootLogin.YES) {
+            // A block for these sources must not restrict what any address may do.
+            Sshd without = new WithoutDropIn(facts, DROP_IN).sshd();
+            boolean needsBlock = !new RootSources(without, node.members(), policy)
+                    .blockedSources()
+                    .isEmpty();
+            return needsBlock ? exceptions.rootFrom() : List.of();
+        }
+        // A policy that allows a key from any address need not list the sources that the drop-in admits now.
+        boolean keepsPresent = isStricterThanPolicy() && general.isStricterThan(PermitRootLogin.PROHIBIT_PASSWORD);
+        return Stream.concat(exceptions.rootFrom().stream(), keepsPresent ? presentKeySources() : Stream.empty())
+                .distinct()
+                .toList();
+    }
+
+    private Stream<Cidr> presentKeySources() {
+        return facts.written().lines().stream()
+                .filter(line -> line.file().equals(DROP_IN) && line.keyword().equals(KEYWORD))
+                .filter(line -> line.value().equals(PROHIBIT_PASSWORD.label())
+                        && line.match().matches("User root Address [^\\s!]+"))
+                .flatMap(line -> Stream.of(line.match().split("[ ,]")))
+                .flatMap(word -> Cidr.parse(word).stream());
+    }
+
+    private boolean isStricterThanPolicy() {
+        return general.isStricterThan(PermitRootLogin.of(policy.get(PolicyKeys.SSHD_ROOT_LOGIN)));
     }
 
     private SshRootLogin.DropIn dropIn(boolean override) {
         return new SshRootLogin.DropIn(
-                policy.get(PolicyKeys.SSHD_ROOT_LOGIN),
+                general,
                 sources.members(),
                 policy.get(PolicyKeys.SSHD_ROOT_LOGIN_FROM_PEERS),
                 override,
-                rootFrom(keySources()),
+                rootFrom(keySources),
                 rootFrom(exceptions.passwordFrom("root")));
     }
 
@@ -165,11 +197,11 @@ final class RootLoginFix {
                 .filter(line -> !line.match().isEmpty() && !line.file().equals(DROP_IN))
                 .filter(line -> DropInFix.isEarlier(line, DROP_IN) || !(overrides || byPassword || hasOwnBlock(caller)))
                 .isPresent();
-        holdfast.model.policy.RootLogin value = byPassword
-                ? YES
+        PermitRootLogin value = byPassword
+                ? PermitRootLogin.YES
                 : caller.isFrom(sources.members())
-                        ? policy.get(PolicyKeys.SSHD_ROOT_LOGIN_FROM_PEERS)
-                        : caller.isFrom(keySources()) ? PROHIBIT_PASSWORD : policy.get(PolicyKeys.SSHD_ROOT_LOGIN);
+                        ? PermitRootLogin.of(policy.get(PolicyKeys.SSHD_ROOT_LOGIN_FROM_PEERS))
+                        : caller.isFrom(keySources) ? PermitRootLogin.PROHIBIT_PASSWORD : general;
         return staysInBlock ? caller : caller.with(KEYWORD, value.label());
     }
 
@@ -202,7 +234,11 @@ final class RootLoginFix {
     }
 
     private Remedy.Steps notes(Remedy.Steps plain, Optional<ConfigLines.Line> laterMatch) {
-        Remedy.Steps steps = plain;
+        Remedy.Steps steps = PermitRootLogin.general(facts).replacedBy(general, plain);
+        if (isStricterThanPolicy()) {
+            steps = steps.noting(
+                    "other addresses keep 'PermitRootLogin %s', which is stricter than the policy", general.label());
+        }
         for (String warning : facts.sharedSources(exceptions.rootSources())) {
             steps = steps.noting("%s", warning);
         }
@@ -211,7 +247,7 @@ final class RootLoginFix {
                     "root can still log in through holdfast's tunnel, which connects from a member's address, so the check will still fail: %s",
                     TUNNEL_ADVICE);
         }
-        if (policy.get(PolicyKeys.SSHD_ROOT_LOGIN) == NO) {
+        if (general.isStricterThan(PermitRootLogin.PROHIBIT_PASSWORD)) {
             String joining =
                     "after a node joins or the migration network changes, run this fix on all members, or migration, replication and shells fail";
             steps = facts.hasPeers() ? steps.noting("%s", joining) : steps.caveat(joining);

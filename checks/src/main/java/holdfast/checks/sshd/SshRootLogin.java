@@ -23,6 +23,7 @@ import holdfast.remote.probe.Reading;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -68,7 +69,7 @@ public final class SshRootLogin implements Check.WithFiles<SshRootLogin.Facts> {
      * @param passwordLogins the same for root's password
      */
     public record DropIn(
-            holdfast.model.policy.RootLogin rootLogin,
+            PermitRootLogin rootLogin,
             List<Cidr> peers,
             holdfast.model.policy.RootLogin rootLoginFromPeers,
             boolean overrulesLaterBlocks,
@@ -169,7 +170,10 @@ public final class SshRootLogin implements Check.WithFiles<SshRootLogin.Facts> {
         boolean isNeeded =
                 !(evaluateWritten(new Facts(asNew, facts.members(), facts.refused()), policy) instanceof Verdict.Pass);
         RootLoginFix fix = new RootLoginFix(
-                facts, policy, new RootSources(facts.sshd(), facts.members(), policy), blocksSource(facts, policy));
+                facts,
+                policy,
+                new RootSources(facts.sshd(), facts.members(), policy),
+                reconciled(facts.sshd(), policy));
         if (!present.has(DROP_IN)) {
             // Root must not get its password login back together with the other users.
             return isNeeded && policy.get(PolicyKeys.SSHD_PASSWORD_AUTHENTICATION)
@@ -179,11 +183,24 @@ public final class SshRootLogin implements Check.WithFiles<SshRootLogin.Facts> {
         return Optional.of(fix.removal(without).filter(steps -> !isNeeded).orElseGet(fix::remedy));
     }
 
-    private static boolean blocksSource(Facts facts, Policy policy) {
-        Sshd without = new WithoutDropIn(facts.sshd(), DROP_IN).sshd();
-        return !new RootSources(without, facts.members(), policy)
-                .blockedSources()
-                .isEmpty();
+    /** Returns the policy's value for any address, but never a looser one than this. */
+    private static PermitRootLogin atMost(PermitRootLogin limit, Policy policy) {
+        return Collections.min(List.of(limit, PermitRootLogin.of(policy.get(PolicyKeys.SSHD_ROOT_LOGIN))));
+    }
+
+    /** A reconciliation gives up only the drop-in's own restriction, and not that of sshd's other files. */
+    private static PermitRootLogin reconciled(Sshd sshd, Policy policy) {
+        PermitRootLogin ofOtherFiles = PermitRootLogin.general(new WithoutDropIn(sshd, DROP_IN).sshd());
+        return atMost(Collections.max(List.of(PermitRootLogin.general(sshd), ofOtherFiles)), policy);
+    }
+
+    /** The fix may only have to admit a member or a listed source, so the other addresses keep a stricter value. */
+    private static Remedy remedy(Facts facts, Policy policy, RootSources sources) {
+        PermitRootLogin kept = atMost(PermitRootLogin.general(facts.sshd()), policy);
+        Remedy remedy = new RootLoginFix(facts, policy, sources, kept).remedy();
+        return remedy instanceof Remedy.Steps steps && kept != reconciled(facts.sshd(), policy)
+                ? steps.describing(new Change.KeepsStricter())
+                : remedy;
     }
 
     private static Verdict written(Facts facts, Policy policy, RootSources sources) {
@@ -205,7 +222,7 @@ public final class SshRootLogin implements Check.WithFiles<SshRootLogin.Facts> {
         }
         if (faults.stream().reduce(FaultId::withFurther).orElse(null) instanceof Verdict.Fail fail) {
             return fail.alsoEvidence(withRefused(new Verdict.Pass(""), facts).evidence())
-                    .remedy(new RootLoginFix(facts, policy, sources, blocksSource(facts, policy)).remedy());
+                    .remedy(remedy(facts, policy, sources));
         }
         if (sshd.missingPeers().isPresent()) {
             return unknown(

@@ -47,6 +47,9 @@ public final class ChronyFix {
     /** The other time daemons. At most one of them is installed, because their packages conflict. */
     private static final List<String> OTHERS = List.of("systemd-timesyncd", "ntpsec", "ntp", "openntpd");
 
+    /** Its time is that of the installation. */
+    private static final String INSTALLED = "/var/lib/holdfast/.chrony-installed";
+
     private static final String APT = "apt-get -qq -o DPkg::Lock::Timeout=60 -o Dpkg::Options::=--force-confold";
 
     /**
@@ -60,6 +63,13 @@ public final class ChronyFix {
             .manual("chronyc reload sources")
             .keepingVote();
 
+    /** The template has no options, so a rewrite would drop those that were added to its lines. */
+    static final Change.Precondition KEEPS_AUTHENTICATION = Change.Precondition.unused(
+            "[ ! -e '%1$s' ] || awk '{ sub(/#.*/, \"\") } $1 == \"server\" && /[ \\t](nts|key)([ \\t]|$)/ { print $2 }' '%1$s'"
+                    .formatted(FILE),
+            "the fix rewrites %s, which could end the authentication of these time servers".formatted(FILE),
+            "move their lines to a file of your own in %s, whose name ends with .sources".formatted(TimeState.SOURCES));
+
     private static final Pattern SERVER = Pattern.compile("(?m)^server (\\S+)");
 
     /** A running chrony has used up the updates in which it may step the clock, so they are granted again. */
@@ -70,14 +80,15 @@ public final class ChronyFix {
      * Simulates the installation first, and stops if apt would remove any other package. A failed update does not stop
      * the fix: one repository without a subscription causes that, and Debian's repositories are still read.
      */
-    private static final String INSTALL_COMMAND =
-            AptLock.WAIT + """
+    private static final String INSTALL_COMMAND = AptLock.WAIT
+            + """
             export LC_ALL=C DEBIAN_FRONTEND=noninteractive
             apt-cache policy chrony | grep -q 'Candidate: [^(]' || @APT@ update
             plan=$(@APT@ -s --no-install-recommends --no-upgrade install chrony) || exit 1
             printf '%s\\n' "$plan" | awk '$1 == "Remv" && $2 !~ /^(systemd-timesyncd|ntp|ntpsec|openntpd)$/ { print "apt would remove " $2; bad = 1 } END { exit bad }' || exit 1
-            @APT@ -y --no-install-recommends --no-upgrade install chrony || exit 1
-            systemctl unmask -q chrony.service && systemctl enable -q chrony.service && systemctl start chrony.service && @SLEW@""".replace("@APT@", APT).replace("@SLEW@", SLEW);
+            @APT@ -y --no-install-recommends --no-upgrade install chrony -o APT::Get::Purge=false || exit 1
+            mkdir -p /var/lib/holdfast && touch @MARK@ || exit 1
+            systemctl unmask -q chrony.service && systemctl enable -q chrony.service && systemctl start chrony.service && @SLEW@""".replace("@APT@", APT).replace("@MARK@", INSTALLED).replace("@SLEW@", SLEW);
 
     private static final String QUERIES = "sntp() (\n%s)\n%s"
             .formatted(
@@ -145,7 +156,22 @@ public final class ChronyFix {
         if (hasNoSource && !trial(facts).gotResponse() && futile.isPresent()) {
             return futile.get();
         }
-        if (!fix.servers.isEmpty() || fix.isSynchronized()) {
+        if (fix.isSynchronized()) {
+            return fix.remedy();
+        }
+        Optional<FormerServer> authenticated = facts.state().formerServers().orElse(List.of()).stream()
+                .filter(FormerServer::isAuthenticated)
+                .findFirst();
+        if (authenticated.isPresent()) {
+            return Remedy.refused(
+                    "chrony cannot take over the time server %s, which uses authentication"
+                            .formatted(authenticated.get().describe()),
+                    "repair that daemon: systemctl status "
+                            + authenticated.get().daemon(),
+                    Advice.or(
+                            "install chrony manually, and add that server with its option nts or key to /etc/chrony/chrony.conf"));
+        }
+        if (!fix.servers.isEmpty()) {
             return fix.remedy();
         }
         Remedy remedy = facts.state().isCutOff() && !fix.isRunning()
@@ -180,7 +206,7 @@ public final class ChronyFix {
         Change isLoaded = new Change.Verify(
                 "chronyc -c -N sources -a | grep -qF%s || { echo 'chrony has not loaded the new time servers'; exit 1; }"
                         .formatted(patterns));
-        return new ChronyFix(facts, servers).withoutStep(List.of(isLoaded));
+        return new ChronyFix(facts, servers).withoutStep(List.of(isLoaded, KEEPS_AUTHENTICATION));
     }
 
     /** Replaces the servers in the present {@link #FILE} of a running chrony. An empty policy keeps them. */
@@ -200,10 +226,10 @@ public final class ChronyFix {
     }
 
     /** Loads the servers into a running chrony, if they agree with the clock. */
-    private Remedy withoutStep(List<Change> verification) {
+    private Remedy withoutStep(List<Change> safeguards) {
         sources(/* runs= */ false);
         changes.add(RELOAD);
-        changes.addAll(verification);
+        changes.addAll(safeguards);
         Remedy.Steps steps = Remedy.steps(changes.toArray(Change[]::new)).settlingWithin(SETTLE);
         return steps.given(Change.Precondition.keeps(
                 query("replacement_obstacle"),
@@ -219,12 +245,10 @@ public final class ChronyFix {
         }
         List<FormerServer> former = facts.state().formerServers().orThrow();
         for (FormerServer server : former) {
-            if (server.isAuthenticated() || !Names.isHost(server.name())) {
+            if (!Names.isHost(server.name())) {
                 return Remedy.refused(
-                        "chrony cannot take over the time server %s, which %s"
-                                .formatted(
-                                        server.describe(),
-                                        server.isAuthenticated() ? "uses authentication" : "is not a valid host name"),
+                        "chrony cannot take over the time server %s, which is not a valid host name"
+                                .formatted(server.describe()),
                         "repair that daemon: systemctl status " + server.daemon(),
                         Advice.or(TimeObstacles.LIST_SERVERS));
             }
@@ -262,6 +286,9 @@ public final class ChronyFix {
                             "the steady clock of the node and its running containers (neither rollback nor undo reverses a step)",
                             query("step"))
                     .identifiedBy(Identity.of(List.of("the steady clock"))));
+        }
+        if (writesSources()) {
+            changes.add(KEEPS_AUTHENTICATION);
         }
         Remedy.Steps steps = Remedy.steps(changes.toArray(Change[]::new)).settlingWithin(SETTLE);
         for (String note : notes) {
@@ -430,9 +457,10 @@ public final class ChronyFix {
     private String uninstall(List<String> replaced) {
         // Preserve what existed before the installation: the configuration of a previously removed chrony.
         boolean left = facts.chrony().packages().get("chrony") == TimeState.PackageStatus.CONFIG_FILES;
-        StringBuilder undo = new StringBuilder(AptLock.WAIT + AptLock.RECOVERY)
-                .append("export LC_ALL=C DEBIAN_FRONTEND=noninteractive; recover_dpkg chrony %s && "
-                        .formatted(String.join(" ", replaced)));
+        StringBuilder undo = new StringBuilder(AptLock.WAIT + AptLock.RECOVERY + AptLock.KEEPING_DATA)
+                .append(
+                        "export LC_ALL=C DEBIAN_FRONTEND=noninteractive; recover_dpkg chrony %s && keeping_data %s chrony "
+                                .formatted(String.join(" ", replaced), INSTALLED));
         if (replaced.isEmpty()) {
             return undo.append(APT)
                     .append(left ? " -y remove chrony" : " -y purge chrony")

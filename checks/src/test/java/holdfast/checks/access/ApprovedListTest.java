@@ -47,6 +47,20 @@ final class ApprovedListTest {
     }
 
     @Test
+    void entryThatWithholdsPrivilegesIsNotRemoved() {
+        String listed = "user:dan@pve:1:0::::::\nacl:1:/vms:alice@pve:PVEVMUser:\n";
+        for (String role : new String[] {"NoAccess", "PVEAuditor"}) {
+            withUsers(new ApprovedList(), listed + "acl:1:/vms/100:alice@pve:%s:\n".formatted(role))
+                    .under(LIST)
+                    .refusesToFix("its removal would grant privileges")
+                    .advising("pveum acl delete '/vms/100'");
+        }
+        withUsers(new ApprovedList(), listed + "acl:1:/vms/100:alice@pve:PVEVMAdmin:\n")
+                .under(LIST)
+                .fixedBy(steps -> assertThat(steps.advice().toString()).contains("pveum acl delete '/vms/100'"));
+    }
+
+    @Test
     void unapprovedAdministratorRaisesSeverity() {
         withUsers(new ApprovedList(), "acl:1:/:bob@pve:Administrator:\n")
                 .under(LIST)

@@ -7,8 +7,10 @@ import static holdfast.testkit.SectionOutput.section;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.audit.check.PresentFiles;
+import holdfast.base.template.Templates;
 import holdfast.base.text.Cidr;
 import holdfast.checks.LibraryChecks;
+import holdfast.checks.host.Fail2ban.JailValue;
 import holdfast.model.policy.Policies;
 import holdfast.model.policy.Policy;
 import holdfast.remote.remedy.Change;
@@ -22,6 +24,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class BruteForceTest {
 
@@ -134,12 +138,10 @@ final class BruteForceTest {
                 .fails("203.0.113.9 (SSH), 2001:db8::9 (web interface and API) exceeded 100 failed logins")
                 .fixedBy(steps -> assertThat(steps.written())
                         .extracting(Change.WriteFile::model)
-                        .contains(new Fail2ban.Jail(
-                                8006,
+                        .contains(standardJail(
                                 Stream.of(ADMINS, "10.9.0.0/24", "192.0.2.7")
                                         .flatMap(network -> Cidr.parse(network).stream())
                                         .toList(),
-                                List.of(22, 2222),
                                 List.of(new Fail2ban.JailName("recidive")))));
     }
 
@@ -148,8 +150,7 @@ final class BruteForceTest {
         node(ATTACK, with(STOPPED, Map.of("client", "198.51.100.7")))
                 .fixedBy(steps -> assertThat(steps.written())
                         .extracting(Change.WriteFile::model)
-                        .contains(new Fail2ban.Jail(
-                                8006, Cidr.parse(ADMINS).stream().toList(), List.of(22, 2222), List.of())));
+                        .contains(standardJail(Cidr.parse(ADMINS).stream().toList(), List.of())));
     }
 
     @Test
@@ -281,7 +282,7 @@ final class BruteForceTest {
 
         assertThat(check.reconcile(facts, emptied, present).orElseThrow().written())
                 .extracting(Change.WriteFile::model)
-                .contains(new Fail2ban.Jail(8006, Cidr.parse(ADMINS).stream().toList(), List.of(22, 2222), List.of()));
+                .contains(standardJail(Cidr.parse(ADMINS).stream().toList(), List.of()));
     }
 
     @Test
@@ -358,5 +359,38 @@ final class BruteForceTest {
                 + section("ways6", "")
                 + section("switches", "")
                 + finished();
+    }
+
+    private static Fail2ban.Jail standardJail(List<Cidr> exempt, List<Fail2ban.JailName> others) {
+        return new Fail2ban.Jail(
+                8006,
+                exempt,
+                List.of(22, 2222),
+                others,
+                List.of(new JailValue("22"), new JailValue("2222")),
+                new JailValue("5"),
+                new JailValue("1h"),
+                new JailValue("1h"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            maxretry 3 3;findtime 86400 1d;bantime -1 -1;port 0:65535 | 0:65535      | 3 | 1d | -1
+            maxretry 9 9;findtime 600 10m;bantime 604800 1w;port 22   | 22,2222      | 5 | 1h | 1w
+            bantime 60 60;port 22;port 8006                           | 22,8006,2222 | 5 | 1h | 1h
+            """)
+    void fixKeepsTheStricterLimitsOfTheJails(String rows, String ports, String tries, String window, String ban) {
+        node("", with(SET_UP, Map.of("running", "", "limits", rows.replace(';', '\n'))))
+                .fixedBy(steps -> {
+                    Change.WriteFile jail = steps.written().getLast();
+                    assertThat(new Templates(getClass().getClassLoader())
+                                    .render(jail.template(), jail.model())
+                                    .lines())
+                            .contains(
+                                    "port = " + ports,
+                                    "maxretry = " + tries,
+                                    "findtime = " + window,
+                                    "bantime = " + ban);
+                });
     }
 }

@@ -2,12 +2,17 @@ package holdfast.checks.logging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.base.problem.Problems;
+import holdfast.base.yaml.Yaml;
+import holdfast.checks.Queries;
 import holdfast.model.access.LogPath;
 import holdfast.model.policy.LogTransport;
 import holdfast.model.policy.Policies;
+import holdfast.model.policy.Policy;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.ProbeCommand;
 import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Remedy;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.FakeSource;
 import holdfast.testkit.LogPathOutput;
@@ -244,5 +249,58 @@ final class ForwardingTest {
                 .withSubjects("unread /var/log/pve/tasks/index", "disabled rsyslog.service")
                 .showing("does not start at boot");
         lookedUp(unread, 1).withSubjects("unread /var/log/pve/tasks/index", "not-received");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"6514, TCP, current", "6514, UDP, current", "514, TCP, other"})
+    void probeReportsAStricterTransport(String port, LogTransport wanted, String state, @TempDir Path root) {
+        ScriptNode node = new ScriptNode(root)
+                .moving("proc|var|usr")
+                .file(Rsyslog.DROP_IN, "action(target=\"logs\" port=\"6514\" streamDriverMode=\"1\")\n")
+                .program("systemctl", "printf 'Id=rsyslog.service\\nLoadState=loaded\\nActiveState=inactive\\n'");
+
+        assertThat(node.run(Forwarding.forwarder("logs", port, wanted, false)
+                                .commands()
+                                .findFirst()
+                                .orElseThrow())
+                        .stdout())
+                .contains("drop-in " + state, "stricter tls");
+    }
+
+    @Test
+    void plainFixNeverEndsTheEncryption() {
+        String tcp = "logging: { collector: 'logs.example.com:6514', transport: tcp }";
+        String encrypted = FIXED + "stricter tls\n";
+
+        bench(encrypted, tcp).passes("sends the logs");
+        bench(encrypted.replace("service enabled", "service disabled"), tcp)
+                .fixedBy(steps -> assertThat(steps.written()).isEmpty());
+        bench(encrypted.replace("current", "other"), tcp)
+                .refusesToFix("end the encryption")
+                .advising("fix --reconcile");
+        bench(FIXED.replace("current", "other"), tcp)
+                .fixedBy(steps -> assertThat(steps.written()).hasSize(1));
+    }
+
+    @Test
+    void pinnedCertificateSurvivesARestart() {
+        bench(FIXED.replace("service enabled", "service disabled") + "pinned\n", COLLECTOR)
+                .fixedBy(steps -> assertThat(steps.written()).isEmpty());
+    }
+
+    @Test
+    void ownCaStaysUntilAReconciliationNamesItsLoss() {
+        Problems problems = new Problems();
+        Policy policy = Policies.of(Yaml.read("policy.yml", COLLECTOR, problems).orElseThrow(), problems)
+                .base();
+        Forwarding.State state =
+                new Forwarding.State(KeywordRows.parse(FIXED), "MIIB", new LogPath(Map.of(), "recorded", "kept"));
+
+        assertThat(Rsyslog.matches(state, policy)).isTrue();
+        assertThat(Rsyslog.remedy(state, policy).written()).isEmpty();
+        assertThat(Queries.ends((Remedy.Steps) Rsyslog.reconciliation(state, policy)))
+                .singleElement()
+                .asString()
+                .contains("your own CA");
     }
 }

@@ -11,12 +11,17 @@ import holdfast.model.proxmox.ApiEndpoint;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.EditException;
 import holdfast.remote.remedy.FixRisk;
+import holdfast.remote.remedy.Remedy;
 import holdfast.testkit.ApiEndpointOutput;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.FakeSource;
 import holdfast.testkit.Pem;
+import holdfast.testkit.ScriptNode;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -103,7 +108,7 @@ final class TlsTest {
     // ------------------------------------------------------------------ file edit
 
     private static String edited(String text) throws EditException {
-        return new DefaultCiphers().apply(Optional.of(text));
+        return new DefaultCiphers(List.of()).apply(Optional.of(text));
     }
 
     @Test
@@ -116,7 +121,7 @@ final class TlsTest {
 
     @Test
     void fileWithoutCiphersLineIsUnchanged() throws EditException {
-        assertThat(new DefaultCiphers().apply(Optional.empty())).isEmpty();
+        assertThat(new DefaultCiphers(List.of()).apply(Optional.empty())).isEmpty();
         assertThat(edited("CIPHERSUITES=X\n#CIPHERS=ALL\nPOLICY=deny"))
                 .isEqualTo("CIPHERSUITES=X\n#CIPHERS=ALL\nPOLICY=deny");
     }
@@ -131,5 +136,25 @@ final class TlsTest {
             })
     void complexCiphersLineIsRejected(String text) {
         assertThatThrownBy(() -> edited(text)).isInstanceOf(EditException.class);
+    }
+
+    @Test
+    void fixEnablesNoSuiteThatTheNodeHasExcluded(@TempDir Path root) throws EditException {
+        assertThat(planned("CIPHERS=AES256-GCM-SHA384:ECDHE-RSA-AES256-GCM-SHA384", root))
+                .endsWith("\nCIPHERS=\"ECDHE-RSA-AES256-GCM-SHA384\"\n");
+        assertThat(planned("CIPHERS='HIGH:!AES128'", root).lines().toList().getLast())
+                .contains("CHACHA20")
+                .doesNotContain("AES128");
+        assertThat(planned("CIPHERS=HIGH", root)).isEqualTo("#CIPHERS=HIGH\n");
+    }
+
+    /** Returns the file as the plan edits it. */
+    private static String planned(String line, Path root) throws EditException {
+        new ScriptNode(root).file("/etc/default/pveproxy", line + "\n");
+        Remedy.Steps typical =
+                (Remedy.Steps) on(api().staticKey(STATIC).settings(line)).remedy();
+        Change.Precondition query = Queries.query(typical, "further cipher suites");
+        Remedy.Steps steps = (Remedy.Steps) query.keeping().orElseThrow().apply(Queries.run(query.command(), root));
+        return ((Change.EditFile) steps.changes().getFirst()).edit().apply(Optional.of(line + "\n"));
     }
 }

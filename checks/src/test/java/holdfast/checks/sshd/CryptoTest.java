@@ -3,12 +3,18 @@ package holdfast.checks.sshd;
 import static holdfast.testkit.CheckBench.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.audit.check.PresentFiles;
 import holdfast.audit.check.Severity;
 import holdfast.checks.Queries;
+import holdfast.model.policy.Policies;
+import holdfast.model.policy.Policy;
 import holdfast.remote.probe.OfferedAlgorithms;
 import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Remedy;
 import holdfast.testkit.CheckBench;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -227,5 +233,25 @@ final class CryptoTest {
     })
     void strongAlgorithmsDependOnRelease(String software, String name, boolean strong) {
         assertThat(StrongAlgorithms.of(software).has("KexAlgorithms", name)).isEqualTo(strong);
+    }
+
+    @Test
+    void reconciliationNamesTheMacsThatItAllowsAgain() {
+        Crypto check = new Crypto();
+        Policy policy = Policies.builtIn().base();
+        Sshd facts = check.probe(policy)
+                .read(new SshdNode()
+                        .line("/etc/ssh/sshd_config", 1, "Include /etc/ssh/sshd_config.d/*.conf")
+                        .line(Crypto.DROP_IN, 2, "MACs -hmac-sha1,hmac-sha2-256")
+                        .source())
+                .orThrow();
+        PresentFiles present = new PresentFiles(
+                Map.of(Crypto.DROP_IN, new PresentFiles.File("", PresentFiles.Origin.FIX, Set.of())), "", Set.of());
+
+        assertThat(Queries.ends(
+                        (Remedy.Steps) check.reconcile(facts, policy, present).orElseThrow()))
+                .singleElement()
+                .asString()
+                .contains("exclusion", "hmac-sha2-256");
     }
 }

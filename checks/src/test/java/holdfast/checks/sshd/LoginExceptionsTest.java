@@ -233,12 +233,13 @@ final class LoginExceptionsTest {
     }
 
     @Test
-    void planNamesWhatARewriteLoosens() {
+    void rewriteLoosensOnlyTheListedSource() {
         node.file(OWN, "PermitRootLogin no\nMatch Address 10.5.0.40\nPermitRootLogin forced-commands-only\n");
         policy("root_login: yes, root_login_from: [10.5.0.40]");
 
         assertThat(Queries.compared(write(ROOT)).grants().toString())
-                .contains("as root with a key from any address", "without a forced command");
+                .contains("without a forced command")
+                .doesNotContain("any address");
         assertThat(scan(ROOT)).isInstanceOf(Verdict.Pass.class);
     }
 

@@ -81,4 +81,21 @@ final class MaxAuthTriesTest {
     void missingSettingIsUnknown() {
         on(new SshdNode().withoutSetting("maxauthtries")).isUnknown("maxauthtries");
     }
+
+    @Test
+    void blockInTheDropInDoesNotRaiseAStricterGeneralLimit() {
+        on(new SshdNode()
+                        .line(MAIN, 1, "Port 22")
+                        .setting("maxauthtries", "2")
+                        .matched("10.9.0.7")
+                        .setting("root", "10.9.0.7", "maxauthtries", "10")
+                        .setting("nobody", "10.9.0.7", "maxauthtries", "10")
+                        .line(MaxAuthTries.DROP_IN, 2, "MaxAuthTries 2")
+                        .line(MaxAuthTries.DROP_IN, 3, "Match Address 10.9.0.0/16")
+                        .line(MaxAuthTries.DROP_IN, 4, "MaxAuthTries 10")
+                        .end(MaxAuthTries.DROP_IN))
+                .offers(
+                        MaxAuthTries.DROP_IN,
+                        "# Written by holdfast for the check sshd.max-auth-tries.\nMaxAuthTries 2\n");
+    }
 }

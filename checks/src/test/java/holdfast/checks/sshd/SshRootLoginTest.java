@@ -456,7 +456,7 @@ final class SshRootLoginTest {
     @Test
     void rootOnAMemberKeepsTheLoginOfTheMembers() {
         by("root", true, installed().clustered().reachedFromAMember())
-                .fixedBy(steps -> assertThat(dropIn(steps).rootLogin()).isEqualTo(holdfast.model.policy.RootLogin.NO));
+                .fixedBy(steps -> assertThat(dropIn(steps).rootLogin()).isEqualTo(PermitRootLogin.NO));
         by("root", false, installed().clustered().reachedFromAMember())
                 .refusesToFix("holdfast logged in as root with a password");
     }
@@ -465,8 +465,7 @@ final class SshRootLoginTest {
     void rootKeyLoginMayDisablePasswords() {
         by("root", true, installed())
                 .under("sshd: { root_login: prohibit-password }")
-                .fixedBy(steps -> assertThat(dropIn(steps).rootLogin())
-                        .isEqualTo(holdfast.model.policy.RootLogin.PROHIBIT_PASSWORD));
+                .fixedBy(steps -> assertThat(dropIn(steps).rootLogin()).isEqualTo(PermitRootLogin.PROHIBIT_PASSWORD));
     }
 
     @Test
@@ -566,5 +565,57 @@ final class SshRootLoginTest {
                 .under("sshd: { root_login: prohibit-password, root_login_from: [10.5.0.40] }")
                 .fails("SSH from 10.5.0.40 is refused by line 1 of /etc/hosts.deny")
                 .advising("sshd: 10.5.0.40");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"no", "forced-commands-only"})
+    void fixThatAdmitsAMemberKeepsAStricterValueForOthers(String value) {
+        on(node().clustered()
+                        .setting("permitrootlogin", value)
+                        .line(MAIN, 12, "Include /etc/ssh/sshd_config.d/*.conf")
+                        .line(MAIN, 33, "PermitRootLogin " + value)
+                        .end(MAIN))
+                .under("sshd: { root_login: prohibit-password }")
+                .offers(SshRootLogin.DROP_IN, PEERS_ONLY.replace("PermitRootLogin no", "PermitRootLogin " + value))
+                .fixedBy(steps -> assertThat(steps.changes()).doesNotContain(new Change.KeepsStricter()));
+    }
+
+    @Test
+    void looserPolicyKeepsTheDropInsValueOverrideAndSources() {
+        on(node().clustered()
+                        .matched("10.9.0.1")
+                        .setting("root", "10.9.0.1", "permitrootlogin", "without-password")
+                        .line(MAIN, 12, "Include /etc/ssh/sshd_config.d/*.conf")
+                        .line(SshRootLogin.DROP_IN, 2, "PermitRootLogin no")
+                        .line(SshRootLogin.DROP_IN, 4, "Match User root Address 10.9.0.1")
+                        .line(SshRootLogin.DROP_IN, 5, "PermitRootLogin prohibit-password")
+                        .line(SshRootLogin.DROP_IN, 7, "Match all")
+                        .line(SshRootLogin.DROP_IN, 8, "PermitRootLogin no")
+                        .end(SshRootLogin.DROP_IN)
+                        .line(MAIN, 33, "PermitRootLogin yes")
+                        .end(MAIN))
+                .under("sshd: { root_login: prohibit-password }")
+                .fixedBy(steps -> {
+                    assertThat(dropIn(steps).rootLogin()).isEqualTo(PermitRootLogin.NO);
+                    assertThat(dropIn(steps).overrulesLaterBlocks()).isTrue();
+                    assertThat(dropIn(steps).keyLogins().getFirst().text()).contains("10.9.0.1");
+                    assertThat(steps.changes()).contains(new Change.KeepsStricter());
+                    assertThat(Queries.ends(steps)).isEmpty();
+                });
+    }
+
+    @Test
+    void restoredIncludeDoesNotLetOwnDropInsOverrideStricterLines(@TempDir Path root) {
+        new ScriptNode(root)
+                .file(MAIN, "MaxAuthTries 2\nPasswordAuthentication yes\nLoginGraceTime 120\nPermitRootLogin yes\n")
+                .file(MaxAuthTries.DROP_IN, "MaxAuthTries 4\n")
+                .file(PasswordAuthentication.DROP_IN, "PasswordAuthentication no\n")
+                .file(KeywordFix.DROP_IN, "LoginGraceTime 60\n");
+        on(node().setting("permitrootlogin", "yes")
+                        .line(MAIN, 4, "PermitRootLogin yes")
+                        .end(MAIN))
+                .fixedBy(steps -> assertThat(
+                                Queries.run(Queries.query(steps, "Include").command(), root))
+                        .containsExactly("MaxAuthTries in " + MaxAuthTries.DROP_IN + ":1"));
     }
 }

@@ -236,4 +236,14 @@ final class SshdFactTest {
         assertThat(((Remedy.Steps) fix(node, "MaxSessions", "value", Matcher.AT_MOST, "10")).notes())
                 .containsExactly("'MaxSessions 50' in /etc/ssh/sshd_config:7 will no longer take effect");
     }
+
+    @Test
+    void stricterPartOfMaxStartupsIsNotOverwritten() {
+        SshdNode node = node().setting("maxstartups", "5:50:100")
+                .line(MAIN, 1, "Include /etc/ssh/sshd_config.d/*.conf")
+                .line(KeywordFix.DROP_IN, 2, "maxstartups 5:50:100");
+
+        assertThat(((Remedy.Refused) fix(node, "MaxStartups", "value", Matcher.EQUALS, "10:30:60")).why())
+                .contains("would loosen");
+    }
 }

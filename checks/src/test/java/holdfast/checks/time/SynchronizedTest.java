@@ -538,7 +538,7 @@ final class SynchronizedTest {
                             .endsWith(" -y --no-install-recommends install systemd-timesyncd"
                                     + " && systemctl enable -q systemd-timesyncd.service"
                                     + " && systemctl start systemd-timesyncd.service");
-                    assertThat(run.undo()).contains("recover_dpkg chrony systemd-timesyncd && apt-get");
+                    assertThat(run.undo()).contains("recover_dpkg chrony systemd-timesyncd && keeping_data");
                     assertThat(run.limit()).isEqualTo(Duration.ofMinutes(6));
                 });
     }
@@ -1022,5 +1022,13 @@ final class SynchronizedTest {
                 .file("/proc/7/status", "NSpid:\t7\n")
                 .file("/proc/7/cmdline", "chronyd\0" + option + "\0");
         stopped("systemd-timesyncd", node).fails(message);
+    }
+
+    @Test
+    void authenticatedServersInTheOwnFileRefuseItsRewrite(@TempDir Path root) {
+        new ScriptNode(root)
+                .file(ChronyFix.FILE, "server a.test iburst nts\nserver b.test iburst # nts\nserver c.test key 1\n");
+
+        assertThat(Queries.run(ChronyFix.KEEPS_AUTHENTICATION.command(), root)).containsExactly("a.test", "c.test");
     }
 }

@@ -147,10 +147,12 @@ cis.ipv6-accept-redirects-default:
 
 cis.ipv6-source-routes:
   - {then: pass, given: [{sysctl: net.ipv6.conf.all.accept_source_route, value: 0}]}
+  - {then: pass, given: [{sysctl: net.ipv6.conf.all.accept_source_route, value: -1}]}
   - {then: fail, given: [{sysctl: net.ipv6.conf.all.accept_source_route, value: 1}]}
 
 cis.ipv6-source-routes-default:
   - {then: pass, given: [{sysctl: net.ipv6.conf.default.accept_source_route, value: 0}]}
+  - {then: pass, given: [{sysctl: net.ipv6.conf.default.accept_source_route, value: -1}]}
   - {then: fail, given: [{sysctl: net.ipv6.conf.default.accept_source_route, value: 1}]}
 
 cis.ipv4-invalid-icmp:

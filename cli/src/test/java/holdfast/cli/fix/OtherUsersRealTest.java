@@ -139,7 +139,7 @@ final class OtherUsersRealTest {
 
         node.sh("echo carl:another-horse | chpasswd; test -s /etc/security/opasswd");
         fix.undo(fixed);
-        assertThat(node.sh("cat /etc/security/opasswd*")).isEmpty();
+        assertThat(node.sh("cut -d : -f 1 /etc/security/opasswd")).contains("carl");
     }
 
     @Test

@@ -83,7 +83,9 @@ final class ReconcileTest {
             assertThat(cluster.node(1).read(TRIES)).contains("MaxAuthTries 3");
 
             Invocation applied = tries(cluster, 4, "--reconcile");
-            assertThat(applied.out()).containsPattern("grants +4 SSH login attempts");
+            assertThat(applied.out())
+                    .containsPattern("grants +4 SSH login attempts")
+                    .containsPattern("ends +the limit of 3 SSH login attempts");
             assertThat(applied.code()).isZero();
             assertThat(cluster.node(1).read(TRIES)).contains("MaxAuthTries 4");
             assertThat(tries(cluster, 4).out()).doesNotContain(DIFFERS);
@@ -164,7 +166,11 @@ final class ReconcileTest {
 
             tries(cluster, 3, "--reconcile", "--templates", templates.toString());
             assertThat(cluster.node(1).read(TRIES)).contains("LoginGraceTime");
-            tries(cluster, 3, "--reconcile");
+            assertThat(tries(cluster, 2).out()).containsIgnoringWhitespaces("which this run lacks");
+            assertThat(cluster.node(1).read(TRIES)).contains("LoginGraceTime");
+
+            assertThat(tries(cluster, 3, "--reconcile").out())
+                    .containsPattern("ends +the settings that the former template");
             assertThat(cluster.node(1).read(TRIES)).doesNotContain("LoginGraceTime");
         }
     }
@@ -207,10 +213,29 @@ final class ReconcileTest {
                     .isEqualTo(4);
             assertThat(ownFiles(cluster)).isEqualTo(before);
 
-            assertThat(fix(cluster, policy, "sshd.password-authentication,sshd.root-login", "--reconcile")
-                            .code())
-                    .isZero();
+            Invocation both = fix(cluster, policy, "sshd.password-authentication,sshd.root-login", "--reconcile");
+            assertThat(both.code()).isZero();
+            assertThat(both.out()).containsPattern("ends +the restriction of SSH logins to keys");
             assertThat(ownFiles(cluster)).containsOnlyKeys(FixBench.ROOT_LOGIN);
+        }
+    }
+
+    @Test
+    void rootLoginIsLoosenedOnlyOnRequestAlsoIfTheCheckFails() throws IOException {
+        try (SimulatedCluster cluster = newNode()) {
+            String looser = "sshd: { root_login: prohibit-password, root_login_from: [%s] }";
+            fix(cluster, "sshd: { root_login: 'no' }", "sshd.root-login");
+
+            Invocation plain = fix(cluster, looser.formatted("198.51.100.7"), "sshd.root-login");
+            assertThat(plain.code()).as(plain.out()).isZero();
+            assertThat(cluster.node(1).read(FixBench.ROOT_LOGIN)).contains("\nPermitRootLogin no\n", "198.51.100.7");
+
+            assertThat(fix(cluster, looser.formatted("198.51.100.8"), "sshd.root-login", "--reconcile")
+                            .out())
+                    .containsPattern("ends +the restriction 'PermitRootLogin no'");
+            assertThat(cluster.node(1).read(FixBench.ROOT_LOGIN))
+                    .contains("\nPermitRootLogin prohibit-password\n")
+                    .doesNotContain("198.51.100.7");
         }
     }
 

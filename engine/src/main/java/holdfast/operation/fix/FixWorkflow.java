@@ -216,6 +216,8 @@ public record FixWorkflow(
         // With --reconcile, the differences become remedies too, except on a node whose policy is in doubt.
         if (request.reconciles()) {
             findings = differences.addTo(findings, request.overwritten(), disputes::againstReconciling);
+        } else {
+            findings = differences.withheldFrom(findings);
         }
 
         // An outdated policy must not restore a Proxmox VE user, an account or a key that an earlier run has removed.

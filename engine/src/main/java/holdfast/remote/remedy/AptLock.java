@@ -14,6 +14,9 @@ public final class AptLock {
     /** Defines {@code recover_dpkg}, which the undo of an installation or removal calls once it has the lock. */
     public static final String RECOVERY = ScriptFile.beside(AptLock.class, "recover-dpkg.sh");
 
+    /** Defines {@code keeping_data}, through which the undo of an installation purges packages. */
+    public static final String KEEPING_DATA = ScriptFile.beside(AptLock.class, "keeping-data.sh");
+
     /** dpkg's journal outlasts dpkg only after an interruption, and apt then refuses to run. */
     private static final String IS_DPKG_CLEAN = """
             ! ls /var/lib/dpkg/updates 2>/dev/null | grep -qx '[0-9]*' || grep -q ":$(stat -c %i /var/lib/dpkg/lock) " /proc/locks""";

@@ -167,6 +167,9 @@ public sealed interface Change {
      */
     record Incomplete(Optional<Remedy.Refused> rest) implements Description {}
 
+    /** Declares that the fix keeps a setting that is stricter than the policy. A reconciliation replaces such a fix. */
+    record KeepsStricter() implements Description {}
+
     /** Names a file that may have settings of the owner, which the change discards. The plan always shows its diff. */
     record ShowDiff(String path) implements Description {}
 

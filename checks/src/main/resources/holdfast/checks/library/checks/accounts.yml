@@ -160,6 +160,9 @@
         printf '%s\n' "$found" | sed '\,^/etc/profile.d/holdfast-timeout.sh:,d'
       problem: these startup files already set or unset TMOUT
       advice: "keep one definition in a file of /etc/profile.d that all users can read, or remove them all and run the fix again; the definition is: typeset -xr TMOUT=900"
+    - unless_used: mentions '\bTMOUT=([1-9]\d?|[1-8]\d\d)\b' /etc/profile.d/holdfast-timeout.sh
+      problem: the fix would replace a shorter timeout
+      advice: "keep that value, and define it in this form: typeset -xr TMOUT=SECONDS"
     - unless_used: find /etc/profile.d -maxdepth 1 \( -name profile.d -o -name holdfast-timeout.sh \) ! -perm -004
       problem: users cannot read
       advice: make it readable with chmod a+rX

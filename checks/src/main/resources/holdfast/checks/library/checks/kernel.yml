@@ -403,7 +403,7 @@
   tags: [ip]
   why: *source-why
   require:
-    - {sysctl: net.ipv6.conf.all.accept_source_route, equals: 0, if_missing: skip}
+    - {sysctl: net.ipv6.conf.all.accept_source_route, at_most: 0, if_missing: skip}
   fix: auto
 
 - id: cis.ipv6-source-routes-default
@@ -413,7 +413,7 @@
   tags: [ip]
   why: *source-why
   require:
-    - {sysctl: net.ipv6.conf.default.accept_source_route, equals: 0, if_missing: skip}
+    - {sysctl: net.ipv6.conf.default.accept_source_route, at_most: 0, if_missing: skip}
   fix: auto
 
 - id: cis.ipv6-router-advertisements

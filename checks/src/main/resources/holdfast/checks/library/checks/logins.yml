@@ -247,6 +247,13 @@
     - any: [{setting: logfile, in: sudoers, equals: /var/log/sudo.log}, {setting: logfile, in: sudoers, matches: {pattern: '^/', meaning: 'an absolute path'}, not_equals: /dev/null}]
       failure: sudoers sets no log file
   fix:
+    - unless_used: |
+        for file in /etc/logrotate.conf /etc/logrotate.d/*; do
+          case $file in */holdfast-sudo) pattern='^\s*(monthly|yearly|rotate\s+(-1|1[3-9]|[2-9][0-9]|[0-9]{3,}))' ;; *) pattern='^[^#]*/var/log/sudo\.log' ;; esac
+          if grep -qsE "$pattern" "$file"; then echo "$file"; fi
+        done
+      problem: the fix would delete old copies of /var/log/sudo.log after 12 weeks, and these files have a rotation of their own
+      advice: "add this line with visudo: Defaults logfile=/var/log/sudo.log"
     - auto
     - write: /etc/logrotate.d/holdfast-sudo
       template: |

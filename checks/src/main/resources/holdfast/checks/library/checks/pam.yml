@@ -131,6 +131,9 @@
         [ -e /usr/share/pam-configs/holdfast-faillock-check ] || mentions '^\s*-?auth\s.*pam_faillock\.so' /etc/pam.d/common-auth
       problem: these rules would bypass or repeat the lockout that the fix adds
       advice: remove them and run the fix again, or put pam_faillock.so preauth before pam_unix.so, and authfail directly after it
+    - unless_used: mentions 'pam_faillock\.so\s+\w+[ \t]+\S' /usr/share/pam-configs/holdfast-faillock-*
+      problem: the fix would discard the options that were added to these profiles
+      advice: move the options to /etc/security/faillock.conf, then run the fix again
     - write: /usr/share/pam-configs/holdfast-faillock-check
       template: |
         Name: Deny locked accounts (holdfast)
@@ -282,6 +285,9 @@
     - unless_used: mentions '^\s*-?password\s.*pam_pwhistory\.so' /etc/pam.d/common-password && mentions '^\s*-?password\s.*pam_unix\.so' /etc/pam.d/passwd /etc/pam.d/chpasswd
       problem: these rules would bypass or repeat the history check that the fix adds
       advice: remove them and run the fix again, or put pam_pwhistory.so before pam_unix.so, with the control requisite
+    - unless_used: mentions '\bremember\s*=\s*(2[5-9]|[3-9]\d|[1-9]\d\d+)\b' /etc/pam.d/common-password /etc/security/pwhistory.conf
+      problem: the fix would shorten the password history to 24 entries, and these settings keep more
+      advice: put pam_pwhistory.so before pam_unix.so, with the control requisite and your own value of remember
     - write: /usr/share/pam-configs/holdfast-pwhistory
       template: |
         Name: Reject old passwords (holdfast)
@@ -292,13 +298,6 @@
           requisite pam_pwhistory.so remember=24 enforce_for_root use_authtok
         Password-Initial:
           requisite pam_pwhistory.so remember=24 enforce_for_root
-    - name: record whether a password history exists, so that an undo can remove a new one
-      run: "[ -s /etc/security/opasswd ] || touch /var/lib/holdfast/.no-password-history"
-      keeps_vote: true
-      changes: {}
-      undo: >-
-        [ ! -e /var/lib/holdfast/.no-password-history ] ||
-        { truncate -c -s 0 /etc/security/opasswd && rm -f /etc/security/opasswd.old /var/lib/holdfast/.no-password-history; }
     - *update
 
 - id: cis.history-length

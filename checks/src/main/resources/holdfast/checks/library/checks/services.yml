@@ -459,6 +459,10 @@
         done
       problem: a new /etc/cron.allow would keep these users from listing and editing their crontabs
       advice: create /etc/cron.allow with root and these users, one per line, then run the fix again
+    - unless_used: |
+        [ -z "$(find /etc/cron.allow ! -perm -004 \( ! -group crontab -o ! -perm -040 \) 2>/dev/null)" ] || sed -E '/^\s*(#|root\s*$|$)/d' /etc/cron.allow
+      problem: /etc/cron.allow has no effect now, so the fix would let these users schedule jobs
+      advice: "remove them from the file, or admit them: chgrp crontab /etc/cron.allow && chmod 640 /etc/cron.allow"
     - ends: scheduling of cron jobs
       for: '[ -e /etc/cron.allow ] || people'
     - auto
@@ -480,6 +484,10 @@
     - unless_used: "[ -e /etc/at.allow ] || find /var/spool/cron/atjobs -type f ! -name '.*' ! -user root -printf '%u\\n'"
       problem: a new /etc/at.allow would keep these users from listing and removing their jobs
       advice: create /etc/at.allow with root and these users, one per line, then run the fix again
+    - unless_used: |
+        [ -z "$(find /etc/at.allow ! -perm -004 \( ! -group daemon -o ! -perm -040 \) 2>/dev/null)" ] || sed -E '/^\s*(#|root\s*$|$)/d' /etc/at.allow
+      problem: /etc/at.allow has no effect now, so the fix would let these users schedule jobs
+      advice: "remove them from the file, or admit them: chgrp daemon /etc/at.allow && chmod 640 /etc/at.allow"
     - ends: scheduling of at jobs
       for: '[ -e /etc/at.allow ] || people'
     - auto

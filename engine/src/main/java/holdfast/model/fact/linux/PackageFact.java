@@ -277,7 +277,8 @@ public final class PackageFact implements Fact<Rows> {
                         verb + " " + shown,
                         new UndoScript(
                                         undoVerb + " " + shown,
-                                        AWAIT_APT + AptLock.RECOVERY + FUNCTIONS + undo + " " + arguments)
+                                        AWAIT_APT + AptLock.RECOVERY + AptLock.KEEPING_DATA + FUNCTIONS + undo + " "
+                                                + arguments)
                                 .text(),
                         List.of(),
                         Duration.ofMinutes(5))

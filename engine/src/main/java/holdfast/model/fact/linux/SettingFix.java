@@ -115,8 +115,22 @@ record SettingFix(SettingValues values) {
     /** Returns the value in the file's syntax; empty if the check implies none, or if it cannot be written safely. */
     private Optional<String> valueToWrite(Deviation deviation) {
         // The default comes first, because the bound of a condition can be weaker than it.
-        Optional<String> value = sufficientDefault(deviation).or(() -> requiredValue(deviation));
+        Optional<String> value =
+                sufficientLine(deviation).or(() -> sufficientDefault(deviation)).or(() -> requiredValue(deviation));
         return value.flatMap(values.key().form()::written).filter(WRITABLE.asMatchPredicate());
+    }
+
+    /** Two programs can read different lines of one file. The fix replaces both, so it keeps a value that is right. */
+    private Optional<String> sufficientLine(Deviation deviation) {
+        if (values.of(Kind.FIRST).isEmpty() || deviation.conditions().isEmpty()) {
+            return Optional.empty();
+        }
+        return values.observations("*").stream()
+                .filter(found -> deviation.conditions().stream()
+                        .allMatch(condition -> found.value(condition.attribute().name())
+                                .matches(value -> condition.test(value).orElse(false))))
+                .flatMap(found -> found.value("value").stream())
+                .findFirst();
     }
 
     /** For a setting that was not found, returns the program's default if that meets all conditions. */

@@ -1,4 +1,5 @@
-# Installs and removes packages. What an undo needs is kept in $kept. An undo requires the functions await_apt and recover_dpkg.
+# Installs and removes packages. What an undo needs is kept in $kept. An undo requires the functions await_apt,
+# recover_dpkg and keeping_data.
 export LC_ALL=C DEBIAN_FRONTEND=noninteractive
 umask 022
 kept="/var/lib/holdfast/.packages"
@@ -33,7 +34,7 @@ only_additions() {
 
 install_package() {
     absent "$1" || return 0
-    mkdir -p "$kept" && rm -f "$kept/$1.added" || exit
+    mkdir -p "$kept" && rm -f "$kept/$1.added" "$kept/$1.installed" || exit
     # A failed update does not stop the fix: the enterprise repository causes that without a subscription.
     get --download-only install "$1" >/dev/null 2>&1 || get update
     only_additions "$1"
@@ -44,7 +45,7 @@ install_package() {
         if [ "$(state "$one")" = config-files ]; then echo "$one remove"; else echo "$one purge"; fi
     done >"$kept/$1.added" && sync "$kept/$1.added" "$kept" || exit
     detach
-    get --no-remove install "$1"
+    get --no-remove install "$1" && touch "$kept/$1.installed"
 }
 
 undo_install() {
@@ -53,6 +54,10 @@ undo_install() {
     await_apt
     # shellcheck disable=SC2046 # several words
     recover_dpkg $(cut -d ' ' -f 1 "$list") || exit
+    keeping_data "$kept/$1.installed" "$(cut -d ' ' -f 1 "$list")" remove_added && rm "$list"
+}
+
+remove_added() {
     set --
     while read -r one _; do absent "$one" || set -- "$@" "$one"; done <"$list"
     detach
@@ -60,7 +65,7 @@ undo_install() {
     if grep -q ' remove$' "$list"; then action=remove; else action=purge; fi
     if [ $# -gt 0 ]; then only_these_go "$@"; get "$action" "$@" || exit; fi
     # shellcheck disable=SC2086 # several words
-    awk '$2 == "purge" { print $1 }' "$list" | xargs -r $detached dpkg --purge && rm "$list"
+    awk '$2 == "purge" { print $1 }' "$list" | xargs -r $detached dpkg --purge
 }
 
 # Changes nothing.

@@ -67,6 +67,7 @@ record AddedLines(String path, String text, List<Line> added, boolean isIntact) 
     /** Counts the lines that a fix has put into the file. A line that a fix has only kept was there before it. */
     private static Map<String, Integer> introduced(String path, List<Write> writes) {
         Map<String, Integer> introduced = new HashMap<>();
+        Set<String> settings = new HashSet<>();
         for (Write write : writes) {
             if (!write.isUndo()) {
                 Map<String, Integer> before = counts(path, write.before());
@@ -75,9 +76,32 @@ record AddedLines(String path, String text, List<Line> added, boolean isIntact) 
                         introduced.merge(identity, count, Math::max);
                     }
                 });
+                keptValues(path, write, introduced.keySet(), settings)
+                        .forEach(line -> introduced.put(line.identity(), 1));
+                ConfigSections.lines(path, write.after()).stream()
+                        .filter(line -> introduced.containsKey(line.identity()))
+                        .forEach(line -> settings.add(line.setting()));
             }
         }
         return introduced;
+    }
+
+    /**
+     * Returns the changed values that a fix has written in place of its own, because they were stricter.
+     *
+     * @param own the identities of holdfast's lines
+     * @param settings those that earlier fixes have written
+     */
+    private static List<Line> keptValues(String path, Write write, Set<String> own, Set<String> settings) {
+        Set<String> replaced = new HashSet<>(settings);
+        ConfigSections.lines(path, write.before()).stream()
+                .filter(line -> own.contains(line.identity()))
+                .forEach(line -> replaced.remove(line.setting()));
+        List<Line> after = ConfigSections.lines(path, write.after());
+        after.stream().filter(line -> own.contains(line.identity())).forEach(line -> replaced.remove(line.setting()));
+        return after.stream()
+                .filter(line -> !line.isComment() && replaced.contains(line.setting()))
+                .toList();
     }
 
     private static Map<String, Integer> counts(String path, String text) {

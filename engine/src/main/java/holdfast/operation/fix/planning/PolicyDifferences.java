@@ -48,7 +48,13 @@ public final class PolicyDifferences {
     /** Files that could not be compared. */
     public record Unknown(String node, String why) {}
 
-    private record NodeDifferences(List<Reconciliation> reconciliations, List<Unknown> unknown) {}
+    /**
+     * The results for one node.
+     *
+     * @param refusals of the plain fixes, by check
+     */
+    private record NodeDifferences(
+            List<Reconciliation> reconciliations, List<Unknown> unknown, Map<String, Remedy.Refused> refusals) {}
 
     private final Sessions sessions;
     private final Templates templates;
@@ -111,7 +117,7 @@ public final class PolicyDifferences {
     }
 
     private NodeDifferences compare(NodeResult node, Scan.Seen seen) {
-        NodeDifferences found = new NodeDifferences(new ArrayList<>(), new ArrayList<>());
+        NodeDifferences found = new NodeDifferences(new ArrayList<>(), new ArrayList<>(), new LinkedHashMap<>());
         Map<Check.WithFiles<?>, Finding> evaluated = new LinkedHashMap<>();
         for (Check.WithFiles<?> check : checks) {
             node.findings().stream()
@@ -138,9 +144,13 @@ public final class PolicyDifferences {
             return found;
         }
         evaluated.forEach((check, finding) -> {
+            PresentFiles files = Objects.requireNonNull(present.get(check.id()));
+            Reconciliation.fixOf(finding)
+                    .flatMap(fix ->
+                            new ReplacedSettings(check.ownFiles(), files, templates).againstPlainFix(check.id(), fix))
+                    .ifPresent(refusal -> found.refusals().put(check.id(), refusal));
             try {
-                compare(check, finding, seen, Objects.requireNonNull(present.get(check.id())))
-                        .ifPresent(found.reconciliations()::add);
+                compare(check, finding, seen, files).ifPresent(found.reconciliations()::add);
             } catch (PlanException e) {
                 found.unknown()
                         .add(new Unknown(
@@ -189,7 +199,8 @@ public final class PolicyDifferences {
         Optional<Remedy.Steps> fix = Reconciliation.fixOf(finding);
         List<String> removed = Reconciliation.removed(steps);
         // A file that the check's own fix writes is no difference, unless the policy no longer wants it.
-        fix.map(Reconciliation::paths)
+        Reconciliation.exactFixOf(finding)
+                .map(Reconciliation::paths)
                 .ifPresent(fixed -> changes.keySet().removeIf(path -> fixed.contains(path) && !removed.contains(path)));
         if (changes.isEmpty() && fix.isEmpty()) {
             return Optional.empty();
@@ -201,7 +212,7 @@ public final class PolicyDifferences {
         }
         return Optional.of(new Reconciliation(
                 finding,
-                steps,
+                new ReplacedSettings(check.ownFiles(), present, templates).namedIn(steps),
                 refusal,
                 changes,
                 present,
@@ -237,6 +248,22 @@ public final class PolicyDifferences {
                 } else if (!one.changes().isEmpty()) {
                     findings.add(one.finding().withRemedy(refusal.get()));
                 }
+            }
+            nodes.add(node.withFindings(findings));
+        }
+        return new Scan.Result(nodes, scan.clusters(), scan.seen(), scan.aliases(), scan.uses());
+    }
+
+    /** Returns a scan without the fixes that only a reconciliation may apply. */
+    public Scan.Result withheldFrom(Scan.Result scan) {
+        List<NodeResult> nodes = new ArrayList<>();
+        for (NodeResult node : scan.nodes()) {
+            Map<String, Remedy.Refused> refusals =
+                    Objects.requireNonNull(byNode.get(node.name())).refusals();
+            List<Finding> findings = new ArrayList<>();
+            for (Finding finding : node.findings()) {
+                Remedy.Refused refusal = refusals.get(finding.check());
+                findings.add(refusal != null && finding.fixable() ? finding.withRemedy(refusal) : finding);
             }
             nodes.add(node.withFindings(findings));
         }

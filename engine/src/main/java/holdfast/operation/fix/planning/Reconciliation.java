@@ -35,6 +35,11 @@ record Reconciliation(
         return finding.remedy().filter(Remedy.Steps.class::isInstance).map(Remedy.Steps.class::cast);
     }
 
+    /** Returns the check's own fix, unless it leaves a stricter setting that only the reconciliation changes. */
+    static Optional<Remedy.Steps> exactFixOf(Finding finding) {
+        return fixOf(finding).filter(fix -> !fix.changes().contains(new Change.KeepsStricter()));
+    }
+
     static List<String> paths(Remedy.Steps steps) {
         return steps.changes().stream().flatMap(Change::paths).toList();
     }
@@ -54,8 +59,9 @@ record Reconciliation(
      */
     List<Finding> findings(Set<String> overwritten) {
         // A fix would only rewrite a file that the policy no longer needs.
-        Optional<Remedy.Steps> fix = fixOf(finding)
-                .filter(own -> refusal.isPresent() || removed(steps).isEmpty());
+        Optional<Remedy.Steps> fix = refusal.isPresent() || changes.isEmpty()
+                ? fixOf(finding)
+                : exactFixOf(finding).filter(_ -> removed(steps).isEmpty());
         String message = fix.isPresent() ? finding.message() : String.join("; ", new LinkedHashSet<>(changes.values()));
         Remedy.Steps all = fix.map(this::addedTo).orElse(steps);
         List<String> edited = new ArrayList<>();

@@ -97,6 +97,23 @@ final class SettingFactTest {
     }
 
     @Test
+    void fixOfTwoLinesKeepsTheOneThatIsStrictEnough() throws EditException {
+        String text = "UMASK 022\nUMASK 077\n";
+        node.with("/etc/login.defs", text);
+        Query query = query("UMASK", "login.defs");
+        Rows state = node.read(FACT, query);
+        List<Observation> found = FACT.observe(state, query).orThrow();
+        Condition limit = new Condition(FACT.schema().main(), Matcher.ONE_OF, List.of("027", "077"));
+        Deviation deviation =
+                new Deviation(Optional.of(found.getLast()), Set.of("value"), Map.of("value", "027"), List.of(limit));
+
+        assertThat(edit(FACT.fix(state, query, List.of(deviation)).orElseThrow())
+                        .edit()
+                        .apply(Optional.of(text)))
+                .isEqualTo("UMASK\t077\n");
+    }
+
+    @Test
     void systemdDropInsAreSortedByNameAcrossDirectories() {
         node.with("/etc/systemd/journald.conf", "[Journal]\nForwardToSyslog=no\nSystemMaxUse=\n[Other]\nSeal=no\n")
                 .with("/etc/systemd/journald.conf.d/99-site.conf", "[Journal]\nForwardToSyslog=no\n")

@@ -87,4 +87,12 @@ final class AddedLinesTest {
         assertThat(merged("/etc/other.conf", writes, "server a, server c", "server d"))
                 .isEqualTo(text("server d"));
     }
+
+    @Test
+    void stricterValueThatAFixHasKeptIsNoAddition() {
+        List<Write> writes = List.of(fix("", "A 5, B 1"), fix("A 3, B 1", "A 3, B 2"));
+
+        assertThat(merged(SSHD, writes, "A 3, B 2", "A 5, B 2")).isEqualTo(text("A 5, B 2"));
+        assertThat(merged(SSHD, writes, "A 9, B 2", "A 5, B 2")).isEqualTo(text("A 5, B 2"));
+    }
 }
