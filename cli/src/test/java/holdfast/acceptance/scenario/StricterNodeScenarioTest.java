@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 @Tag("exhaustive")
 final class StricterNodeScenarioTest extends Scenario {
 
+    private static final String FORWARDING = "logging.forwarding";
     private static final String PROXY = "/etc/default/pveproxy";
     private static final String JAIL = "/etc/fail2ban/jail.d/zz-holdfast.local";
     private static final String STRONG_SUITE = "ECDHE-RSA-AES256-GCM-SHA384";
@@ -97,6 +98,42 @@ final class StricterNodeScenarioTest extends Scenario {
         holdfast.expect(0, "undo", installation, "--yes");
         assertThat(node.hasProgram("fail2ban-client")).isFalse();
         assertThat(node.sh("cat /var/log/fail2ban.log")).contains("holdfast-proxmox");
+    }
+
+    @Test
+    void forwardedLogsStayEncrypted() {
+        cluster.assumeMembers(2);
+        Node node = cluster.first();
+        Node collector = cluster.last();
+        assumeFalse(node.hasProgram("rsyslogd"), "rsyslog is already installed");
+        cleanUp.restore(node, "", "/etc/rsyslog.d", "/var/spool/rsyslog");
+        cleanUp.run(node, "! dpkg -s rsyslog || apt-get -y -o DPkg::Lock::Timeout=60 purge rsyslog");
+        cleanUp.run(collector, "systemctl stop acceptance-collector || :; rm -f /run/acceptance-collector.*");
+        holdfast.files().write("ca.pem", collector.sh("""
+                        cd /run
+                        openssl req -x509 -newkey rsa:2048 -nodes -days 2 -subj /CN=%s -keyout acceptance-collector.key -out acceptance-collector.pem 2>/dev/null
+                        systemd-run -q --collect -u acceptance-collector --working-directory /run sh -c \\
+                            'sleep infinity | openssl s_server -quiet -accept 6514 -key acceptance-collector.key -cert acceptance-collector.pem >/dev/null'
+                        cat acceptance-collector.pem
+                        """.formatted(collector.clusterAddress())) + "\n");
+        String policy = "logging: { collector: '%s:%d', %s }";
+        holdfast.usePolicy(policy.formatted(collector.clusterAddress(), 6514, "collector_ca: ca.pem"));
+        String installation = runOf(fix(FORWARDING));
+        String encrypted = node.sh("cat /etc/rsyslog.d/*holdfast*");
+
+        holdfast.usePolicy(policy.formatted(collector.clusterAddress(), 6514, "transport: tcp"));
+        node.sh("systemctl disable -q rsyslog");
+        assertThat(fix(FORWARDING)).contains("fix --reconcile");
+        assertThat(node.succeeds("systemctl is-enabled rsyslog")).isTrue();
+
+        holdfast.usePolicy(policy.formatted(collector.clusterAddress(), 514, "transport: tcp"));
+        holdfast.expect(1, "fix", "--yes", "-l", node.name(), "--checks=" + FORWARDING);
+        assertThat(holdfast.run("fix", "--check", "--reconcile", "-l", node.name(), "--checks=" + FORWARDING)
+                        .out())
+                .containsPattern("ends +the encryption of the forwarded logs")
+                .doesNotContainPattern("risk +safe");
+        assertThat(node.sh("cat /etc/rsyslog.d/*holdfast*")).isEqualTo(encrypted);
+        holdfast.expect(0, "undo", installation, "--yes");
     }
 
     private static String runOf(String output) {
