@@ -44,7 +44,7 @@ final class StricterNodeScenarioTest extends Scenario {
         node.sh("""
                 printf 'PermitRootLogin no\\nMatch Address %s\\nPermitRootLogin prohibit-password\\n' >/etc/ssh/sshd_config.d/50-acceptance.conf
                 echo 'CIPHERS=%s:AES256-GCM-SHA384' >>%s
-                systemctl reload ssh pveproxy
+                systemctl reload ssh && systemctl restart pveproxy
                 """.formatted(node.controllerAddress(), STRONG_SUITE, PROXY));
         node.await("pveproxy accepts the weak suite", handshake("AES256-GCM-SHA384"));
         allowRootFrom("192.0.2.40");
