@@ -186,6 +186,18 @@ final class BaselineFileTest {
     }
 
     @Test
+    void failureOfACheckThatTheFileLacksIsDriftUntilItsProposalIsCommitted() throws IOException {
+        run(runner(), "scan", "--checks", CHECKS.replace("site.job,", ""), "--propose-baseline", baseline.toString());
+
+        Invocation added = nightly();
+        assertThat(added.code()).isEqualTo(1);
+        assertThat(differences(added)).containsOnly("failing site.job");
+
+        commitProposal();
+        assertThat(nightly().code()).isZero();
+    }
+
+    @Test
     void fixIsDriftUntilItsProposalIsCommitted() throws IOException {
         approve();
         String before = Files.readString(baseline);

@@ -26,8 +26,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The differences between two runs. Only checks that are in both runs are compared, by status and
- * {@linkplain Finding#fingerprint fingerprint}, so a different measurement or different wording is not drift.
+ * The differences between two runs. Findings are compared by status and {@linkplain Finding#fingerprint fingerprint},
+ * so a different measurement or different wording is not drift. If the earlier run has no result to compare with,
+ * only a failure is drift.
  *
  * @param since the earlier run
  * @param differences sorted by kind (worst first), then by severity, then in the order of the later run
@@ -195,7 +196,9 @@ public record Drift(Baseline since, List<Difference> differences, List<String> r
                 keys.add(key);
                 ClusterResult earlier = old.get(key);
                 if (earlier == null) {
-                    if (!wasUnreachable(cluster, before)) {
+                    if (wasUnreachable(cluster, before)) {
+                        cluster.findings().forEach(finding -> appeared(cluster.name(), true, finding));
+                    } else {
                         appeared(cluster.name(), true, cluster.findings());
                     }
                 } else {
@@ -225,6 +228,10 @@ public record Drift(Baseline since, List<Difference> differences, List<String> r
             if (!sameHosts && !sameMembers) {
                 // Cluster results that are based on different members are not comparable.
                 notCompared.add(later.name());
+                later.findings().stream()
+                        .filter(finding -> earlier.findings().stream()
+                                .noneMatch(former -> former.check().equals(finding.check()) && hasCounted(former)))
+                        .forEach(finding -> appeared(later.name(), true, finding));
                 return;
             }
             // A fault on a member that has been powered off since is neither fixed nor accepted.
@@ -285,12 +292,9 @@ public record Drift(Baseline since, List<Difference> differences, List<String> r
             earlier.forEach(finding -> old.put(finding.check(), finding));
             for (Finding finding : later) {
                 Finding former = old.remove(finding.check());
-                if (former == null && checks.contains(finding.check())) {
+                if (former == null || !hasCounted(former)) {
                     appeared(subject, cluster, finding);
-                } else if (former != null
-                        && checks.contains(finding.check())
-                        && !former.isNewerThanPolicy()
-                        && !finding.isNewerThanPolicy()) {
+                } else if (!finding.isNewerThanPolicy()) {
                     kind(former, finding, wasReadable)
                             .ifPresent(kind -> found.add(new Difference(
                                     kind,
@@ -325,7 +329,12 @@ public record Drift(Baseline since, List<Difference> differences, List<String> r
             }
         }
 
-        /** Handles a check that is in both runs but had no earlier finding for this subject. */
+        /** Whether a finding of the earlier run has a result. That of a check beyond {@code checks_version} has none. */
+        private boolean hasCounted(Finding former) {
+            return checks.contains(former.check()) && !former.isNewerThanPolicy();
+        }
+
+        /** Handles a finding for which the earlier run has no result. */
         private void appeared(String subject, boolean cluster, Finding finding) {
             if (finding.status() == Finding.Status.FAIL) {
                 found.add(new Difference(
@@ -474,7 +483,8 @@ public record Drift(Baseline since, List<Difference> differences, List<String> r
 
         private void appeared(String name, boolean cluster, List<Finding> findings) {
             if (!sameHosts && !before.context().limit().isEmpty()) {
-                // The earlier run's limit may have excluded it.
+                // The earlier run's limit may have excluded it, so only its failures are new.
+                findings.forEach(finding -> appeared(name, cluster, finding));
                 return;
             }
             long failing = findings.stream()

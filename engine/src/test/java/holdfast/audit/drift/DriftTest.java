@@ -9,6 +9,7 @@ import static holdfast.audit.scan.Runs.unreachable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.audit.check.Severity;
+import holdfast.audit.check.SkipReason;
 import holdfast.audit.result.Basis;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.Finding.Status;
@@ -197,13 +198,42 @@ class DriftTest {
                 .isEqualTo("root can log in (the waiver by ops expired after 2026-10-31)");
     }
 
-    /** A check that only one run included is noted but does not count as drift. */
+    @ParameterizedTest
+    @CsvSource({"PASS, false", "SKIP, false", "WAIVED, false", "UNKNOWN, false", "FAIL, true"})
+    void onlyAFailureOfAnAddedCheckIsDrift(Status status, boolean isDrift) {
+        Drift drift = between(node("pve1"), node("pve1", one(status)));
+        assertThat(drift.any()).isEqualTo(isDrift);
+        assertThat(drift.worse()).isEqualTo(isDrift);
+    }
+
     @Test
-    void onlyChecksInBothRunsAreCompared() {
+    void pinnedCheckIsDriftOnlyWhenThePinIsRaised() {
+        Finding skipped = one(Status.SKIP);
+        Finding pinned = new Finding(
+                skipped.check(),
+                skipped.title(),
+                skipped.severity(),
+                Status.SKIP,
+                "new",
+                Finding.Observation.NONE,
+                Finding.Repair.NONE,
+                Optional.empty(),
+                "",
+                Basis.of(Optional.of(SkipReason.NEW_FAILURE), Optional.empty()));
+
+        assertThat(between(node("pve1"), node("pve1", pinned)).any()).isFalse();
+        assertThat(between(node("pve1", pinned), node("pve1", one(Status.PASS))).any())
+                .isFalse();
+        assertThat(kinds(between(node("pve1", pinned), node("pve1", one(Status.FAIL)))))
+                .containsExactly(Difference.Kind.FAILING);
+    }
+
+    @Test
+    void addedAndRemovedChecksAreNoted() {
         Drift drift = between(
                 node("pve1", one(Status.PASS), finding("old.check", Severity.LOW, Status.PASS, "fine")),
                 node("pve1", one(Status.PASS), finding("new.check", Severity.HIGH, Status.FAIL, "wrong")));
-        assertThat(drift.any()).isFalse();
+        assertThat(kinds(drift)).containsExactly(Difference.Kind.FAILING);
         assertThat(drift.remarks())
                 .containsExactly(
                         "the earlier run did not include new.check (1 failure in this run)",
