@@ -1,6 +1,7 @@
 package holdfast.acceptance.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import holdfast.acceptance.Node;
 import holdfast.acceptance.Scenario;
@@ -16,6 +17,28 @@ import org.junit.jupiter.api.Test;
 final class GateScenarioTest extends Scenario {
 
     private static final String DROP_IN = "/etc/systemd/system/ssh.service.d/holdfast-acceptance.conf";
+
+    /** Makes a package with 60 MB in /boot the only upgrade, and /boot too small for it. */
+    private static final String STAGE_UPGRADE = """
+            set -e
+            repository=/var/tmp/holdfast-acceptance
+            mkdir -p $repository/build/DEBIAN $repository/build/boot $repository/none
+            cd $repository
+            build() {
+                printf 'Package: holdfast-acceptance\\nVersion: %s\\nArchitecture: all\\nMaintainer: test\\nDescription: test\\n' $1 >build/DEBIAN/control
+                dpkg-deb -Zgzip --build build package.deb
+            }
+            build 1
+            dpkg -i package.deb
+            head -c 60000000 /dev/zero >build/boot/holdfast-acceptance
+            build 1:2
+            { cat build/DEBIAN/control; echo 'Filename: ./package.deb'; echo "Size: $(wc -c <package.deb)"
+              echo "SHA256: $(sha256sum <package.deb | cut -c 1-64)"; } >Packages
+            echo "deb [trusted=yes] copy:$repository ./" >sources.list
+            echo "Dir::Etc::SourceList \\"$repository/sources.list\\"; Dir::Etc::SourceParts \\"$repository/none\\"; APT::Get::List-Cleanup 0;" \\
+                >/etc/apt/apt.conf.d/99holdfast-acceptance
+            mount -t tmpfs -o size=34m holdfast-acceptance /boot
+            """;
 
     @BeforeEach
     void requireSpareVote() {
@@ -74,6 +97,27 @@ final class GateScenarioTest extends Scenario {
         assertThat(holdfast.runOffline("history", done.json().get("run").asString())
                         .out())
                 .contains("--ignore-fault");
+    }
+
+    @Test
+    void upgradeIsRefusedOnlyIfItDoesNotFitIntoBoot() {
+        Node member = cluster.last();
+        String[] upgrade = {"maintain", "--yes", "-l", member.name(), "--upgrade", "--in-place"};
+        cleanUp.endMaintenance(member);
+        cleanUp.run(member, """
+                dpkg --purge holdfast-acceptance
+                if [ "$(findmnt -no SOURCE /boot | tail -n 1)" = holdfast-acceptance ]; then umount /boot; fi
+                rm -rf /etc/apt/apt.conf.d/99holdfast-acceptance /var/tmp/holdfast-acceptance
+                rm -f /var/cache/apt/archives/holdfast-acceptance_* /var/lib/apt/lists/*holdfast-acceptance*""");
+        assumeFalse(member.succeeds("ls /boot/vmlinuz-*"), "a small /boot would hide the node's kernels");
+        member.sh(STAGE_UPGRADE);
+
+        assertThat(holdfast.expect(1, upgrade).out()).contains("needs 61 MB on /boot, but only 35 MB are free");
+        assertThat(member.has("/boot/holdfast-acceptance")).isFalse();
+
+        member.sh("mount -o remount,size=60m /boot");
+        holdfast.expect(0, upgrade);
+        assertThat(member.has("/boot/holdfast-acceptance")).isTrue();
     }
 
     private static String printedOption(Invocation refusal) {

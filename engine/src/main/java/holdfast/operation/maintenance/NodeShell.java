@@ -4,6 +4,7 @@ import holdfast.base.text.Shell;
 import holdfast.model.proxmox.DiskFlush;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Phase;
+import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.session.RootSession;
 import java.time.Duration;
@@ -28,7 +29,11 @@ record NodeShell(ClusterQueries clusters, String origin) {
     /** The exit status of {@code stop_if_unwritable}. */
     private static final int UNWRITABLE = 74;
 
-    static final String SCRIPT = DiskFlush.FUNCTIONS + ScriptFile.beside(NodeShell.class, "maintain.sh");
+    private static final String SPACE_TEST = "require_space() (\n%s \"$@\"\n)\n"
+            .formatted(
+                    Perl.command(ScriptFile.beside(NodeShell.class, "space.pl")).stripTrailing());
+
+    static final String SCRIPT = DiskFlush.FUNCTIONS + SPACE_TEST + ScriptFile.beside(NodeShell.class, "maintain.sh");
 
     /** Returns the output of a command that must succeed. */
     String call(String node, String command) throws NodeException {

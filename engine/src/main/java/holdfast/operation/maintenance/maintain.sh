@@ -1,5 +1,5 @@
 # The maintenance commands on a node, one function each; $RUN is the ID of the run that began the maintenance.
-# Requires flush.sh.
+# Requires flush.sh, and require_space, which runs space.pl.
 # shellcheck shell=sh
 export LC_ALL=C PATH=/usr/sbin:/usr/bin:/sbin:/bin
 BASE=/var/lib/holdfast
@@ -167,33 +167,6 @@ migration_locks() {
     perl -e 'for (@ARGV) { open(my $lock, "<", $_) or next; flock($lock, 5) or print /(\d+)$/, "\n" }' /var/lock/pve-manager/pve-migrate-*
 }
 
-# require_space [APT_OPTION...]: apt's figures are net, so each file system also needs a reserve of 200 MB. dpkg unpacks
-# a package beside its old files, and the cluster file system must still be able to write.
-require_space() {
-    # The URIs can contain a repository's password.
-    figures=$(apt-get "$@" -o quiet=1 -o APT::Output-Version=0 --print-uris --assume-no dist-upgrade 2>&1 | grep -v "^'")
-    case $figures in *'After this operation, '*) ;; *) die "apt did not report the space that the upgrade needs: $figures" ;; esac
-    archives=/var/cache/apt/archives
-    eval "$(apt-config shell archives Dir::Cache::archives/d)"
-    [ -d "$archives" ] || archives=/var/cache
-    set -- "$archives" /usr /var/lib/dpkg
-    [ ! -d /var/lib/pve-cluster ] || set -- "$@" /var/lib/pve-cluster
-    disks=$(df -P -B 1000000 "$@" 2>&1) || die "the free space cannot be read: $disks"
-    printf '%s\n' "$figures" "$disks" | awk '
-        function mb(number, unit) { return number * 1000 ^ (index("BkMGT", substr(unit, 1, 1)) - 3) }
-        /^Need to get / { size[1] = mb($4, $5) }
-        /^After this operation, .* additional / { size[2] = mb($4, $5) }
-        table { need[$6] += size[++row]; free[$6] = $4 }
-        /^Filesystem / { table = 1 }
-        END {
-            for (disk in need) if (free[disk] < need[disk] + 200) {
-                printf "the upgrade needs %.0f MB on %s, including a reserve of 200 MB, but only %d MB are free\n", need[disk] + 200, disk, free[disk]
-                short = 1
-            }
-            exit short
-        }' || die 'free space on the node, for example with: apt-get clean'
-}
-
 # Succeeds, and prints the repair, if dpkg has left its journal behind. apt installs nothing in that state.
 dpkg_interrupted() {
     set -- /var/lib/dpkg/updates/[0-9]*
@@ -218,7 +191,7 @@ simulate() {
     # By default, an unreachable repository is only a warning.
     error=$(apt-get "$@" -qq -o APT::Update::Error-Mode=any update 2>&1) || die "apt-get update failed (see the check updates.possible): $error"
     plan=$(apt-get "$@" --simulate dist-upgrade 2>&1) || die "$plan"
-    if printf '%s\n' "$plan" | grep -qE '^(Inst|Conf) '; then require_space "$@"; fi
+    if printf '%s\n' "$plan" | grep -qE '^(Inst|Conf) '; then printf '%s\n' "$plan" | require_space "$@" || exit 1; fi
     printf '%s\n' "$plan"
     unfinished
     removed=$(printf '%s\n' "$plan" | awk '/^(Remv|Purg) / { print $2 }')

@@ -114,24 +114,6 @@ class NodeFunctionsTest {
         assertThat(call("backup_server_tasks", "none")).isEqualTo("[]\n");
     }
 
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            100 MB        | 1.5 GB of additional disk space will be used | 1800
-            5000 kB/90 MB | 900 MB disk space will be freed              | 205
-            0 B/90 MB     | 0 B of additional disk space will be used    | 200
-            """)
-    void upgradeNeedsSpace(String download, String growth, int needed) throws IOException {
-        program(
-                "apt-get",
-                "echo 'Need to get %s of archives.'; echo 'After this operation, %s.'".formatted(download, growth));
-        program("df", "echo Filesystem x; for i in 1 2 3; do echo disk 1 1 $FREE 1 /; done");
-
-        assertThat(call("export FREE=%d; require_space".formatted(needed), "none"))
-                .isEmpty();
-        assertThat(call("export FREE=%d; require_space".formatted(needed - 1), "none"))
-                .contains("needs %d MB on /,".formatted(needed));
-    }
-
     @Test
     void restartIsAdvisedWithQuorumUnlessOnlyOtherMembersAreArmed() throws IOException {
         program("sleep", "true");
@@ -172,14 +154,5 @@ class NodeFunctionsTest {
         String output = call("reboot_from \"$(cat /proc/sys/kernel/random/boot_id)\" && echo rebooted", "reboot");
 
         assertThat(output).endsWith("slept 2\nrebooted\n").doesNotContain("--on-");
-    }
-
-    @Test
-    void unreadableFiguresAreQuotedWithoutUris() throws IOException {
-        program("apt-get", "echo Summary; echo \"'https://me:SECRET@mirror.example/a.deb' a.deb 1\"");
-
-        assertThat(call("require_space", "none"))
-                .contains("did not report the space", "Summary")
-                .doesNotContain("SECRET");
     }
 }
