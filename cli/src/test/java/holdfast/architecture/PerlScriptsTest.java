@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,9 +30,11 @@ final class PerlScriptsTest {
     private static final Path ROWS = Path.of("../engine/src/main/java/holdfast/model/fact/rows.pl");
     private static final Path FILES = Path.of("../engine/src/main/java/holdfast/model/proxmox/etc-pve.pl");
 
-    /** Scripts that are sent after another one, which they continue. */
-    private static final Map<String, String> PREDECESSORS =
-            Map.of("checks/sshd/keys.pl", "effective.pl", "checks/host/fail2ban.pl", "ban-actions.pl");
+    /** Scripts that are sent after others, which they continue. */
+    private static final Map<String, List<String>> PREDECESSORS = Map.of(
+            "checks/sshd/keys.pl", List.of("effective.pl"),
+            "checks/host/fail2ban.pl", List.of("ban-actions.pl"),
+            "model/proxmox/config-runs.pl", List.of("config-cluster.pl", "config-system.pl"));
 
     /** Scripts that are older than the Perl::Critic profile. Do not add to this list. */
     private static final List<String> EXEMPT = List.of(
@@ -60,7 +63,7 @@ final class PerlScriptsTest {
 
     /** The first four scripts use Proxmox VE's own modules, and the others compute digests or decode JSON. */
     private static final Pattern NEEDS_MODULES = Pattern.compile(
-            "/(api-login|pveproxy-trial|guest-start|machine-versions|config-(files|cluster|logins|packages)|corosync-start|readers/interfaces)\\.pl:.*ProhibitEvilModules");
+            "/(api-login|pveproxy-trial|guest-start|machine-versions|config-(files|cluster|logins|packages|runs)|corosync-start|readers/interfaces)\\.pl:.*ProhibitEvilModules");
 
     @TempDir
     private Path directory;
@@ -89,8 +92,9 @@ final class PerlScriptsTest {
 
     /** Writes the script after the shared code, as a node receives it. Messages name the script's own file and line. */
     private String assembled(Path script) throws IOException {
-        String predecessor = PREDECESSORS.get(name(script));
-        String before = predecessor == null ? "" : read(script.resolveSibling(predecessor));
+        String before = PREDECESSORS.getOrDefault(name(script), List.of()).stream()
+                .map(predecessor -> read(script.resolveSibling(predecessor)))
+                .collect(Collectors.joining());
         String rows = script.endsWith("rows.pl") || !read(script).contains("subject(") ? "" : read(ROWS);
         String readers = name(script).contains("/readers/") ? "" : SourceReader.code(SourceReader.values());
         return written(script, read(COMMON) + read(FILES) + readers + rows + before);

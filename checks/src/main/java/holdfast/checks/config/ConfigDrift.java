@@ -13,7 +13,7 @@ import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyKeys;
 import holdfast.model.policy.RoutineChangeRule;
 import holdfast.model.proxmox.ConfigFiles;
-import holdfast.model.record.NodeRecord;
+import holdfast.remote.cached.AccessEvent;
 import holdfast.remote.cached.ConfigSnapshot;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Source;
@@ -40,7 +40,7 @@ public final class ConfigDrift implements Check.OfConfig<ConfigDrift.Facts> {
     record Facts(
             ConfigFiles files,
             List<ApiChange> calls,
-            List<NodeRecord> runs,
+            OwnRuns.Records records,
             Optional<ConfigSnapshot.Approved> approved,
             NodeAccess access) {}
 
@@ -63,7 +63,7 @@ public final class ConfigDrift implements Check.OfConfig<ConfigDrift.Facts> {
                 (read, more) -> new Facts(
                         read.getKey().getKey(),
                         read.getKey().getValue(),
-                        read.getValue().orElse(List.of()),
+                        read.getValue(),
                         more.getKey(),
                         more.getValue()));
     }
@@ -94,7 +94,11 @@ public final class ConfigDrift implements Check.OfConfig<ConfigDrift.Facts> {
         ConfigSnapshot.Approved approved = found.get();
         ChangeTriage comparison = compare(read, approved, policy);
         if (!comparison.open().isEmpty()) {
-            return new DriftFailure(comparison, ownRuns(read), callsSince(approved, read)).verdict(preceding);
+            List<AccessEvent> events = read.stream()
+                    .flatMap(facts -> facts.access().recorded().stream())
+                    .toList();
+            RunAuthors authors = new RunAuthors(approved, ownRuns(read), events);
+            return new DriftFailure(comparison, authors, callsSince(approved, read)).verdict(preceding);
         }
         List<String> unapproved =
                 unapproved(read, approved).stream().map(ConfigFiles::node).toList();
@@ -156,7 +160,7 @@ public final class ConfigDrift implements Check.OfConfig<ConfigDrift.Facts> {
 
     private static OwnRuns ownRuns(List<Facts> read) {
         return new OwnRuns(read.stream()
-                .collect(Collectors.toMap(facts -> facts.files().node(), Facts::runs, (first, other) -> first)));
+                .collect(Collectors.toMap(facts -> facts.files().node(), Facts::records, (first, other) -> first)));
     }
 
     private static List<ApiChange> callsSince(ConfigSnapshot.Approved approved, List<Facts> read) {

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param calls since the approved run, the latest first
  */
-record DriftFailure(ChangeTriage comparison, OwnRuns own, List<ApiChange> calls) {
+record DriftFailure(ChangeTriage comparison, RunAuthors runs, List<ApiChange> calls) {
 
     private static final int SHOWN_CALLS = 3;
 
@@ -166,18 +167,22 @@ record DriftFailure(ChangeTriage comparison, OwnRuns own, List<ApiChange> calls)
 
     private String author(ItemDifference difference) {
         ConfigItem item = difference.item();
-        List<String> authors = new ArrayList<>(comparison
-                .withRoutine
-                .runAfter(difference)
-                .map("the file had changed before holdfast run %s wrote it"::formatted)
-                .or(() -> own.authorsOf(item, comparison.approved.at()))
-                .stream()
-                .toList());
+        Optional<String> run = runs.of(difference, comparison.change(item));
+        if (run.isPresent()) {
+            return run.get();
+        }
         List<String> users =
                 callsFor(item).stream().map(ApiChange::user).distinct().toList();
+        List<String> authors = new ArrayList<>();
         if (!users.isEmpty()) {
             authors.add("API calls by " + Plural.list(users, SHOWN_CALLS));
         }
+        comparison.withRoutine.runAfter(difference).ifPresent(later -> {
+            if (users.isEmpty()) {
+                authors.add("author unknown");
+            }
+            authors.add("the file had changed before holdfast run %s wrote it".formatted(later));
+        });
         return String.join("; ", authors);
     }
 

@@ -4,7 +4,6 @@ import holdfast.model.access.TemporaryRole;
 import holdfast.model.access.UserEntry;
 import holdfast.model.record.NodeRecord;
 import holdfast.remote.cached.ConfigItem;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -71,7 +70,7 @@ record OwnTimers(Map<String, String> presentItems, Map<UserEntry, String> users)
     }
 
     private static boolean isFixOpen(OwnRuns runs, String node, String id) {
-        return runs.byNode().getOrDefault(node, List.of()).stream()
+        return runs.on(node).stream()
                 .anyMatch(run -> run.state() == NodeRecord.State.OPEN && id.equals(run.run() + run.part()));
     }
 

@@ -65,7 +65,7 @@ final class ReturnedAccess {
         this.ledger = members.getFirst().access().ledger();
         this.events = events();
         this.unfinished = UnfinishedOffboarding.byRun(
-                members.stream().map(ConfigDrift.Facts::runs).toList());
+                members.stream().map(facts -> facts.records().runs()).toList());
         Collection<AccessEvent> endings = AccessEvents.endings(events);
         if (endings.isEmpty() && unfinished.isEmpty()) {
             return;

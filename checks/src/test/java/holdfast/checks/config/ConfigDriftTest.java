@@ -5,10 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.audit.check.Member;
 import holdfast.audit.check.Verdict;
-import holdfast.base.text.Attribution;
 import holdfast.model.policy.Policies;
 import holdfast.model.proxmox.ConfigFiles;
-import holdfast.model.record.NodeRecord;
 import holdfast.remote.cached.AccessLedger;
 import holdfast.remote.cached.ConfigChange;
 import holdfast.remote.cached.ConfigSnapshot;
@@ -29,7 +27,6 @@ import org.junit.jupiter.api.Test;
 
 final class ConfigDriftTest {
 
-    private List<NodeRecord> runs = List.of();
     private List<ConfigChange> changes = List.of();
 
     private static final Map<String, String> APPROVED =
@@ -52,7 +49,7 @@ final class ConfigDriftTest {
                                         Reading.known(new ConfigDrift.Facts(
                                                 files,
                                                 calls,
-                                                runs,
+                                                new OwnRuns.Records(List.of(), List.of()),
                                                 approved,
                                                 new NodeAccess(
                                                         Set.of(),
@@ -148,7 +145,8 @@ final class ConfigDriftTest {
         assertThat(withSudoers("eve\na\n"))
                 .isInstanceOfSatisfying(
                         Verdict.Fail.class,
-                        fail -> assertThat(fail.because()).contains("had changed before holdfast run A wrote it"));
+                        fail -> assertThat(fail.because())
+                                .contains("(author unknown; the file had changed before holdfast run A wrote it)"));
     }
 
     @Test
@@ -158,45 +156,5 @@ final class ConfigDriftTest {
         assertThat(withSudoers("root ALL=ALL\n").because()).isEqualTo("unchanged since run first");
         changes = List.of(fix, change("undo", "a\n", "eve\n"));
         assertThat(withSudoers("eve\n")).isInstanceOf(Verdict.Fail.class);
-    }
-
-    private static NodeRecord run(Instant ended, List<String> files, List<String> lastChanged) {
-        return run(ended, files, lastChanged, List.of());
-    }
-
-    private static NodeRecord run(
-            Instant ended, List<String> files, List<String> lastChanged, List<String> changedLater) {
-        return new NodeRecord(
-                "20261122T045259Z-a1b2c3",
-                "",
-                ended,
-                ended,
-                NodeRecord.State.CONFIRMED,
-                "fix",
-                Attribution.of("alice"),
-                "",
-                "desk",
-                Optional.empty(),
-                List.of(),
-                files,
-                lastChanged,
-                changedLater);
-    }
-
-    @Test
-    void ownRunIsNamedOnlyForWhatItChangedSinceTheApproval() {
-        ConfigFiles changed = member("pve2", Map.of("pve2:/etc/sudoers", "x\n"), "pve1", "pve2", "100");
-        List<String> file = List.of("/etc/sudoers");
-        Instant later = FakeSource.NOW.plusSeconds(5);
-        String named = "pve2:/etc/sudoers changed (%sholdfast run 20261122T045259Z-a1b2c3 by alice%s)";
-
-        runs = List.of(run(later, List.of(), file));
-        assertThat(evaluate(List.of(), changed).because()).isEqualTo(named.formatted("last written by ", ""));
-        runs = List.of(run(later, file, List.of()));
-        assertThat(evaluate(List.of(), changed).because()).isEqualTo(named.formatted("written by ", ""));
-        runs = List.of(run(later, file, List.of(), file));
-        assertThat(evaluate(List.of(), changed).because()).isEqualTo(named.formatted("", ", and a later change"));
-        runs = List.of(run(FakeSource.NOW.minusSeconds(5), file, file), run(later, List.of("/etc/crontab"), List.of()));
-        assertThat(evaluate(List.of(), changed).because()).contains("author unknown");
     }
 }

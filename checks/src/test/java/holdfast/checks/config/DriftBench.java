@@ -9,6 +9,7 @@ import holdfast.base.yaml.Yaml;
 import holdfast.model.policy.Policies;
 import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.ConfigFiles;
+import holdfast.model.proxmox.FileWrite;
 import holdfast.model.record.NodeRecord;
 import holdfast.remote.cached.AccessEvent;
 import holdfast.remote.cached.AccessLedger;
@@ -34,6 +35,7 @@ final class DriftBench {
     Set<AccessEvent.Access> keys = Set.of();
     List<AccessEvent> recorded = List.of();
     List<NodeRecord> runs = List.of();
+    List<FileWrite> writes = List.of();
     AccessLedger ledger = AccessLedger.EMPTY;
     Optional<ConfigIdentity> changedIdentity = Optional.empty();
 
@@ -57,7 +59,7 @@ final class DriftBench {
         ConfigDrift.Facts facts = new ConfigDrift.Facts(
                 new ConfigFiles("pve1", true, Map.of(), now, guests, guests),
                 List.of(),
-                runs,
+                new OwnRuns.Records(runs, writes),
                 Optional.of(new ConfigSnapshot.Approved("first", FakeSource.NOW, approved, changes, changedIdentity)),
                 new NodeAccess(keys, recorded, ledger, FakeSource.NOW, policy(mode)));
         return List.of(new Member<>("pve1", Reading.known(facts)));

@@ -41,7 +41,7 @@ public record ConfigFiles(
 
     private static final String SCRIPT = ClusterFiles.COMMON
             + SourceReader.code(SourceReader.ACCOUNT_FILES, SourceReader.APT, SourceReader.DATACENTER)
-            + Stream.of("files", "cluster", "logins", "packages", "sshd", "system")
+            + Stream.of("files", "cluster", "logins", "packages", "sshd", "system", "runs")
                     .map(part -> ScriptFile.beside(ConfigFiles.class, "config-" + part + ".pl"))
                     .collect(Collectors.joining());
 
@@ -66,6 +66,10 @@ public record ConfigFiles(
 
     /** The keys in each account's {@code ~/.ssh}. */
     public static final Probe<Set<AccessEvent.Access>> KEYS = FILES.map(ConfigFiles::keys);
+
+    /** What the node's latest runs did to the watched files. */
+    public static final Probe<List<FileWrite>> WRITES =
+            FILES.map(sections -> FileWrite.all(files(sections.text("written").orElse(""))));
 
     private record KeyRow(
             String account, @FieldSyntax("SHA256:\\S+") String fingerprint) {}

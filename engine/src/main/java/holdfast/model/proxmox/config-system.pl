@@ -45,7 +45,11 @@ sub pam_lines {
 sub content_lines {
     my ($path) = @_;
     return "(more than 32 MiB, " . join(" ", (stat _)[7, 9]) . ")" if -s $path > 2**25;
-    my $text = needed($path);
+    return text_lines($path, needed($path));
+}
+
+sub text_lines {
+    my ($path, $text) = @_;
     return pam_lines($path, $text) if $path =~ m{/pam\.d/};
     return source_lines($text) if $path =~ m{^/etc/apt/sources\.list};
     # Proxmox VE's daily update writes a file that only says that there is no proxy.
@@ -162,4 +166,3 @@ $text{"/etc/pve/vzdump.cron"} = [hidden(join "\n", map { s/^(?:\S+ ){5}(?=root v
 $text{"/var/lib/dpkg/status"} = [origin_lines()];
 # A name that cannot be printed gets a digest, so that two such files stay two items.
 section("system", join "", map { item(/[^ -~]/ ? "$_ " . hidden($_) : $_, @{ $text{$_} }) } sort keys %text);
-section("finished");
