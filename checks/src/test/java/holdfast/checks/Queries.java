@@ -58,7 +58,15 @@ public final class Queries {
                 "pve1",
                 change,
                 change,
-                new NodeUse(List.of(), List.of(), Optional.empty(), Optional.empty(), Optional.empty(), true, false),
+                new NodeUse(
+                        List.of(),
+                        List.of(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        NodeUse.Search.COMPLETE,
+                        true,
+                        false),
                 SshFilter.UNKNOWN);
     }
 

@@ -153,6 +153,10 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts>, C
                 boolean isOnlyCause = facts.path() instanceof Reading.Known<?> && !(jails instanceof Verdict.Unknown);
                 return isOnlyCause ? result.causedBy(LogPath.CHECK, List.of()) : result;
             }
+            Optional<String> gap = facts.logins().gap();
+            if (gap.isPresent()) {
+                return unknown("%s", gap.get());
+            }
             return jails instanceof Verdict.Unknown
                     ? jails
                     : withNotes(

@@ -31,8 +31,13 @@ import java.util.List;
         references = {"Proxmox VE Administration Guide, User Management, API Tokens"})
 public final class PlainSecrets implements Check.OfNode<PlainSecrets.Facts> {
 
-    /** @param tokens the number of live tokens */
-    record Facts(int tokens, List<Leak> leaks) {}
+    /**
+     * The result of a search.
+     *
+     * @param tokens the number of live tokens
+     * @param partial the files, or the journal, of which only the newest part was searched
+     */
+    record Facts(int tokens, List<Leak> leaks, List<String> partial) {}
 
     record Leak(String token, String path) {}
 
@@ -49,7 +54,14 @@ public final class PlainSecrets implements Check.OfNode<PlainSecrets.Facts> {
         return new Facts(
                 Integer.parseUnsignedInt(sections.text("tokens").orThrow()),
                 RowFormat.tabs(Leak.class)
-                        .all(sections.text("found").orThrow(), "unrecognized line in the list of files"));
+                        .all(sections.text("found").orThrow(), "unrecognized line in the list of files"),
+                sections.text("partial").orElse("").lines().toList());
+    }
+
+    private static String extent(Facts facts) {
+        return facts.partial().isEmpty()
+                ? ""
+                : ", but only the newest part of %s was searched".formatted(Plural.list(facts.partial(), 3));
     }
 
     @Override
@@ -75,7 +87,9 @@ public final class PlainSecrets implements Check.OfNode<PlainSecrets.Facts> {
         return faults.failure("no secret of a live token in these files")
                 .orElseGet(() -> facts.tokens() == 0
                         ? Verdict.nothingToExamine("there are no live API tokens")
-                        : Verdict.pass("no secret of %s was found", Plural.count(facts.tokens(), "live token"))
+                        : Verdict.pass(
+                                        "no secret of %s was found%s",
+                                        Plural.count(facts.tokens(), "live token"), extent(facts))
                                 .evidence(
                                         "none of the searched files contains a current secret",
                                         "/etc/pve/priv/token.cfg; holdfast token leaks"));

@@ -10,7 +10,7 @@ if [ -e /etc/default/pveproxy ]; then
         fi' || exit
 fi
 for log in /var/log/pveproxy/access.log.1 /var/log/pveproxy/access.log; do
-    if [ -e "$log" ]; then tail -n 20000 "$log"; fi
+    if [ -e "$log" ]; then cat "$log"; fi
 done | awk '
     # One integration can have several tokens, so only users count.
     $3 ~ /^[^!]+@[^!]+$/ { sub(/^::ffff:/, "", $1); if (!seen[$1, $3]++) users[$1]++ }

@@ -18,7 +18,7 @@ my ($entries_left, $bytes_left, $tail) = (200_000, 2**30, 16 * 2**20);
 # Other file systems are excluded by name before they are examined, so that a hung mount is never touched.
 my %foreign = map { (split / /)[2] =~ /^(?:ext[234]|xfs|btrfs|zfs|f2fs|tmpfs|overlay)$/ ? () : ((split / /)[1] =~ s/\\([0-7]{3})/chr oct $1/ger => 1) }
     split /\n/, slurp("/proc/self/mounts") // "";
-my %found;
+my (%found, %partial);
 
 sub compare {
     my ($text, $place) = @_;
@@ -31,9 +31,14 @@ sub compare {
 }
 
 sub search_journal {
-    my ($entries, @matches) = @_;
-    my ($text, $failed) = output(qw(journalctl -q -a -r --no-pager -o cat -n), $entries, @matches);
-    give_up("the journal could not be searched for token secrets: journalctl ended with status $failed") if $failed;
+    my @matches = @_;
+    local $time_limit = 10;
+    my $most = 100_000;
+    my ($text, $status) = output(qw(stdbuf -oL journalctl -q -a -r --no-pager -o cat --grep), "(?i)-[0-9a-f]{4}-[0-9a-f]{12}", "-n", $most, @matches);
+    # Status 1 without a message says that no line matches.
+    give_up("the journal could not be searched for token secrets: journalctl ended with status $status")
+        if $status && $status != 124 && ($status != 1 || $text ne "");
+    $partial{"the journal"} = 1 if $status == 124 || $text =~ tr/\n// >= $most;
     return compare($text, "the journal");
 }
 
@@ -43,6 +48,7 @@ sub search {
     open(my $in, "<:raw", $path) or return;
     read($in, my $text, 2);
     if ($is_wanted || $text eq "#!") {
+        $partial{ $path =~ s/$uuid/(hidden)/gr =~ tr/ -~/?/cr } = 1 if $size > $tail;
         seek($in, $size > $tail ? $size - $tail : 0, 0);
         $bytes_left -= read($in, $text, $tail) // 0;
     }
@@ -69,12 +75,13 @@ if (%tokens) {
     walk($_, 2, 0) for grep { $is_local->($_) } "/var/log", "/var/spool/cron", "/etc/crontab", (map { "/etc/cron.$_" } qw(d hourly daily weekly monthly)), @snippets;
     walk($_, 4, 1) for grep { $is_local->($_) } "/root", "/home", "/etc", "/opt", "/usr/local";
     if (installed("journalctl")) {
-        # Reading a whole journal can take minutes. sudo and cron log command lines, so more of their entries are read.
-        search_journal(20_000, map { "SYSLOG_IDENTIFIER=$_" } qw(sudo CRON cron));
-        search_journal(5_000);
+        # Reading a whole journal can take minutes. sudo and cron log command lines, so their entries are read first.
+        search_journal(map { "SYSLOG_IDENTIFIER=$_" } qw(sudo CRON cron));
+        search_journal();
     }
 }
 my @found = sort keys %found;
 section("tokens", scalar keys %tokens);
 section("found", join "\n", @found > 200 ? @found[0 .. 199] : @found);
+section("partial", join "\n", sort keys %partial);
 section("finished");

@@ -78,6 +78,7 @@ public final class AuthFailures implements Check.OfCluster<AuthFailures.Facts> {
                 case Reading.Unknown<Facts>(var why) -> unread.add("%s: %s".formatted(member.node(), why));
                 case Reading.Known<Facts>(Facts(var log, var path)) -> {
                     LogPath.whyUncounted(path).ifPresent(why -> unread.add("%s: %s".formatted(member.node(), why)));
+                    log.gap().ifPresent(why -> unread.add("%s: %s".formatted(member.node(), why)));
                     logs.add(log);
                     log.breaches()
                             .forEach(breach -> breachIds.add(
@@ -110,7 +111,8 @@ public final class AuthFailures implements Check.OfCluster<AuthFailures.Facts> {
         if (!groups.isEmpty()) {
             return FaultId.addTo(
                             fail(
-                                    "%s logins failed in the last 24 hours %s%s",
+                                    "%s%s logins failed in the last 24 hours %s%s",
+                                    logs.stream().anyMatch(FailedLogins::endedEarly) ? "at least " : "",
                                     groups.getFirst().count(),
                                     groups.getFirst().description(),
                                     groups.size() > 1
@@ -178,6 +180,11 @@ public final class AuthFailures implements Check.OfCluster<AuthFailures.Facts> {
                         breach.failures());
     }
 
+    private static FaultMessage ofUser(String user) {
+        return new FaultMessage(
+                FaultId.of("user", user), user.equals(FailedLogins.UNKNOWN) ? "" : "for " + Clean.line(user, 60));
+    }
+
     /** Counts across all members, because an attacker may move from one to the next. */
     private static List<Group> groups(List<FailedLogins> logs) {
         Map<FaultMessage, Long> counts = new LinkedHashMap<>();
@@ -187,11 +194,7 @@ public final class AuthFailures implements Check.OfCluster<AuthFailures.Facts> {
                             new FaultMessage(
                                     FaultId.of("address", failure.address()),
                                     failure.address().equals(FailedLogins.UNKNOWN) ? "" : "from " + failure.address()),
-                            new FaultMessage(
-                                    FaultId.of("user", failure.user()),
-                                    failure.user().equals(FailedLogins.UNKNOWN)
-                                            ? ""
-                                            : "for " + Clean.line(failure.user(), 60)),
+                            ofUser(failure.user()),
                             new FaultMessage(
                                     FaultId.of("invalid-token"),
                                     failure.method() == FailedLogins.LoginMethod.TOKEN
@@ -199,6 +202,9 @@ public final class AuthFailures implements Check.OfCluster<AuthFailures.Facts> {
                                             : ""))
                     .filter(description -> !description.text().isEmpty())
                     .forEach(description -> counts.merge(description, failure.count(), Long::sum));
+        }
+        for (FailedLogins log : logs) {
+            log.omittedByUser().forEach(rest -> counts.merge(ofUser(rest.user()), rest.count(), Long::sum));
         }
         return counts.entrySet().stream()
                 .map(entry -> new Group(entry.getKey().id(), entry.getKey().text(), entry.getValue()))

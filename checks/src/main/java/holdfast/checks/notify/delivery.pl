@@ -227,8 +227,9 @@ section("queue", "$stuck " . ($remaining ? "complete" : "partial"));
 sub latest_deliveries {
     # Any user can log as Postfix. Facility 2 is mail.
     my @senders = map { "_UID=$_" } 0, scalar(getpwnam "postfix") // ();
-    my ($log, $failed) = output(qw(journalctl -q -a -r --no-pager -o cat -n 5000 SYSLOG_FACILITY=2), @senders);
-    give_up("the log of Postfix could not be read: journalctl ended with status $failed") if $failed;
+    my ($log, $failed) = output(qw(journalctl -q -a -r --no-pager -o cat --grep status= -n 5000 SYSLOG_FACILITY=2), @senders);
+    # Status 1 without a message says that no line matches.
+    give_up("the log of Postfix could not be read: journalctl ended with status $failed") if $failed > 1 || ($failed && $log ne "");
     my (%latest, %expired);
     for my $line (split /\n/, $log) {
         $expired{$1} = 1 if $line =~ /^(\w+): from=<[^>]*>, status=(?:force-)?expired/;

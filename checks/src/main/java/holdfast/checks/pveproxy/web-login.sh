@@ -38,7 +38,8 @@ is_synchronized() {
 # Perl's warnings explain no failure, and other messages can name users and clients.
 last_error() {
     not_compiled="syntax error|Can't (locate|find string)|Global symbol|(Missing|Unmatched) right|[^ ]+ did not return a true"
-    journalctl -q -b -t pveproxy -n 30 -o cat | grep -E "^((unable|failed) to |$not_compiled)" | tail -n 1 | cut -c 1-300
+    journalctl -q -b -t pveproxy -o cat | grep -avE '^(authentication failure|problem with client)' | tail -n 30 |
+        grep -E "^((unable|failed) to |$not_compiled)" | tail -n 1 | cut -c 1-300
 }
 response='no response'
 # shellcheck disable=SC2154 # given

@@ -17,25 +17,31 @@ import java.util.Optional;
 /** The probes of sshd's log. */
 public final class RecentLogins {
     /** The sources whose authorized key PermitRootLogin has refused within a week. */
-    static final Probe<List<Cidr>> REFUSED = Probe.command(
+    static final Probe<Refused> REFUSED = Probe.command(
             "sshd.refused-keys",
-            Perl.command(NodeUse.LOGINS, "refused", "7", "2"),
-            Duration.ofSeconds(10),
-            output -> Sections.parse(output.stdout())
-                    .finished()
-                    .required("logins")
-                    .lines()
-                    .flatMap(line -> Cidr.parse(line).stream())
-                    .toList());
+            Perl.command(NodeUse.LOGINS, "refused", "7", "5"),
+            Duration.ofSeconds(15),
+            output -> refused(Sections.parse(output.stdout()).finished()));
 
     /** The successful logins, which {@code init} offers to keep. */
     public static final Probe<List<Login>> ACCEPTED = Probe.command(
             "sshd.accepted-logins",
             NodeUse.ACCEPTED,
-            Duration.ofSeconds(20),
+            Duration.ofSeconds(40),
             output -> logins(Sections.parse(output.stdout()).finished()));
 
     private RecentLogins() {}
+
+    record Refused(List<Cidr> sources, boolean endedEarly) {}
+
+    private static Refused refused(Sections sections) {
+        return new Refused(
+                sections.required("logins")
+                        .lines()
+                        .flatMap(line -> Cidr.parse(line).stream())
+                        .toList(),
+                NodeUse.Search.of(sections) == NodeUse.Search.ENDED_EARLY);
+    }
 
     /**
      * The latest login of one kind.
@@ -60,6 +66,9 @@ public final class RecentLogins {
             @FieldSyntax("\\d{1,11}") Duration sinceFirst) {}
 
     private static List<Login> logins(Sections sections) {
+        if (NodeUse.Search.of(sections) == NodeUse.Search.ENDED_EARLY) {
+            throw new IllegalArgumentException("the search of the journal ended early");
+        }
         Map<List<Object>, Duration> ages = new HashMap<>();
         for (Age age :
                 RowFormat.tabs(Age.class).recognized(sections.text("ages").orElse(""))) {

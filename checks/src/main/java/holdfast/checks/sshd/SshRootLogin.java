@@ -54,7 +54,7 @@ public final class SshRootLogin implements Check.WithFiles<SshRootLogin.Facts> {
      *
      * @param refused the sources whose authorized key sshd has refused; only for the evidence
      */
-    record Facts(Sshd sshd, MemberAddresses members, Reading<List<Cidr>> refused) {}
+    record Facts(Sshd sshd, MemberAddresses members, Reading<RecentLogins.Refused> refused) {}
 
     /**
      * The model of the drop-in template.
@@ -304,15 +304,18 @@ public final class SshRootLogin implements Check.WithFiles<SshRootLogin.Facts> {
     private static Verdict.Pass withRefused(Verdict.Pass pass, Facts facts) {
         String label = "sources whose key is authorized for root, but was refused within 7 days";
         String source = "journalctl -g 'ROOT LOGIN REFUSED'";
-        if (!(facts.refused() instanceof Reading.Known<List<Cidr>>(var refused))) {
+        if (!(facts.refused() instanceof Reading.Known<RecentLogins.Refused>(var refused))) {
             return pass.evidence(label + ": unknown", source);
         }
-        List<String> still = refused.stream()
+        List<String> still = refused.sources().stream()
                 .filter(address -> !facts.sshd()
                         .mayAdmit("root", address, caller -> caller.rootLogin() != holdfast.model.policy.RootLogin.NO))
                 .map(Cidr::text)
                 .toList();
-        return still.isEmpty() ? pass : pass.evidence(label, still, source);
+        Verdict.Pass named = still.isEmpty() ? pass : pass.evidence(label, still, source);
+        return refused.endedEarly()
+                ? named.evidence("the search for refused root logins ended early, so sources can be missing", source)
+                : named;
     }
 
     private static Verdict tooOpen(Sshd facts, Policy policy, List<Sshd.Caller> tooOpen) {

@@ -50,7 +50,9 @@ final class PlainSecretsTest {
                 "case $* in *=sudo*) echo 'COMMAND=/usr/bin/curl -H root@pam!ci=%s' ;; esac".formatted(secret));
         bench(check, node.read(probe)).fails("the secret of root@pam!ci is in the journal");
         assertThat(root.resolve("out")).content().doesNotContain(secret);
-        bench(check, node.program("journalctl", "exit 1").read(probe)).isUnknown("the journal could not be searched");
+        bench(check, node.program("journalctl", "echo Failed >&2; exit 1").read(probe))
+                .isUnknown("the journal could not be searched");
+        bench(check, node.program("journalctl", "exit 124").read(probe)).passes("only the newest part of the journal");
         bench(check, node.program("journalctl", "echo Started").read(probe)).passes();
     }
 }

@@ -340,7 +340,7 @@ final class DeliveryTest {
         bench().passes();
         logged(delivery("to=<other@example.com>", "5.1.1", "bounced"));
         bench().passes();
-        node.program("journalctl", "exit 1");
+        node.program("journalctl", "echo Failed to open files >&2; exit 1");
         bench().isUnknown("the log of Postfix could not be read");
     }
 

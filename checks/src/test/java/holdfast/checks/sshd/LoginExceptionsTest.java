@@ -341,6 +341,29 @@ final class LoginExceptionsTest {
     }
 
     @Test
+    void failedAttemptsHideNoLoginAndAnEarlyEndIsNoted() {
+        policy("");
+        String journal = """
+                pattern=. most=1
+                while [ $# -gt 0 ]; do case $1 in --grep) pattern=$2 ;; -n) most=$2 ;; esac; shift; done
+                now=$(date +%s)
+                { yes 'Invalid user admin from 203.0.113.9 port 4' | head -n 430000
+                  echo 'Accepted password for anna from 10.5.0.40 port 4 ssh2'
+                } | grep -P "$pattern" | head -n "$most" | sed "s/^/$now.1 pve1 sshd[7]: /"
+                """;
+        node.program("journalctl", journal);
+        AccessComparison shortLog = described(PASSWORD);
+        assertThat(Queries.ends(shortLog).getFirst()).contains("SSH login as anna from 10.5.0.40");
+        assertThat(shortLog.notes(true)).singleElement().asString().startsWith("the journal begins on");
+
+        node.program("journalctl", journal + "exit 124");
+        AccessComparison endedEarly = described(PASSWORD);
+        assertThat(Queries.ends(endedEarly).getFirst()).contains("SSH login as anna from 10.5.0.40");
+        assertThat(endedEarly.notes(true)).singleElement().asString().contains("ended early");
+        assertThat(fix(ROOT).evidence().getLast()).contains("ended early");
+    }
+
+    @Test
     void replacedEntriesEndAndGrantOnlyTheirSources() {
         policy(BOTH);
         write(ROOT);

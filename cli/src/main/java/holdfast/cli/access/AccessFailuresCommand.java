@@ -44,7 +44,7 @@ import picocli.CommandLine.Option;
         exitCodeList = {
             "0:all nodes were read",
             "2:usage, inventory or policy error; no node was contacted",
-            "3:a node could not be read"
+            "3:a node could not be read, or its search ended early"
         },
         footer = {
             "",
@@ -110,7 +110,11 @@ public final class AccessFailuresCommand implements Callable<Integer> {
         } else {
             show(screen, nodes, hours);
         }
-        return nodes.stream().allMatch(node -> node.logins().isKnown()) ? ExitCode.OK : ExitCode.INCOMPLETE;
+        return nodes.stream().allMatch(AccessFailuresCommand::isComplete) ? ExitCode.OK : ExitCode.INCOMPLETE;
+    }
+
+    private static boolean isComplete(FailedLoginsPoll.OfNode node) {
+        return node.logins().matches(logins -> !logins.endedEarly());
     }
 
     private static void show(Terminal screen, List<FailedLoginsPoll.OfNode> nodes, int hours) {
@@ -129,6 +133,10 @@ public final class AccessFailuresCommand implements Callable<Integer> {
                 case Reading.Known<FailedLogins>(var logins) -> {
                     logins.failures().forEach(failure -> rows.add(new Row(name, failure)));
                     omitted += logins.omitted();
+                    logins.gap()
+                            .ifPresent(gap -> screen.out()
+                                    .println("%s %s: %s"
+                                            .formatted(screen.paint("incomplete", Terminal.WARNING_COLOR), name, gap)));
                     for (Breach breach : logins.breaches()) {
                         screen.out()
                                 .println("%s on %s: %s from %s at %s, after %d failures within an hour"
@@ -144,8 +152,9 @@ public final class AccessFailuresCommand implements Callable<Integer> {
             }
         }
         rows.sort(Comparator.comparingLong((Row row) -> row.failure().count()).reversed());
-        long readNodes = nodes.stream().filter(node -> node.logins().isKnown()).count();
-        if (readNodes == 0) {
+        long readNodes =
+                nodes.stream().filter(AccessFailuresCommand::isComplete).count();
+        if (readNodes == 0 && rows.isEmpty()) {
             return;
         }
         if (rows.isEmpty()) {

@@ -87,6 +87,32 @@ final class AccessFailuresTest {
     }
 
     @Test
+    void omittedRowsCountForTheirUser() throws IOException {
+        for (int i = 0; i < 500; i++) {
+            for (int attempt = 0; attempt < 2; attempt++) {
+                line("sshd", "Failed password for invalid user x from 2001:db8::%x port 4 ssh2".formatted(i + 1));
+            }
+            line("sshd", "Failed password for root from 2001:db8:1::%x port 4 ssh2".formatted(i + 1));
+        }
+        try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
+            assertThat(authFailures(cluster)).startsWith("500 logins failed in the last 24 hours for root");
+        }
+    }
+
+    @Test
+    void searchThatReachesItsLimitIsIncomplete() throws IOException {
+        line("sshd", "Failed password for root from 192.0.2.40 port 4 ssh2");
+        // The simulated journal ignores the pattern, so these lines count for the limit.
+        journal.repeat("x\n", 1_000_000);
+        try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
+            assertThat(authFailures(cluster)).contains("ended early");
+            Invocation failures = run(cluster, "access", "failures");
+            assertThat(failures.code()).isEqualTo(3);
+            assertThat(failures.out()).contains("incomplete pve1: the search of the journal ended early", "192.0.2.40");
+        }
+    }
+
+    @Test
     void successfulLoginAfterBruteForceFailsCheck() throws IOException {
         for (int i = 0; i < 120; i++) {
             line("sshd", "Failed password for root from 203.0.113.9 port %d ssh2".formatted(20_000 + i));

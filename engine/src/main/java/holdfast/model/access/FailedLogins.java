@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The failed SSH and API logins on one node, counted from its journal.
@@ -18,10 +19,21 @@ import java.util.Map;
  * @param breaches passwords that were accepted after many failures
  * @param unblocked sources that made 100 attempts in an hour without being blocked
  * @param since the start of the period that was read
+ * @param endedEarly whether the search reached a limit before it had covered the requested period
  * @param omitted the number of omitted rows, each with fewer failures
+ * @param omittedByUser the failures in those rows
  */
 public record FailedLogins(
-        List<Failure> failures, List<Breach> breaches, List<Guesser> unblocked, Instant since, int omitted) {
+        List<Failure> failures,
+        List<Breach> breaches,
+        List<Guesser> unblocked,
+        Instant since,
+        boolean endedEarly,
+        int omitted,
+        List<OfUser> omittedByUser) {
+
+    /** A number of failures for an existing user. */
+    public record OfUser(String user, long count) {}
 
     /** The placeholder for a missing address or an unknown user. */
     public static final String UNKNOWN = "-";
@@ -75,6 +87,15 @@ public record FailedLogins(
         failures = List.copyOf(failures);
         breaches = List.copyOf(breaches);
         unblocked = List.copyOf(unblocked);
+        omittedByUser = List.copyOf(omittedByUser);
+    }
+
+    /** Says which failures were not counted, if the search ended early. */
+    public Optional<String> gap() {
+        return endedEarly
+                ? Optional.of("the search of the journal ended early, so failed logins before %s are not counted"
+                        .formatted(since))
+                : Optional.empty();
     }
 
     /**
@@ -86,7 +107,7 @@ public record FailedLogins(
         Probe<FailedLogins> probe = Probe.command(
                 "access.failed-logins",
                 Perl.command(SCRIPT, Integer.toString(hours), TEST_ADDRESS),
-                Duration.ofSeconds(20),
+                Duration.ofSeconds(90),
                 output -> parse(Sections.parse(output.stdout()).finished()));
         return ExpectedLines.of(probe, "access.failed-logins", Map.of("unrecognized", ""));
     }
@@ -97,7 +118,9 @@ public record FailedLogins(
                 rows(sections, "broken", Breach.class),
                 rows(sections, "unstopped", Guesser.class),
                 Instant.ofEpochSecond(Long.parseLong(text(sections, "since"))),
-                Integer.parseInt(text(sections, "left")));
+                sections.section("cut").isPresent(),
+                Integer.parseInt(text(sections, "left")),
+                sections.section("rest").isPresent() ? rows(sections, "rest", OfUser.class) : List.of());
     }
 
     private static <T extends Record> List<T> rows(Sections sections, String name, Class<T> type) {

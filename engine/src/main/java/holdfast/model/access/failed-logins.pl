@@ -2,23 +2,31 @@
 # Requires sections.pl.
 # A password may have been typed as a user name, so only the names of existing users leave the node.
 my ($hours, $test_address) = @ARGV;
-my ($most, $many) = (100_000, 100);
+my ($most, $many) = (1_000_000, 100);
 installed("journalctl") or give_up("journalctl is not installed", 127);
 my %known = map { $_ => 1 } map { (split /:/)[0] } split /\n/, slurp("/etc/passwd") // "";
 
-# Newest first, because Debian 12's journalctl otherwise returns the oldest lines (systemd issue 26657). Any user can
-# log a line as sshd, so only lines from root and pveproxy's user count.
-open(my $in, "-|", "journalctl", "-q", "--no-pager", "-r", "-o", "short-unix", "--since", "-${hours}h", "-n", $most, "_UID=0", "_UID=33", map { ("-t", $_) } "sshd", "sshd-session", "pvedaemon", "pveproxy")
-    or give_up("journalctl: $!");
-my ($lines, $since, @words) = (0, 0);
-while (<$in>) {
-    $lines++;
-    my ($time, $program, $pid, $printed) = /^(\d+)\.\d+ \S+ ([a-z-]+)\[(\d+)\]: (.*)/ or next;
-    $since = $time;
-    push @words, [$time, $program, $pid, $printed] if $printed =~ /^(?:Accepted|Failed|Invalid|Connection|Disconnect|authentication failure|<root\@pam> successful auth)/;
+# journalctl applies its limit after the pattern. The newest lines come first and without a buffer, in case time runs out.
+# Any user can log a line as sshd, so only lines from root and pveproxy's user count.
+my $wanted = "^(?:(?:Accepted|Failed) (?:password|keyboard)|Invalid user|(?:Connection|Disconnect)[a-z ]* (?:invalid|authenticating) user|authentication failure|<root\@pam> successful auth)";
+my ($journal, $status) = do {
+    local $time_limit = 40;
+    output(qw(stdbuf -oL journalctl -q --no-pager -r -o short-unix --since), "-${hours}h", "--grep", $wanted, "-n", $most, "_UID=0", "_UID=33", map { ("-t", $_) } "sshd", "sshd-session", "pvedaemon", "pveproxy");
+};
+# Status 1 without a message says that no line matches.
+give_up("journalctl ended with status $status") if $status && $status != 124 && ($status != 1 || $journal ne "");
+my $is_cut = $status == 124 || $journal =~ tr/\n// >= $most;
+my $end = rindex($journal, "\n");
+# Returns the oldest line that has not been read yet. A list of all lines would take several times their size.
+sub next_line {
+    return if $end < 0;
+    my $start = $end ? rindex($journal, "\n", $end - 1) : -1;
+    (my $line, $end) = (substr($journal, $start + 1, $end - $start - 1), $start);
+    return $line;
 }
-close($in) or give_up("journalctl ended with status " . ($? >> 8));
-my %failed = map { $_->[2] => 1 } grep { $_->[3] =~ /^Failed (?:password|keyboard)/ } @words;
+my (%failed, $since);
+while (defined(my $line = next_line())) { $failed{$1} = 1 if $line =~ /^\S+ \S+ [a-z-]+\[(\d+)\]: Failed (?:password|keyboard)/ }
+$end = rindex($journal, "\n");
 my (%count, %first, %last, %tried, %row, %broken, %unstopped, %guessed, %unrecognized, $tickets, $has_log);
 # The addresses that received a ticket in the three seconds from this time on. The journal has no address for a successful API login.
 # The web interface gets status 200 for a failure, too, but a much shorter response.
@@ -41,8 +49,9 @@ sub ticket_holders {
         keys %{$tickets->{sprintf "%02d/%02d/%04d:%02d:%02d:%02d", $at[3], $at[4] + 1, $at[5] + 1900, @at[2, 1, 0]} // {}};
     } 0 .. 2;
 }
-for (reverse @words) {
-    my ($time, $program, $pid, $printed) = @$_;
+while (defined(my $line = next_line())) {
+    my ($time, $program, $pid, $printed) = $line =~ /^(\d+)\.\d+ \S+ ([a-z-]+)\[(\d+)\]: (.*)/ or next;
+    $since //= $time;
     my ($kind, $user, $address, $worked);
     if ($program =~ /^sshd/) {
         $kind = "ssh";
@@ -105,12 +114,17 @@ for (reverse @words) {
 }
 my @keys = sort { $count{$b} <=> $count{$a} || $a cmp $b } keys %count;
 my $left = @keys > 500 ? @keys - 500 : 0;
-$#keys = 499 if $left;
+# The omitted rows still count for their users.
+my %rest;
+$rest{ (split /\t/)[1] } += $count{$_} for $left ? splice @keys, 500 : ();
+delete $rest{"-"};
 section("failed", join "", map { "$_\t$count{$_}\t$first{$_}\t$last{$_}\n" } @keys);
 section("broken", join "", map { "$_\t$broken{$_}\n" } sort keys %broken);
 section("unstopped", join "", map { "$_\t$unstopped{$_}\n" } sort keys %unstopped);
-section("since", $lines >= $most ? $since : time - $hours * 3600);
+section("since", $is_cut ? $since // time : time - $hours * 3600);
+section("cut") if $is_cut;
 section("left", $left);
+section("rest", join "", map { "$_\t$rest{$_}\n" } sort keys %rest);
 # Do not print the lines: they can contain a password that was typed as a name.
 section("unrecognized", join "", map { "$unrecognized{$_} journal lines of an unknown format start with $_\n" } sort keys %unrecognized);
 section("finished");

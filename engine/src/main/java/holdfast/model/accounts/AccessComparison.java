@@ -159,14 +159,33 @@ public record AccessComparison(String node, AccessEffect change, AccessEffect ru
                             node,
                             followsPolicy ? "; to open it:\nholdfast fix --checks firewall.admin-networks" : ""));
         }
-        if (restricts() && use.since().isEmpty() && change.hasLogins() == run.hasLogins()) {
-            notes.add("the journal shows no SSH login, so the users are unknown");
+        if (restricts() && change.hasLogins() == run.hasLogins()) {
+            unknownLogins().ifPresent(notes::add);
         }
         return notes;
     }
 
+    private Optional<String> unknownLogins() {
+        if (use.since().isEmpty()) {
+            return Optional.of("the journal shows no SSH login, so the users are unknown");
+        }
+        LocalDate since = use.since().get();
+        return switch (use.search()) {
+            case COMPLETE -> Optional.empty();
+            case SHORT_LOG ->
+                Optional.of(
+                        "the journal begins on %s, so the users of earlier SSH logins are unknown".formatted(since));
+            case ENDED_EARLY ->
+                Optional.of(
+                        "the search for SSH logins on %s ended early, so logins on or before %s can be missing from this plan"
+                                .formatted(node, since));
+        };
+    }
+
     public Optional<String> caveat() {
-        return use.since().filter(day -> restricts()).map(day -> "the log of SSH logins reaches back to " + day);
+        return use.since()
+                .filter(day -> restricts() && use.search() == NodeUse.Search.COMPLETE)
+                .map(day -> "the log of SSH logins reaches back to " + day);
     }
 
     private boolean restricts() {

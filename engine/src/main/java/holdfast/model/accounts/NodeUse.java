@@ -29,6 +29,7 @@ import java.util.stream.Stream;
  * @param own the login of this run; empty if it does not use SSH
  * @param operator the login of the operator's session, if holdfast runs on a node
  * @param since the first day of the log of SSH logins; empty if that cannot be read
+ * @param search how much of the period the search of that log has covered
  * @param hasConnections whether the open connections and the API's log could be read
  * @param hasAnsible whether Ansible has left its directory in root's home
  */
@@ -38,8 +39,28 @@ public record NodeUse(
         Optional<RecentClient> own,
         Optional<RecentClient> operator,
         Optional<LocalDate> since,
+        Search search,
         boolean hasConnections,
         boolean hasAnsible) {
+
+    /** How a search of the SSH logins has ended. */
+    public enum Search {
+        /** It covered the period, or the node's entire life. */
+        COMPLETE,
+        /** The journal no longer has the start of the period. */
+        SHORT_LOG,
+        /** It reached its limit of time or of logins. */
+        ENDED_EARLY;
+
+        /** Reads the output of {@link #LOGINS}. */
+        public static Search of(Sections sections) {
+            if (sections.section("cut").isPresent()) {
+                return ENDED_EARLY;
+            }
+            return sections.section("short").isPresent() ? SHORT_LOG : COMPLETE;
+        }
+    }
+
     private record SshLogin(
             @FieldSyntax("\\S{1,64}") String user,
             @FieldSyntax("[0-9a-f.:]+") String address,
@@ -53,12 +74,19 @@ public record NodeUse(
 
     private record OpenConnection(@FieldSyntax("\\d+") String port, String address) {}
 
-    public static final NodeUse UNKNOWN =
-            new NodeUse(List.of(), List.of(), Optional.empty(), Optional.empty(), Optional.empty(), false, false);
+    public static final NodeUse UNKNOWN = new NodeUse(
+            List.of(),
+            List.of(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Search.ENDED_EARLY,
+            false,
+            false);
     public static final String LOGINS = ScriptFile.beside(NodeUse.class, "logins.pl");
 
     /** Five weeks include a monthly job. */
-    public static final String ACCEPTED = Perl.command(LOGINS, "accepted", "35", "10");
+    public static final String ACCEPTED = Perl.command(LOGINS, "accepted", "35", "25");
 
     /** Returns the read-only command that lists the clients which a change can affect. */
     public static String query(AccessEffect change) {
@@ -116,6 +144,7 @@ public record NodeUse(
                 own,
                 Optional.empty(),
                 since,
+                Search.of(sections),
                 sections.text("connections").isKnown() && sections.text("api").isKnown(),
                 lines(sections, "ansible", "yes").findAny().isPresent());
     }
@@ -144,7 +173,7 @@ public record NodeUse(
     }
 
     NodeUse withOperator(RecentClient login) {
-        return new NodeUse(clients, sessions, own, Optional.of(login), since, hasConnections, hasAnsible);
+        return new NodeUse(clients, sessions, own, Optional.of(login), since, search, hasConnections, hasAnsible);
     }
 
     boolean isOperator(RecentClient client) {

@@ -13,10 +13,20 @@ for (split /\n/, $connections) {
 section("connections", join("\n", sort keys %connected), $failed);
 
 my @logs = grep { -e } qw(/var/log/pveproxy/access.log.1 /var/log/pveproxy/access.log);
-my ($requests, $unread) = @logs && @ARGV ? output(qw(tail -q -n 50000), @logs) : ("", 0);
+# Most requests have no user or repeat an earlier one, so each line is filtered as it is read.
+sub print_uses {
+    my %seen;
+    for my $log (@logs) {
+        open(my $in, "<", $log) or exit 1;
+        while (<$in>) { print "$1\n" if m{^([0-9a-f.:]+ - [^ @]+@\S+ \[[^:]+):.*" 2\d\d } && !$seen{$1}++ }
+        close($in);
+    }
+    return;
+}
+my ($requests, $unread) = @logs && @ARGV ? output(\&print_uses) : ("", 0);
 my %days;
 for (split /\n/, $requests) {
-    my ($address, $user, $day) = m{^(?:::ffff:)?([0-9a-f.:]+) - (\S+@\S+) \[([^:]+):.*" 2\d\d } or next;
+    my ($address, $user, $day) = m{^(?:::ffff:)?([0-9a-f.:]+) - (\S+@\S+) \[([^:]+)$} or next;
     $days{"$user\t$address"} = join "-", reverse split m{/}, $day;
 }
 section("api", join("\n", map { "$_\t$days{$_}" } sort keys %days), $unread);

@@ -2,16 +2,19 @@
 # take. Given: sections.pl. Only the names of accounts that have logged in leave the node.
 my ($kind, $days, $seconds) = @ARGV;
 my @journal = (qw(journalctl -q --no-pager -o short-unix --since), "-${days}d");
-my $most = $kind eq "accepted" ? 400_000 : 20_000;
+my ($pattern, $most_lines, $most_logins) = ($kind eq "accepted" ? "^Accepted " : "^ROOT LOGIN REFUSED ", 400_000, 5000);
 local $time_limit = $seconds;
-# Any user can log a line as sshd, so only those of root count. The newest come first, in case time runs out.
-my ($log, $status) = output(@journal, "-r", "-n", $most, qw(_UID=0 -t sshd -t sshd-session));
+# journalctl applies its limit after the pattern, so failed attempts do not use it up. Any user can log a line as sshd, so
+# only those of root count. The newest come first and without a buffer, in case time runs out.
+my ($log, $status) = output(qw(stdbuf -oL), @journal, "-r", "--grep", $pattern, "-n", $most_lines, qw(_UID=0 -t sshd -t sshd-session));
+# This is how journalctl reports that no line matches.
+$status = 0 if $status == 1 && $log eq "";
 my ($lines, $oldest, %newest, %first) = (0, time);
-while ($log =~ /^(\d+)\.\d+ \S+ sshd\S*: (.*)\n/mg) {
+while (keys %newest < $most_logins && $log =~ /^(\d+)\.\d+ \S+ sshd\S*: (.*)\n/mg) {
     ($lines, $oldest, my $message) = ($lines + 1, $1, $2);
     my $login = login_in($message);
-    $newest{$login} //= $oldest if defined $login && keys %newest < 1000;
-    $first{$login} = $oldest if defined $login && $newest{$login};
+    $newest{$login} //= $oldest if defined $login;
+    $first{$login} = $oldest if defined $login;
 }
 sub login_in {
     my ($message) = @_;
@@ -29,14 +32,18 @@ sub first_entry {
     close($in);
     return $line =~ /^(\d+)\./;
 }
-my $failed = $status && !$lines ? $status : 0;
+my $failed = $status && $status != 124 && !$lines ? $status : 0;
+my $is_cut = $status || $lines >= $most_lines || keys %newest >= $most_logins;
 section("logins", join("", map { $kind eq "accepted" ? "$_\t$newest{$_}\n" : "$_\n" } sort keys %newest), $failed);
-if ($kind eq "accepted") {
-    my $is_cut = $status || $lines >= $most;
+section("cut") if $is_cut;
+print_coverage() if $kind eq "accepted";
+sub print_coverage {
     my ($since) = sort { $a <=> $b } $oldest, $is_cut ? () : first_entry();
     # The seconds since the first login of each kind. Only a log that covers the period, or begins with the installation, has that login.
     my $is_complete = !$is_cut && ($since <= time - ($days - 1) * 86_400 || $since <= ((stat "/etc/machine-id")[9] // 0) + 3600);
     section("ages", join "", map { "$_\t" . (time - $first{$_}) . "\n" } sort keys %first) if $is_complete;
     section("since", $since);
+    section("short") if !$is_complete && !$is_cut;
+    return;
 }
 section("finished");

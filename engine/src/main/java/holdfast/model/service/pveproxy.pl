@@ -19,8 +19,13 @@ finish("examined");
 
 # Returns the loopback addresses that a reverse proxy or a tunnel uses. holdfast's own test requests the list of realms.
 sub local_clients {
-    my @requests = grep { !m{/access/domains } } split /\n/, (output("tail", "-qn", 5000, map { "/var/log/pveproxy/$_" } "access.log.1", "access.log"))[0];
-    my %used = map { /^(?:::ffff:|\[)?(127\.[\d.]+|::1)[ :\]]/ ? ($1 => 1) : () } @sockets, @requests;
+    my $loopback = qr/^(?:::ffff:|\[)?(127\.[\d.]+|::1)[ :\]]/;
+    my %used = map { /$loopback/ ? ($1 => 1) : () } @sockets;
+    for my $log (map { "/var/log/pveproxy/$_" } "access.log.1", "access.log") {
+        open(my $in, "<", $log) or next;
+        while (<$in>) { $used{$1} = 1 if /$loopback/ && index($_, "/access/domains ") < 0 }
+        close($in);
+    }
     my @addresses = sort keys %used;
     return @addresses;
 }

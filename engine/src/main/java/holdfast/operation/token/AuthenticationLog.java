@@ -16,12 +16,12 @@ import java.util.List;
  */
 public record AuthenticationLog(int wrongSecrets, List<String> expired) {
 
-    /** Reads only these lines, and only for the last day. */
+    /** Counts only these lines, and only for the last day. */
     public static final Probe<AuthenticationLog> PROBE = Probe.any(
             "token.authentication-log",
             """
             journal=$(journalctl -q -u pveproxy -u pvedaemon --since=-24h -o cat --no-pager) || exit 1
-            printf '%s\\n' "$journal" | grep -a -e 'authentication failure: invalid token value' -e "authentication failure: token '[^']*' access expired" | tail -n 300 | cut -c1-300 || [ $? = 1 ]
+            printf '%s\\n' "$journal" | grep -a -e 'authentication failure: invalid token value' -e "authentication failure: token '[^']*' access expired" | cut -c1-300 | sort | uniq -c || [ $? = 1 ]
             echo end
             """,
             Duration.ofSeconds(15),
@@ -29,6 +29,11 @@ public record AuthenticationLog(int wrongSecrets, List<String> expired) {
 
     public AuthenticationLog {
         expired = List.copyOf(expired);
+    }
+
+    private static int count(String line) {
+        String first = line.strip().split(" ", 2)[0];
+        return first.matches("\\d{1,8}") ? Integer.parseInt(first) : 1;
     }
 
     static Reading<AuthenticationLog> parse(String text) {
@@ -41,7 +46,7 @@ public record AuthenticationLog(int wrongSecrets, List<String> expired) {
             if (line.equals("end")) {
                 ended = true;
             } else if (line.contains("invalid token value")) {
-                wrong++;
+                wrong += count(line);
             } else if (start >= 0 && end > start) {
                 expired.add(line.substring(start + 7, end));
             }

@@ -46,7 +46,7 @@ public record RejectedRequests(String address, int calls, String last) {
         return """
                     f=/var/log/pveproxy/access.log
                     [ -e "$f" ] || { echo "$f does not exist"; exit 44; }
-                    tail -n 20000 "$f" | LC_ALL=C awk -v since=@STAMP@ '
+                    LC_ALL=C awk <"$f" -v since=@STAMP@ '
                     $3 == "-" && $(NF-1) == 401 && $1 ~ /^[0-9a-fA-F:.]+$/ {
                       t=substr($4, 8, 4) substr($4, 5, 2) substr($4, 2, 2) substr($4, 13, 2) substr($4, 16, 2) substr($4, 19, 2)
                       if (t < since) next

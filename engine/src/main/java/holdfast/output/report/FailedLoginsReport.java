@@ -29,7 +29,13 @@ public final class FailedLoginsReport {
 
     private record UnreadNode(String node, String error) {}
 
-    private record ReadNode(String node, Instant since, List<Failure> failures, long omitted, List<Breach> breaches) {}
+    private record ReadNode(
+            String node,
+            Instant since,
+            boolean complete,
+            List<Failure> failures,
+            long omitted,
+            List<Breach> breaches) {}
 
     private record Failure(
             String by, @Nullable String address, @Nullable String user, long count, Instant first, Instant last) {}
@@ -63,7 +69,7 @@ public final class FailedLoginsReport {
         List<Breach> breaches = logins.breaches().stream()
                 .map(one -> new Breach(known(one.address()), known(one.user()), one.time(), one.failures()))
                 .toList();
-        return new ReadNode(name, logins.since(), failures, logins.omitted(), breaches);
+        return new ReadNode(name, logins.since(), !logins.endedEarly(), failures, logins.omitted(), breaches);
     }
 
     private static @Nullable String known(String text) {

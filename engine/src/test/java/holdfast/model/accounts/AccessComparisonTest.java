@@ -18,6 +18,7 @@ final class AccessComparisonTest {
             Optional.of(OWN),
             Optional.empty(),
             Optional.empty(),
+            NodeUse.Search.COMPLETE,
             true,
             false);
     private static final SourceAddresses TOOL = from("10.0.0.2");
@@ -83,6 +84,7 @@ final class AccessComparisonTest {
                     Optional.of(admin),
                     Optional.empty(),
                     Optional.empty(),
+                    NodeUse.Search.COMPLETE,
                     true,
                     hasAnsible);
             assertThat(new AccessComparison("pve1", closed, closed, use, SshFilter.UNKNOWN).ends(true))
@@ -155,7 +157,14 @@ final class AccessComparisonTest {
                 false);
         AccessEffect closed = firewall(SourceAddresses.ALL, SourceAddresses.NONE);
         NodeUse use = new NodeUse(
-                List.of(scanner), List.of(), Optional.empty(), Optional.empty(), Optional.empty(), false, false);
+                List.of(scanner),
+                List.of(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                NodeUse.Search.COMPLETE,
+                false,
+                false);
 
         assertThat(new AccessComparison("pve1", closed, closed, use, SshFilter.UNKNOWN).ends(true))
                 .anyMatch(loss -> loss.keys().contains("unknown clients of pve1"))
