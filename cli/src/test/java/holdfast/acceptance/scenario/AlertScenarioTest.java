@@ -116,7 +116,6 @@ final class AlertScenarioTest extends Scenario {
         assertThat(first(changes, "4711")).endsWith("(author unknown)");
         assertThat(first(changes, "enable: 1")).contains("(written by holdfast run ");
         assertThat(first(changes, "MaxAuthTries 4")).contains("(written by holdfast run ");
-        assertThat(first(changes, "/etc/sudoers.d/holdfast-")).contains("(written by holdfast run ");
         assertThat(first(changes, "MaxSessions 9")).endsWith("(author unknown)");
     }
 

@@ -131,18 +131,16 @@ final class TraceTest {
                 cat <<'JOURNAL'
                 authentication failure: invalid token value!
                 authentication failure: token 'old' access expired
+                authentication failure: invalid token value!
                 authentication failure; rhost=::ffff:192.0.2.9 user=my-password@pam msg=no such user
                 JOURNAL
                 """);
         assertThat(root.resolve("bin/journalctl").toFile().setExecutable(true)).isTrue();
         ProbeCommand command = AuthenticationLog.PROBE.commands().findFirst().orElseThrow();
-        assertThat(run("PATH=%s/bin:$PATH\n%s".formatted(root, command.command()))
-                        .stdout())
-                .isEqualTo("""
-                authentication failure: invalid token value!
-                authentication failure: token 'old' access expired
-                end
-                """);
+        String output =
+                run("PATH=%s/bin:$PATH\n%s".formatted(root, command.command())).stdout();
+        assertThat(output).doesNotContain("my-password");
+        assertThat(AuthenticationLog.parse(output).orThrow()).isEqualTo(new AuthenticationLog(2, List.of("old")));
     }
 
     @Test

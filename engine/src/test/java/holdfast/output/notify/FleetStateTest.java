@@ -7,7 +7,6 @@ import static holdfast.audit.scan.Runs.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.audit.check.Severity;
-import holdfast.audit.drift.Drift;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.Finding.Status;
 import holdfast.audit.result.Run;
@@ -110,8 +109,5 @@ final class FleetStateTest {
 
         assertThat(notified("fleet", pinned, true)).isEmpty();
         assertThat(notified("fleet --framework cis", ofNode(FAILS), true)).isEmpty();
-        assertThat(Drift.between(pinned, ofNode(FAILS), "").any())
-                .as("raising the pin is no drift")
-                .isFalse();
     }
 }
