@@ -118,7 +118,6 @@ final class ReturnedAccessTest {
                 undoes,
                 words,
                 List.of(),
-                List.of(),
                 List.of());
     }
 

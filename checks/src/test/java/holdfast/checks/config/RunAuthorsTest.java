@@ -44,8 +44,7 @@ final class RunAuthorsTest {
                 Optional.empty(),
                 List.of(),
                 files,
-                files,
-                List.of());
+                files);
     }
 
     @BeforeEach

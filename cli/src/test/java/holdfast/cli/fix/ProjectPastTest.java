@@ -73,7 +73,6 @@ final class ProjectPastTest {
                 Optional.empty(),
                 List.of(),
                 List.of(),
-                List.of(),
                 List.of());
         return past(clone).hasAddedSince(removal, "pve1", NETWORK);
     }

@@ -32,7 +32,6 @@ public final class EndedRuns {
                 Optional.empty(),
                 List.of(),
                 List.of(),
-                List.of(),
                 List.of());
         return new AccessHistory(List.of(new AccessHistory.Run(
                 record, Optional.of(new AccountChanges(before, new AccessState(), true)), List.of(), Set.of())));

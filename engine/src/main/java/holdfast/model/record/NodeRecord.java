@@ -33,7 +33,6 @@ import java.util.stream.Stream;
  * @param files the files that the run wrote itself
  * @param lastChanged the examined files whose latest change was made during the run, and those of {@code files}
  *     that are still as it wrote them
- * @param changedLater those of {@code files} that now have other content
  */
 public record NodeRecord(
         String run,
@@ -48,8 +47,7 @@ public record NodeRecord(
         Optional<String> undoes,
         List<String> changes,
         List<String> files,
-        List<String> lastChanged,
-        List<String> changedLater) {
+        List<String> lastChanged) {
 
     /** How the run ended on the node. */
     public enum State {
@@ -74,7 +72,6 @@ public record NodeRecord(
             @FieldSyntax(".*") String changes,
             @FieldSyntax(".*") String files,
             @FieldSyntax(".*") String lastChanged,
-            @FieldSyntax(".*") String changedLater,
             @FieldSyntax(".*") String person,
             @FieldSyntax(".*") String commit,
             @FieldSyntax(".*") String job,
@@ -223,8 +220,7 @@ public record NodeRecord(
                 Optional.of(row.undoes()).filter(NodeRecord::isRunId),
                 List.of(row.changes().split(" ")),
                 List.of(row.files().split(" ")),
-                List.of(row.lastChanged().split(" ")),
-                List.of(row.changedLater().split(" "))));
+                List.of(row.lastChanged().split(" "))));
     }
 
     /**

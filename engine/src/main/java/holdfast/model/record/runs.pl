@@ -109,8 +109,7 @@ for my $run (@runs) {
     my @files = sort keys %state;
     my @latest = grep { !$state{$_} && $changed{$_} >= $since && $changed{$_} <= $ended } keys %changed;
     push @latest, grep { $state{$_} eq "same" } @files;
-    my @later = grep { $state{$_} eq "other" } @files;
-    my @fields = ($run =~ s{.*/}{}r, $since, $ended, $outcome, @holder{qw(command operator controller undoes changes)}, "@files", join(" ", sort @latest), "@later");
+    my @fields = ($run =~ s{.*/}{}r, $since, $ended, $outcome, @holder{qw(command operator controller undoes changes)}, "@files", join(" ", sort @latest));
     push @fields, @holder{qw(person commit job why)};
     $rows .= join("\t", map { substr(($_ // "") =~ tr/\x00-\x1f/?/r, 0, 8000) } @fields) . "\n";
 }
