@@ -260,6 +260,31 @@ final class SecretsStayTest {
     }
 
     @Test
+    void valuesAreHiddenInFilesThatACheckFileWrites() throws IOException {
+        SimulatedNode node = unhardened();
+        List<String> paths = List.of("/etc/holdfast-limits.conf", "/etc/limits.conf");
+        paths.forEach(path -> node.file(path, "limit=9\npassword=%s\n".formatted(LargeAccess.SECRET)));
+        Path checks = Files.createDirectories(directory.resolve("checks"));
+        Files.writeString(checks.resolve("limit.yml"), """
+                id: site.limit
+                title: The limit is set
+                severity: low
+                why: For a test.
+                require:
+                  - {file: %1$s, contains: limit=1}
+                fix:
+                  - {write: %1$s, template: "limit=1\\n"}
+                  - {write: %2$s, template: "limit=1\\n"}
+                """.formatted(paths.getFirst(), paths.getLast()));
+
+        assertThat(run("fix", "--checks-dir=" + checks, "--checks=site.limit", "--diff", "--yes")
+                        .out())
+                .contains("+limit=1", "-password=***");
+        assertThat(node.read(paths.getFirst())).contains("limit=1", LargeAccess.SECRET);
+        checkAddedValuesAreHidden();
+    }
+
+    @Test
     void valuesAreHiddenInFilesWithoutARecordAndInRemovedFiles() throws IOException {
         SimulatedNode node = unhardened();
         node.file(TRIES, "MaxAuthTries 2 # %1$s\nSetEnv KEY=%1$s\n".formatted(LargeAccess.SECRET));

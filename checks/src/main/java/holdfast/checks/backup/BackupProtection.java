@@ -21,13 +21,14 @@ record BackupProtection(int keep, List<Recipient> recipients, int recorded) {
     private static final int UNTIL_DELETION = 2;
 
     /** Reads the script's settings. If it has none that are recognized, the record of its last backup has them. */
-    static BackupProtection of(Optional<Script.Installed> script, ConfigBackups copies) {
+    static BackupProtection of(Optional<Script.Installed> script, ConfigBackups copies, int ofPolicy) {
         int recorded = copies.recorded();
+        // The backups outlast the removal of their script. A small surplus comes from verifying a fix and its undo.
+        int withoutScript = recorded > ofPolicy + UNTIL_DELETION ? recorded : 0;
         return script.flatMap(Script.Installed::settings)
                 .map(settings -> new BackupProtection(settings.keep(), settings.recipients(), recorded))
                 .or(() -> copies.last().map(last -> new BackupProtection(last.keptCount(), recipients(last), recorded)))
-                // The backups outlast the removal of their script.
-                .orElseGet(() -> new BackupProtection(recorded, List.of(), recorded));
+                .orElseGet(() -> new BackupProtection(withoutScript, List.of(), recorded));
     }
 
     private static List<Recipient> recipients(ConfigBackups.ConfigBackup last) {

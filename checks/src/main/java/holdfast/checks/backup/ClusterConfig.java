@@ -61,8 +61,8 @@ public final class ClusterConfig implements Check.WithFiles<ClusterConfig.Facts>
             return copies.isScheduled() && source.script().isPresent() && hasRun;
         }
 
-        BackupProtection protection() {
-            return BackupProtection.of(source.script(), copies);
+        BackupProtection protection(Policy policy) {
+            return BackupProtection.of(source.script(), copies, policy.get(PolicyKeys.BACKUP_KEEP));
         }
     }
 
@@ -124,8 +124,8 @@ public final class ClusterConfig implements Check.WithFiles<ClusterConfig.Facts>
             return Optional.of(DailyBackup.removal(destination, present));
         }
         DailyBackup.Existing node = facts.existing(/* hasWorkingTimer= */ false);
-        Remedy remedy =
-                DailyBackup.remedy(policy, "", settings -> facts.protection().replacedBy(settings, node));
+        Remedy remedy = DailyBackup.remedy(
+                policy, "", settings -> facts.protection(policy).replacedBy(settings, node));
         if (!(remedy instanceof Remedy.Steps steps)) {
             return Optional.of(remedy);
         }
@@ -133,13 +133,14 @@ public final class ClusterConfig implements Check.WithFiles<ClusterConfig.Facts>
         if (facts.refusal().orElse(null) instanceof Remedy.Refused refused) {
             return Optional.of(refused.then(steps));
         }
-        if (facts.protection().isShortenedBy(keep) && !present.userKeys().contains(PolicyKeys.BACKUP_KEEP.path())) {
+        if (facts.protection(policy).isShortenedBy(keep)
+                && !present.userKeys().contains(PolicyKeys.BACKUP_KEEP.path())) {
             return Optional.of(Remedy.refused(
                             "a lower retention deletes backups, and its number of %d comes only from the profile"
                                     .formatted(keep),
                             PolicyEntry.set(
                                             PolicyKeys.BACKUP_KEEP,
-                                            facts.protection().keep())
+                                            facts.protection(policy).keep())
                                     .step("set the number of backups that you want to keep in the policy"))
                     .then(steps));
         }
@@ -158,7 +159,7 @@ public final class ClusterConfig implements Check.WithFiles<ClusterConfig.Facts>
         return script.settings()
                 .filter(any -> policy.get(PolicyKeys.BACKUP_TO).isEmpty())
                 .map(settings -> fault.remedy(
-                        facts.protection().keptBy(settings, facts.existing(facts.hasWorkingTimer(policy)))))
+                        facts.protection(policy).keptBy(settings, facts.existing(facts.hasWorkingTimer(policy)))))
                 .orElse(fault);
     }
 
@@ -380,6 +381,6 @@ public final class ClusterConfig implements Check.WithFiles<ClusterConfig.Facts>
                 facts.copies().last().map(ConfigBackups.ConfigBackup::to).orElse("");
         DailyBackup.Existing node = facts.existing(facts.hasWorkingTimer(policy));
         return DailyBackup.remedy(
-                policy, previousTarget, settings -> facts.protection().keptBy(settings, node));
+                policy, previousTarget, settings -> facts.protection(policy).keptBy(settings, node));
     }
 }

@@ -184,7 +184,7 @@ public final class DailyBackup {
                 .settlingWithin(SETTLE)
                 .advising(List.of(Advice.holdfast(
                         "set up daily backups with a systemd service and timer", "fix --checks backup.cluster-config")))
-                .caveat("an undo or a rollback deletes no backup, and keeps the higher number of backups");
+                .caveat("an undo retains the backups, and the higher number of backups to keep");
         if (settings.recipients().isEmpty()) {
             steps = steps.noting(
                     "backups contain private keys and passwords, and are not encrypted because backup.recipients is empty");

@@ -7,10 +7,9 @@ import holdfast.audit.check.FaultId;
 import holdfast.audit.check.FaultMessage;
 import holdfast.base.text.Plural;
 import holdfast.model.access.LogPath;
+import holdfast.model.retention.HigherRetention;
 import holdfast.model.retention.JournaldUnits;
 import holdfast.model.retention.RetentionSetting;
-import holdfast.remote.probe.Perl;
-import holdfast.remote.probe.SourceReader;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.ServiceLoads;
 import java.util.ArrayList;
@@ -21,13 +20,6 @@ import java.util.Optional;
 public final class JournaldLimits {
 
     public static final String DROP_IN = RetentionSetting.Location.JOURNALD;
-
-    /** Prints the MaxRetentionSec that journald would have without the drop-in. */
-    static final String OTHER_AGE_LIMIT = Perl.command(SourceReader.code(SourceReader.SYSTEMD_SETTINGS) + """
-            my @limits = grep { ($_->[0] // "") eq "MaxRetentionSec" && $_->[2] !~ /zz-holdfast-retention/ }
-                systemd_settings("/etc/systemd/journald.conf", "Journal");
-            print @limits ? $limits[-1][5] : "";
-            """);
 
     private static final long DAY = 86_400;
     private static final long MEGABYTE = 1 << 20;
@@ -178,11 +170,13 @@ public final class JournaldLimits {
     /**
      * Returns the present drop-in with the age limit that a new node would get.
      *
-     * @param otherLimit the output of {@link #OTHER_AGE_LIMIT}
+     * @param otherLimits the output of {@link HigherRetention#OTHER_JOURNAL_LIMITS}
      */
-    DropIn reconciled(String text, String otherLimit) {
-        String other = otherLimit.replaceAll("\\s", "");
-        long otherAge = other.matches("|infinity") ? 0 : quantity(other, SECONDS);
+    DropIn reconciled(String text, String otherLimits) {
+        long otherAge = RetentionSetting.JOURNAL_AGE
+                .amountIn(otherLimits)
+                .filter(seconds -> seconds < Long.MAX_VALUE)
+                .orElse(0L);
         long wanted = Math.max(days * DAY, otherAge);
         return new DropIn(
                 otherAge > 0 && maxAge > 0 && text.contains("MaxRetentionSec="),

@@ -17,6 +17,7 @@ import holdfast.model.access.LogPath.Gap;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEntry;
 import holdfast.model.policy.PolicyKeys;
+import holdfast.model.retention.HigherRetention;
 import holdfast.remote.probe.CacheMode;
 import holdfast.remote.probe.ExpectedLines;
 import holdfast.remote.probe.Perl;
@@ -199,7 +200,7 @@ public final class LogRetention implements Check.WithFiles<LogRetention.Facts> {
 
     @Override
     public String contextQuery() {
-        return JournaldLimits.OTHER_AGE_LIMIT;
+        return HigherRetention.OTHER_JOURNAL_LIMITS;
     }
 
     @Override
@@ -207,13 +208,16 @@ public final class LogRetention implements Check.WithFiles<LogRetention.Facts> {
         int days = policy.get(PolicyKeys.LOGGING_DAYS);
         List<Change> changes = new ArrayList<>();
         List<Change> losses = new ArrayList<>();
-        present.text(JournaldLimits.DROP_IN).ifPresent(text -> {
-            JournaldLimits.DropIn model = facts.journal().reconciled(text, present.context());
-            changes.addAll(JournaldLimits.changes(model));
-            if (facts.journal().isShortenedBy(model)) {
-                losses.add(loss("the journal's entries", model.days(), "journal", "" + model.days()));
-            }
-        });
+        // The check's own fix writes the drop-in while the journal has a fault.
+        present.text(JournaldLimits.DROP_IN)
+                .filter(_ -> facts.journal().faults().isEmpty())
+                .ifPresent(text -> {
+                    JournaldLimits.DropIn model = facts.journal().reconciled(text, present.context());
+                    changes.addAll(JournaldLimits.changes(model));
+                    if (facts.journal().isShortenedBy(model)) {
+                        losses.add(loss("the journal's entries", model.days(), "journal", "" + model.days()));
+                    }
+                });
         // The file belongs to Proxmox VE, so only a record shows that its count is not the owner's choice.
         if (present.file(AccessLogRotation.FILE)
                 .filter(file -> file.origin() != PresentFiles.Origin.UNRECORDED)

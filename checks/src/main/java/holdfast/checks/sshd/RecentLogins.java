@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** The probes of sshd's log. */
 public final class RecentLogins {
@@ -24,11 +25,11 @@ public final class RecentLogins {
             output -> refused(Sections.parse(output.stdout()).finished()));
 
     /** The successful logins, which {@code init} offers to keep. */
-    public static final Probe<List<Login>> ACCEPTED = Probe.command(
+    public static final Probe<Accepted> ACCEPTED = Probe.command(
             "sshd.accepted-logins",
             NodeUse.ACCEPTED,
             Duration.ofSeconds(40),
-            output -> logins(Sections.parse(output.stdout()).finished()));
+            output -> accepted(Sections.parse(output.stdout()).finished()));
 
     private RecentLogins() {}
 
@@ -65,10 +66,20 @@ public final class RecentLogins {
             String method,
             @FieldSyntax("\\d{1,11}") Duration sinceFirst) {}
 
-    private static List<Login> logins(Sections sections) {
-        if (NodeUse.Search.of(sections) == NodeUse.Search.ENDED_EARLY) {
-            throw new IllegalArgumentException("the search of the journal ended early");
+    /** The successful logins. If the search ended early, older ones can be missing. */
+    public record Accepted(List<Login> logins, boolean endedEarly) {
+        public static final Accepted NONE = new Accepted(List.of(), false);
+
+        public Accepted only(Predicate<Login> isKept) {
+            return new Accepted(logins.stream().filter(isKept).toList(), endedEarly);
         }
+    }
+
+    private static Accepted accepted(Sections sections) {
+        return new Accepted(logins(sections), NodeUse.Search.of(sections) == NodeUse.Search.ENDED_EARLY);
+    }
+
+    private static List<Login> logins(Sections sections) {
         Map<List<Object>, Duration> ages = new HashMap<>();
         for (Age age :
                 RowFormat.tabs(Age.class).recognized(sections.text("ages").orElse(""))) {

@@ -39,12 +39,16 @@ record ClientQuestions(Survey cluster, PolicyDraft draft, Prompts prompts) {
      * @param elapsed how long this command had run when it read the logs
      */
     void recentLogins(boolean isOwnKeyDecided, Duration elapsed) {
-        cluster.nodes()
-                .forEach(node ->
-                        reportUnknown(node, "recent logins", node.clients().logins()));
+        for (Survey.Node node : cluster.nodes()) {
+            reportUnknown(node, "recent logins", node.clients().logins());
+            if (node.clients().logins().matches(RecentLogins.Accepted::endedEarly)) {
+                println("The search of the journal on %s ended early, so older logins can be missing."
+                        .formatted(node.place().host().name()));
+            }
+        }
         Set<List<?>> seen = new HashSet<>();
         List<RecentLogins.Login> open = cluster.nodes().stream()
-                .flatMap(node -> node.clients().logins().orElse(List.of()).stream())
+                .flatMap(node -> node.clients().logins().orElse(RecentLogins.Accepted.NONE).logins().stream())
                 .filter(login -> !login.source().isLoopback() && !isKept(login) && !isOnlyOfThisRun(login, elapsed))
                 .filter(login ->
                         login.byPassword() ? needsPasswordEntry(login) : needsRootEntry(login, isOwnKeyDecided))

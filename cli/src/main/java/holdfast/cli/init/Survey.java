@@ -132,8 +132,7 @@ record Survey(List<Node> nodes, List<String> errors, List<String> others, List<S
                     channels,
                     earlier,
                     new Clients(
-                            clients.logins()
-                                    .map(all -> all.stream().filter(isKept).toList()),
+                            clients.logins().map(all -> all.only(isKept)),
                             clients.api(),
                             clients.closedBy(),
                             clients.accounts()),
@@ -154,7 +153,7 @@ record Survey(List<Node> nodes, List<String> errors, List<String> others, List<S
 
     /** What else uses a node. */
     record Clients(
-            Reading<List<RecentLogins.Login>> logins,
+            Reading<RecentLogins.Accepted> logins,
             Reading<ApiAccounts> api,
             Function<Policy, OwnerServices.Closed> closedBy,
             ExistingAccounts accounts) {}
@@ -245,7 +244,8 @@ record Survey(List<Node> nodes, List<String> errors, List<String> others, List<S
         Probe<Reading<RootAccess>> probe = RootAccess.probe(host.policy());
         Probe<LocalSubnet.Subnets> subnets = LocalSubnet.probe(host.policy());
         Probe<List<String>> channels = forPrompts ? EnabledChannels.PROBE : Probe.constant(List.of());
-        Probe<List<RecentLogins.Login>> logins = forPrompts ? RecentLogins.ACCEPTED : Probe.constant(List.of());
+        Probe<RecentLogins.Accepted> logins =
+                forPrompts ? RecentLogins.ACCEPTED : Probe.constant(RecentLogins.Accepted.NONE);
         Probe<Reading<ApiAccounts>> api =
                 forPrompts ? ApiAccounts.probe(host.policy()) : Probe.constant(Reading.unknown("not read"));
         Probe<Function<Policy, OwnerServices.Closed>> services =
@@ -563,7 +563,8 @@ record Survey(List<Node> nodes, List<String> errors, List<String> others, List<S
                 && nodes.stream()
                         .allMatch(node -> node.clients()
                                 .logins()
-                                .matches(logins -> logins.stream().allMatch(isOwnOrMembers)));
+                                .matches(found -> !found.endedEarly()
+                                        && found.logins().stream().allMatch(isOwnOrMembers)));
     }
 
     boolean isLoginKey(RootAccess.Key key) {

@@ -94,7 +94,7 @@ final class BackupScenarioTest extends Scenario {
         assertKept(node, 50);
 
         holdfast.usePolicy(policy.formatted(55, KEY));
-        holdfast.expect(0, "fix", "--yes", limit, CHECKS);
+        holdfast.expect(0, "fix", "--yes", "--reconcile", limit, CHECKS);
         assertThat(words(holdfast.expect(0, "undo", "last", "--yes"))).contains("keeps the higher retention");
         assertKept(node, 55);
 

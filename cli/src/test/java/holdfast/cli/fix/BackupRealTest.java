@@ -47,7 +47,7 @@ final class BackupRealTest {
      * Lists every file with its digest, except pmxcfs's virtual files and the status files that HA rewrites constantly.
      */
     private static final String FILES =
-            "cd %s && find . -type f ! -path './.*' ! -name 'lrm_status*' ! -name 'manager_status*' -exec sha256sum {} + | sort -k 2";
+            "cd %s && find . -type f ! -path './.*' ! -name 'lrm_status*' ! -name 'manager_status*' ! -name 'holdfast-change-*' -exec sha256sum {} + | sort -k 2";
 
     private static final String OPEN_FILES = "ls -l /proc/$(cat /run/pve-cluster.pid)/fd";
 

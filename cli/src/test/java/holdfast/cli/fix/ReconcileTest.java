@@ -166,7 +166,15 @@ final class ReconcileTest {
 
             tries(cluster, 3, "--reconcile", "--templates", templates.toString());
             assertThat(cluster.node(1).read(TRIES)).contains("LoginGraceTime");
-            assertThat(tries(cluster, 2).out()).containsIgnoringWhitespaces("which this run lacks");
+            assertThat(tries(cluster, 2).out()).containsIgnoringWhitespaces("that this run would drop");
+            assertThat(tries(cluster, 2, "--check", "--templates", templates.toString())
+                            .out())
+                    .doesNotContain("not fixed automatically");
+            Files.writeString(
+                    templates.resolve("sshd/max-auth-tries.conf.ftl"),
+                    "MaxAuthTries ${maxAuthTries}\nLoginGraceTime 120\n");
+            assertThat(tries(cluster, 2, "--templates", templates.toString()).out())
+                    .containsIgnoringWhitespaces("that this run would drop");
             assertThat(cluster.node(1).read(TRIES)).contains("LoginGraceTime");
 
             assertThat(tries(cluster, 3, "--reconcile").out())
@@ -198,6 +206,33 @@ final class ReconcileTest {
             assertThat(ownFiles(cluster).toString()).contains("to='ops@nas:/d'", "OnCalendar=hourly");
             fix(cluster, policy.formatted("e", 14), check);
             assertThat(ownFiles(cluster).toString()).contains("to='ops@nas:/e'", "OnCalendar=hourly");
+        }
+    }
+
+    @Test
+    void rollbackKeepsOnlyTheLimitsThatAreHigherAndTheirFileCanBeReconciled() throws IOException {
+        try (SimulatedCluster cluster = newNode()) {
+            String check = "logging.retention";
+            Path templates = directory.resolve("templates");
+            Path template =
+                    Files.createDirectories(templates.resolve("logging")).resolve("journald.conf.ftl");
+            String custom = "--templates=" + templates;
+
+            Files.writeString(template, "[Journal]\nMaxRetentionSec=${days}\nSystemMaxUse=1M\n");
+            assertThat(fix(cluster, "logging: { days: 5 }", check, custom).code())
+                    .isEqualTo(4);
+            assertThat(ownFiles(cluster).toString()).doesNotContain("MaxRetentionSec");
+
+            Files.writeString(template, "[Journal]\nMaxRetentionSec=4day\nSystemMaxUse=1M\n");
+            assertThat(fix(cluster, "logging: { days: 5 }", check, custom).code())
+                    .isEqualTo(4);
+            assertThat(ownFiles(cluster).toString())
+                    .contains("MaxRetentionSec=4day")
+                    .doesNotContain("SystemMaxUse");
+
+            Invocation lowered = fix(cluster, "logging: { days: 2 }", check, "--reconcile");
+            assertThat(lowered.code()).as(lowered.out()).isZero();
+            assertThat(ownFiles(cluster).toString()).contains("MaxRetentionSec=2day");
         }
     }
 

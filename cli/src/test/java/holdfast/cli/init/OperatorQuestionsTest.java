@@ -8,6 +8,7 @@ import holdfast.base.text.Cidr;
 import holdfast.base.text.PublicKeyLine;
 import holdfast.checks.firewall.LocalSubnet;
 import holdfast.checks.firewall.OwnerServices;
+import holdfast.checks.sshd.RecentLogins;
 import holdfast.checks.sshd.RootAccess;
 import holdfast.cli.console.Prompts;
 import holdfast.cli.console.Terminal;
@@ -98,7 +99,7 @@ final class OperatorQuestionsTest {
                 List.of("no-subscription"),
                 EarlierSetup.NONE,
                 new Survey.Clients(
-                        Reading.known(List.of()),
+                        Reading.known(RecentLogins.Accepted.NONE),
                         Reading.unknown("not read"),
                         policy -> OwnerServices.Closed.NONE,
                         ExistingAccounts.NONE),

@@ -192,10 +192,15 @@ final class PolicyOptionsTest {
 
     private static Survey withClients(String... hosts) {
         Survey.Clients clients = new Survey.Clients(
-                Reading.known(List.of(
-                        new RecentLogins.Login("root", Cidr.parse("192.0.2.8").orElseThrow(), OTHER, DAY),
-                        new RecentLogins.Login("root", Cidr.parse("192.0.2.9").orElseThrow(), "password", DAY),
-                        new RecentLogins.Login("root", Cidr.parse("192.0.2.2").orElseThrow(), "SHA256:member", DAY))),
+                Reading.known(new RecentLogins.Accepted(
+                        List.of(
+                                new RecentLogins.Login(
+                                        "root", Cidr.parse("192.0.2.8").orElseThrow(), OTHER, DAY),
+                                new RecentLogins.Login(
+                                        "root", Cidr.parse("192.0.2.9").orElseThrow(), "password", DAY),
+                                new RecentLogins.Login(
+                                        "root", Cidr.parse("192.0.2.2").orElseThrow(), "SHA256:member", DAY)),
+                        false)),
                 Reading.known(new ApiAccounts(
                         List.of(new ApiAccounts.Administrator("ci@pve", "ci@pve", "")),
                         List.of("ci@pve!t"),
@@ -241,7 +246,7 @@ final class PolicyOptionsTest {
 
     private static Survey.Clients clients(Function<Policy, OwnerServices.Closed> closedBy, ExistingAccounts accounts) {
         return new Survey.Clients(
-                Reading.known(List.of()),
+                Reading.known(RecentLogins.Accepted.NONE),
                 Reading.known(new ApiAccounts(List.of(), List.of(), List.of("a@pve", "b@pve"))),
                 closedBy,
                 accounts);
@@ -458,10 +463,12 @@ final class PolicyOptionsTest {
     void recentPasswordLoginsOfAnyUserAreOfferedEvenFromThisMachine() throws IOException {
         Cidr own = Cidr.parse("203.0.113.7").orElseThrow();
         Survey.Clients clients = new Survey.Clients(
-                Reading.known(List.of(
-                        new RecentLogins.Login("root", own, "password", DAY),
-                        new RecentLogins.Login("ops", own, "password", DAY),
-                        new RecentLogins.Login("anna", own, OWN, DAY))),
+                Reading.known(new RecentLogins.Accepted(
+                        List.of(
+                                new RecentLogins.Login("root", own, "password", DAY),
+                                new RecentLogins.Login("ops", own, "password", DAY),
+                                new RecentLogins.Login("anna", own, OWN, DAY)),
+                        false)),
                 NO_CLIENTS.api(),
                 NO_CLIENTS.closedBy(),
                 ExistingAccounts.NONE);
@@ -642,8 +649,10 @@ final class PolicyOptionsTest {
         listAnswer = "";
         Survey.Node node = installation(PUBLIC_KEY, "enterprise").nodes().getFirst();
         Survey.Clients shared = new Survey.Clients(
-                Reading.known(List.of(
-                        new RecentLogins.Login("root", Cidr.parse("192.0.2.9").orElseThrow(), "password", DAY))),
+                Reading.known(new RecentLogins.Accepted(
+                        List.of(new RecentLogins.Login(
+                                "root", Cidr.parse("192.0.2.9").orElseThrow(), "password", DAY)),
+                        false)),
                 Reading.known(new ApiAccounts(List.of(), List.of(), List.of())),
                 NO_CLIENTS.closedBy(),
                 ExistingAccounts.NONE);
@@ -698,7 +707,10 @@ final class PolicyOptionsTest {
                 DAY,
                 Optional.ofNullable(secondsSinceFirst).map(Duration::ofSeconds));
         Survey.Clients clients = new Survey.Clients(
-                Reading.known(List.of(login)), NO_CLIENTS.api(), NO_CLIENTS.closedBy(), ExistingAccounts.NONE);
+                Reading.known(new RecentLogins.Accepted(List.of(login), false)),
+                NO_CLIENTS.api(),
+                NO_CLIENTS.closedBy(),
+                ExistingAccounts.NONE);
         Survey.Node node = node("pve1", "root", "", EarlierSetup.NONE, clients);
         RootAccess access = new RootAccess(
                 List.of(new RootAccess.Key(OWN, "me@desk", "root", false)), List.of(), Cidr.parse("203.0.113.7"));
@@ -996,7 +1008,7 @@ final class PolicyOptionsTest {
     @Test
     void singleAdministratorIsRecordedForItsClusterOnly() throws IOException {
         Survey.Clients onlyRoot = new Survey.Clients(
-                Reading.known(List.of()),
+                Reading.known(RecentLogins.Accepted.NONE),
                 Reading.known(new ApiAccounts(List.of(), List.of(), List.of())),
                 NO_CLIENTS.closedBy(),
                 ExistingAccounts.NONE);

@@ -1,58 +1,90 @@
 package holdfast.model.retention;
 
 import holdfast.model.retention.RetentionSetting.Location;
+import holdfast.remote.node.NodeException;
+import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.probe.SourceReader;
+import holdfast.remote.session.RootSession;
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.stream.Collectors;
 
-/** Keeps an undo or a rollback from deleting backups or logs. Each of them restores a file without lowering a retention. */
-public final class HigherRetention {
+/**
+ * Keeps an undo or a rollback from deleting backups or logs. Each of them restores a file without lowering a retention.
+ *
+ * @param defaults the settings that apply where the file lacks them, in its own syntax
+ */
+public record HigherRetention(String path, String defaults) {
 
-    private static final String JOURNALD_LINE =
-            "#.*|\\[Journal]|(Storage|MaxRetentionSec|SystemMaxUse|SystemMaxFiles)=.*";
+    /** Prints the defaults of journald's drop-in. */
+    public static final String OTHER_JOURNAL_LIMITS = Perl.command(SourceReader.code(SourceReader.SYSTEMD_SETTINGS)
+            + ScriptFile.beside(HigherRetention.class, "other-limits.pl"));
 
-    private HigherRetention() {}
+    private static final String FRAME_OF_DROP_IN = "#.*|\\[Journal]|Storage=persistent";
+
+    /** Queries the node only for journald's drop-in. If that fails, the file is restored as it was. */
+    public static HigherRetention of(String path, RootSession session) throws NodeException {
+        if (!path.equals(Location.JOURNALD)) {
+            return new HigherRetention(path, "");
+        }
+        RootSession.ScriptResult limits = session.query(OTHER_JOURNAL_LIMITS, Duration.ofSeconds(30), 4096);
+        return new HigherRetention(path, limits.ok() ? limits.output() : "");
+    }
 
     /**
-     * Returns the earlier content of a file, with each retention that is higher in the present one. An empty content
+     * Returns the earlier content of the file, with each retention that is higher in the present one. An empty content
      * stands for a missing file.
      */
-    public static Optional<String> keptIn(String path, Optional<String> earlier, Optional<String> present) {
-        if (present.isEmpty()) {
+    public Optional<String> keptIn(Optional<String> earlier, Optional<String> present) {
+        List<RetentionSetting> raised = RetentionSetting.in(path).stream()
+                .filter(setting -> compare(setting, present, earlier) > 0)
+                .toList();
+        if (present.isEmpty() || raised.isEmpty()) {
             return earlier;
         }
         if (earlier.isEmpty()) {
-            // A fix creates the drop-in only to raise limits. Without the backup script, no backup is deleted.
-            return path.equals(Location.JOURNALD) ? present.map(HigherRetention::journaldLimits) : earlier;
+            return Optional.of(withoutLowerLimits(present.get()));
         }
         String text = earlier.get();
-        for (RetentionSetting setting : RetentionSetting.in(path)) {
-            text = raised(setting, text, present.get());
+        for (RetentionSetting setting : raised) {
+            text = copied(setting, present.get(), text);
         }
         return Optional.of(text);
     }
 
-    /** A custom template can have other settings too. */
-    private static String journaldLimits(String dropIn) {
-        return dropIn.lines().filter(line -> line.matches(JOURNALD_LINE)).collect(Collectors.joining("\n", "", "\n"));
+    /** Compares how much two contents keep. They count as equal if one amount is not known. */
+    private int compare(RetentionSetting setting, Optional<String> one, Optional<String> other) {
+        return amount(setting, one)
+                .flatMap(first -> amount(setting, other).map(first::compareTo))
+                .orElse(0);
     }
 
-    private static String raised(RetentionSetting setting, String earlier, String present) {
-        Optional<MatchResult> before = setting.find(earlier);
-        Optional<MatchResult> now = setting.find(present);
-        if (now.isEmpty()) {
-            // A fix omits the age limit if the node has none.
-            return setting == RetentionSetting.JOURNAL_AGE && before.isPresent()
-                    ? earlier.replace(before.get().group() + "\n", "")
-                    : earlier;
+    private Optional<Long> amount(RetentionSetting setting, Optional<String> content) {
+        return content.flatMap(setting::amountIn).or(() -> setting.amountIn(defaults));
+    }
+
+    /** A custom template can also have lower limits, and other settings. */
+    private String withoutLowerLimits(String dropIn) {
+        return dropIn.lines()
+                .filter(line -> line.matches(FRAME_OF_DROP_IN) || isAtLeastDefault(line))
+                .collect(Collectors.joining("\n", "", "\n"));
+    }
+
+    private boolean isAtLeastDefault(String line) {
+        return RetentionSetting.in(path).stream()
+                .filter(setting -> setting.amountIn(line).isPresent())
+                .anyMatch(setting -> compare(setting, Optional.of(line), Optional.empty()) >= 0);
+    }
+
+    private static String copied(RetentionSetting setting, String from, String to) {
+        Optional<MatchResult> line = setting.find(from);
+        if (line.isEmpty()) {
+            return to.replace(setting.find(to).orElseThrow().group() + "\n", "");
         }
-        if (before.isEmpty()) {
-            // A fix adds a line to the drop-in only to raise a limit of journald's other files.
-            boolean isOfDropIn = RetentionSetting.in(Location.JOURNALD).contains(setting);
-            return isOfDropIn ? earlier.stripTrailing() + "\n" + now.get().group() + "\n" : earlier;
-        }
-        boolean isHigher =
-                setting.amountIn(present).orElse(0L) > setting.amountIn(earlier).orElse(0L);
-        return isHigher ? setting.setIn(earlier, now.get().group(1)).orElseThrow() : earlier;
+        return setting.setIn(to, line.get().group(1))
+                .orElseGet(() -> to.stripTrailing() + "\n" + line.get().group() + "\n");
     }
 }

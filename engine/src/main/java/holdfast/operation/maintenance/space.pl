@@ -87,9 +87,10 @@ sub add_packages {
     (my $text, $failed) = output("env", "-C", $directory, "timeout", 360, @apt, "-qq", "download", @packages);
     my $error = $failed ? "the packages could not be downloaded to measure them: " . ($failed == 124 ? "timed out" : $text =~ s/\s+\z//r) : "";
     my %is_wanted = map { s/(?::[^=]*)?=/_/r =~ s/:/%3a/gr => 1 } @packages;
-    my @debs = $error ? () : grep { $is_wanted{s/_[^_]*\z//r} } debs_in($directory);
+    my @debs = grep { $is_wanted{s/_[^_]*\z//r} } debs_in($directory);
     $error ||= "apt did not download every package" if @debs < keys %is_wanted;
     $error ||= add_package("$directory/$_") for @debs;
+    # After a timeout, the next attempt continues with these files. apt verifies each before it uses it.
     link "$directory/$_", "$archives/$_" for $needs_download && !$is_read_only ? @debs : ();
     $remove->();
     refuse($error, "to download them beforehand, run on the node: apt-get update && apt-get --download-only dist-upgrade") if $error;

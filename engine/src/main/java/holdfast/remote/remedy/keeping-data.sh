@@ -8,6 +8,8 @@ keeping_data() (
     for one in $packages; do
         # shellcheck disable=SC2016 # dpkg's variable
         dpkg-query -W -f '${Conffiles}\n' "$one" 2>/dev/null | awk 'NF { print $1 }'
+        # dpkg does not list the configuration files that ucf manages.
+        awk -v package="$one" '$1 == package { print $2 }' "/var/lib/ucf/registry" 2>/dev/null
         printf '%s\n' "/etc/$one" "/var/lib/$one" "/var/log/$one" "/var/log/$one".log*
     done | while read -r path; do
         [ ! -e "$path" ] || find "$path" -type f -newer "$mark" -printf '%h\0%p\0'

@@ -10,9 +10,14 @@ import org.junit.jupiter.api.Test;
 
 final class HigherRetentionTest {
 
+    private static final String OTHER_LIMITS = "MaxRetentionSec=20day\nSystemMaxUse=4G\nSystemMaxFiles=100\n";
+
+    private static HigherRetention of(String path) {
+        return new HigherRetention(path, path.equals(JOURNALD) ? OTHER_LIMITS : "");
+    }
+
     private static String kept(String path, String earlier, String present) {
-        return HigherRetention.keptIn(path, Optional.of(earlier), Optional.of(present))
-                .orElseThrow();
+        return of(path).keptIn(Optional.of(earlier), Optional.of(present)).orElseThrow();
     }
 
     @Test
@@ -27,10 +32,8 @@ final class HigherRetentionTest {
     @Test
     void backupScriptCanBeRemovedAndRestored() {
         Optional<String> script = Optional.of("keep=60\n");
-        assertThat(HigherRetention.keptIn(BACKUP_SCRIPT, Optional.empty(), script))
-                .isEmpty();
-        assertThat(HigherRetention.keptIn(BACKUP_SCRIPT, script, Optional.empty()))
-                .isEqualTo(script);
+        assertThat(of(BACKUP_SCRIPT).keptIn(Optional.empty(), script)).isEmpty();
+        assertThat(of(BACKUP_SCRIPT).keptIn(script, Optional.empty())).isEqualTo(script);
     }
 
     @Test
@@ -59,9 +62,14 @@ final class HigherRetentionTest {
 
     @Test
     void newDropInKeepsOnlyItsLimits() {
-        Optional<String> dropIn = Optional.of("[Journal]\nMaxRetentionSec=30day\nForwardToWall=no\n");
-        assertThat(HigherRetention.keptIn(JOURNALD, Optional.empty(), dropIn))
-                .contains("[Journal]\nMaxRetentionSec=30day\n");
+        Optional<String> dropIn = Optional.of("[Journal]\nMaxRetentionSec=30day\nSystemMaxUse=16M\nForwardToWall=no\n");
+        assertThat(of(JOURNALD).keptIn(Optional.empty(), dropIn)).contains("[Journal]\nMaxRetentionSec=30day\n");
+    }
+
+    @Test
+    void dropInIsRemovedIfTheOtherFilesKeepMore() {
+        Optional<String> dropIn = Optional.of("[Journal]\nMaxRetentionSec=30\nSystemMaxUse=16M\nSystemMaxFiles=100\n");
+        assertThat(of(JOURNALD).keptIn(Optional.empty(), dropIn)).isEmpty();
     }
 
     @Test

@@ -23,6 +23,8 @@ final class KeepingDataTest {
                 .moving("var")
                 .program("dpkg-query", "echo ' @ROOT@/etc/default/own 0123'")
                 .file("/mark", "")
+                .file("/var/lib/ucf/registry", "own \t %s/etc/by-ucf\n".formatted(root))
+                .file("/etc/by-ucf", "edited")
                 .file("/etc/own/shipped.conf", "")
                 .file("/etc/own/keys", "added")
                 .file("/etc/default/own", "edited")
@@ -32,13 +34,14 @@ final class KeepingDataTest {
         Output output = node.run(
                 new ProbeCommand("undo", AptLock.KEEPING_DATA + """
                 cd %s && touch -d '2 hours ago' etc/own/shipped.conf && touch -d '1 hour ago' mark || exit 9
-                keeping_data "$PWD/mark" own sh -c 'rm -r etc/own etc/default/own var/log/own*; exit %d'
+                keeping_data "$PWD/mark" own sh -c 'rm -r etc/by-ucf etc/own etc/default/own var/log/own*; exit %d'
                 """.formatted(root, status), Duration.ofSeconds(30)));
 
         assertThat(output.exit()).as(output.stderr()).isEqualTo(status);
         assertThat(root.resolve("etc/own/shipped.conf")).doesNotExist();
         assertThat(root.resolve("etc/own/keys")).hasContent("added");
         assertThat(root.resolve("etc/default/own")).hasContent("edited");
+        assertThat(root.resolve("etc/by-ucf")).hasContent("edited");
         assertThat(root.resolve("var/log/own.log.1")).hasContent("rotated");
         assertThat(root.resolve("var/log/own/run.log")).hasContent("logged");
         assertThat(root.resolve("mark.tar")).doesNotExist();

@@ -11,6 +11,7 @@ import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.DiskFlush;
 import holdfast.model.record.NodeRecord;
 import holdfast.model.record.NodeWork;
+import holdfast.model.retention.HigherRetention;
 import holdfast.model.service.LoadFault;
 import holdfast.operation.access.AccountChanges;
 import holdfast.operation.fix.guard.QuorumGuard;
@@ -349,8 +350,11 @@ final class Applier {
             PlannedFile file = plan.files().get(i);
             if (file.keptOnNode() || file.changes()) {
                 script.call("keep", NodeScript.number(i), file.path(), file.beforeDigest());
-                String number = NodeScript.number(i);
-                file.retained().ifPresent(text -> script.callWithBytes(text, "retain", number));
+                Optional<String> restored =
+                        HigherRetention.of(file.named(), session).keptIn(file.before(), file.after());
+                if (!restored.equals(file.before())) {
+                    script.callWithBytes(restored.orElseThrow(), "retain", NodeScript.number(i));
+                }
             }
         }
         for (int i = 0; i < plan.commands().size(); i++) {

@@ -1,7 +1,6 @@
 package holdfast.operation.fix.apply;
 
 import holdfast.base.text.Clean;
-import holdfast.base.text.Digests;
 import holdfast.operation.fix.login.Logins;
 import holdfast.operation.fix.node.NodeScript;
 import holdfast.operation.fix.plan.Outcome;
@@ -225,11 +224,7 @@ public final class Rollback {
         for (int i = 0; i < attempt.plan.files().size(); i++) {
             PlannedFile file = attempt.plan.files().get(i);
             Optional<String> now = NodeScript.value(status.output(), "file " + NodeScript.number(i));
-            String restored = file.retained().map(Digests::sha256).orElse(file.beforeDigest());
-            if (file.restorable()
-                    && now.isPresent()
-                    && !now.get().equals(restored)
-                    && !now.get().equals(file.beforeDigest())) {
+            if (file.restorable() && now.isPresent() && !now.get().equals(file.beforeDigest())) {
                 return Optional.empty();
             }
         }

@@ -74,9 +74,15 @@ own() {
     for record in $(cd "$BASE" 2>/dev/null && grep -lsxF -- "$real" ./*/files/*/path); do
         record=$BASE/$record
         d=${record%/files/*}
-        [ -s "${record%/path}/after" ] && grep -qsx confirmed "$d/outcome" || continue
+        [ -s "${record%/path}/after" ] || continue
         if grep -qs '^undoes=.' "$d/holder"; then kind=undo; else kind=fix; fi
-        printf '@written %s %s %s\n' "$(cat "${record%/path}/after")" "$kind" "$(sed -n '/^person=/d; /^why=/d; s/=custom$//p' "$d/holder" | tr '\n' ' ')"
+        custom=$(sed -n '/^person=/d; /^why=/d; s/=custom$//p' "$d/holder" | tr '\n' ' ')
+        if ! grep -qsx confirmed "$d/outcome"; then
+            # A rollback that has kept a retention has written the file too.
+            if [ -e "${record%/path}/retained" ]; then printf '@written %s %s %s\n' "$(digest "${record%/path}/retained")" "$kind" "$custom"; fi
+            continue
+        fi
+        printf '@written %s %s %s\n' "$(cat "${record%/path}/after")" "$kind" "$custom"
         if [ "$kind" = fix ] && [ -e "${record%/path}/absent" ] && grep -qxF "${sum:-}" "${record%/path}/after"; then created=yes; fi
         if [ -s "$d/plan" ]; then set -- "$@" "$kind" "$d/plan"; fi
     done
@@ -506,8 +512,8 @@ status() {
     if [ -s "$S/later" ]; then former=$(cat "$S/later"); fi
     if [ -n "$former" ]; then printf '@later %s\n' "$former"; fi
     for d in "$S"/files/*; do
-        # Skip files that this run never started to change.
-        [ -e "$d/path" ] && [ -e "$d/began" ] || continue
+        # Skip files that this run never started to change, and those that do not return to their previous content.
+        [ -e "$d/path" ] && [ -e "$d/began" ] && [ ! -e "$d/retained" ] || continue
         IFS= read -r path <"$d/path"
         printf '@file %s %s\n' "${d##*/}" "$(digest "$path")"
     done

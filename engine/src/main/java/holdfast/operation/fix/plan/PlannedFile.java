@@ -3,7 +3,6 @@ package holdfast.operation.fix.plan;
 import com.github.difflib.DiffUtils;
 import com.github.difflib.UnifiedDiffUtils;
 import holdfast.base.text.Digests;
-import holdfast.model.retention.HigherRetention;
 import holdfast.operation.journal.Entry;
 import holdfast.remote.remedy.WithdrawnContent;
 import java.nio.charset.StandardCharsets;
@@ -117,11 +116,6 @@ public record PlannedFile(
     /** Whether a rollback restores it: withdrawn content stays replaced. */
     public boolean restorable() {
         return WithdrawnContent.in(before).isEmpty();
-    }
-
-    /** Returns what a rollback restores instead of {@link #before}, if the change raises a retention. */
-    public Optional<String> retained() {
-        return HigherRetention.keptIn(named, before, after).filter(text -> !before.equals(Optional.of(text)));
     }
 
     /** Returns the lock directory that Proxmox VE uses for the file (pve-cluster, cfs_lock); empty if there is none. */

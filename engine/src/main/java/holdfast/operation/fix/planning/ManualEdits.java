@@ -94,6 +94,15 @@ public final class ManualEdits {
         return merged;
     }
 
+    /** Returns the new content of a file that a check file writes. Only a file of holdfast's own keeps added lines. */
+    String replaced(String path, Optional<String> present, String text) throws NodeException, PlanException {
+        if (path.substring(path.lastIndexOf('/')).contains("holdfast")) {
+            return keptIn(path, present, text, text);
+        }
+        ownLines.put(path, Disclosure.ofWrite("", text));
+        return text;
+    }
+
     /** Refuses to remove a file that a fix has created if settings were added to it. */
     void requireRemovable(String path, Optional<String> present) throws NodeException, PlanException {
         if (present.isEmpty()) {

@@ -11,6 +11,7 @@ import holdfast.base.text.Shell;
 import holdfast.inventory.Assignment;
 import holdfast.model.access.AccessEdits;
 import holdfast.model.accounts.AccessEffect;
+import holdfast.model.fact.linux.ReplaceContent;
 import holdfast.model.proxmox.Membership;
 import holdfast.model.quorum.MemberState;
 import holdfast.operation.fix.guard.AccessQueries;
@@ -459,6 +460,9 @@ public final class Planner {
                     text = edit.edit().removesFile()
                             ? Optional.empty()
                             : Optional.of(edit.edit().apply(text));
+                    if (edit.edit() instanceof ReplaceContent replacement) {
+                        text = Optional.of(edits.replaced(path, look.text(), replacement.content()));
+                    }
                 }
             }
             Optional<String> staged = text;

@@ -10,6 +10,7 @@ import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * Finds the settings of a custom template or a manual edit that a rewrite drops. holdfast cannot rank them, so each
@@ -38,19 +39,40 @@ record ReplacedSettings(List<OwnFile> ownFiles, PresentFiles present, Templates 
         return named;
     }
 
-    /** Refuses a plain fix that lacks the custom template of a file, as in an outdated clone. */
+    /** Refuses a plain fix that lacks the custom template of a file or some of its settings, as in an outdated clone. */
     Optional<Remedy.Refused> againstPlainFix(String check, Remedy.Steps fix) {
         return fix.written().stream()
-                .filter(write -> wasCustom(write)
-                        && templates.replacement(write.template()).isEmpty())
-                .filter(write -> hasOtherThanPolicy(write, dropped(write)))
+                .filter(this::wasCustom)
+                .filter(write -> hasOtherThanPolicy(write, notInTemplate(write)))
                 .findFirst()
                 .map(write -> Remedy.refused(
-                        "%s has settings from your template %s, which this run lacks"
+                        "%s has settings from your template %s that this run would drop"
                                 .formatted(write.path(), write.template()),
                         "update your clone, or name the directory of your templates with --templates",
-                        Advice.holdfast(
-                                "or, to return to the built-in template", "fix --reconcile --checks " + check)));
+                        Advice.holdfast("or, to drop them on purpose", "fix --reconcile --checks " + check)));
+    }
+
+    /** Returns the dropped lines that the custom template could not give with any policy. */
+    private List<Line> notInTemplate(Change.WriteFile write) {
+        if (templates.replacement(write.template()).isEmpty()) {
+            return dropped(write);
+        }
+        List<Pattern> lines = templates
+                .source(write.template())
+                .lines()
+                .map(ReplacedSettings::pattern)
+                .toList();
+        return dropped(write).stream()
+                .filter(line -> lines.stream()
+                        .noneMatch(one -> one.matcher(line.text().strip()).matches()))
+                .toList();
+    }
+
+    /** The text after a line's first variable or directive can be anything. */
+    private static Pattern pattern(String templateLine) {
+        String line = templateLine.replaceFirst("^(\\s*</?#[^>]*>)+", "").strip();
+        String start = line.split("\\$\\{|</?#", 2)[0];
+        return Pattern.compile(Pattern.quote(start) + (start.equals(line) ? "" : ".*"));
     }
 
     private boolean wasCustom(Change.WriteFile write) {

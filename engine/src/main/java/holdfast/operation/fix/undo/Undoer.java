@@ -341,7 +341,8 @@ public final class Undoer {
         UndoGuard guard = new UndoGuard(run.id(), entry, Stage.of(entry), executor, session);
         guard.requireInEffect();
         Set<String> withheldKeys = new HashSet<>();
-        List<PlannedFile> files = files(run, entry, session, members, withheldKeys);
+        List<String> retained = new ArrayList<>();
+        List<PlannedFile> files = files(run, entry, session, members, withheldKeys, retained);
         List<String> withdrawn = withdrawnFileNotes(entry);
         if (!withdrawn.isEmpty() && withdrawn.size() == entry.files().size()) {
             throw new PlanException(
@@ -349,12 +350,10 @@ public final class Undoer {
         }
         // A file whose keys are withheld only appears restored, so the run's commands must still be reversed.
         boolean hasCommandsLeft = !withheldKeys.isEmpty() && !entry.commands().isEmpty();
-        UndoneProtections protections = new UndoneProtections(entry, files);
-        List<String> retained = protections.retained();
         if (isRestored(entry, files) && !hasCommandsLeft && retained.isEmpty()) {
             return Optional.empty();
         }
-        AccessSummary access = guard.access(withheldKeys).ending(protections.ended());
+        AccessSummary access = guard.access(withheldKeys).ending(EndedEncryption.in(files));
         since.requireNotRewritten(run.id(), entry, guard::isUndone);
         List<PlannedCommand> commands = commands(run, entry);
         boolean onlyRetains = !retained.isEmpty() && commands.isEmpty() && isRestored(entry, files);
@@ -520,8 +519,7 @@ public final class Undoer {
             String written = file.afterDigest().orElse(PlannedFile.ABSENT);
             if (!file.keptOnNode()
                     && withdrawn(file.before()).isEmpty()
-                    && !written.equals(PlannedFile.digest(
-                            UndoneProtections.restored(file, file.after().map(Undoer::text))))
+                    && !written.equals(file.beforeDigest().orElse(PlannedFile.ABSENT))
                     && NodeScript.value(status, "file " + NodeScript.number(i)).equals(Optional.of(written))) {
                 return true;
             }
@@ -549,9 +547,14 @@ public final class Undoer {
         return found;
     }
 
-    /** Adds the fingerprints of the keys that are not restored to {@code withheld}. */
+    /** Adds the fingerprints of the keys that are not restored to {@code withheld}, and a note for each retention that stays to {@code retained}. */
     private List<PlannedFile> files(
-            RecordedRun run, Entry.Planned entry, RootSession session, UndoMembers members, Set<String> withheld)
+            RecordedRun run,
+            Entry.Planned entry,
+            RootSession session,
+            UndoMembers members,
+            Set<String> withheld,
+            List<String> retained)
             throws NodeException, PlanException {
         Set<String> shown = new LinkedHashSet<>();
         Set<String> kept = new LinkedHashSet<>();
@@ -621,14 +624,18 @@ public final class Undoer {
                     expected = look.digest();
                 }
             }
+            HigherRetention retention = HigherRetention.of(file.path(), session);
             // A retention that was raised since the run is no conflict, because it stays.
             if (file.after().isPresent()
-                    && look.text()
-                            .equals(HigherRetention.keptIn(
-                                    file.path(), file.after().map(Undoer::text), look.text()))) {
+                    && look.text().equals(retention.keptIn(file.after().map(Undoer::text), look.text()))) {
                 expected = look.digest();
             }
-            before = HigherRetention.keptIn(file.path(), before, look.text());
+            Optional<String> restored = retention.keptIn(before, look.text());
+            if (!restored.equals(before)) {
+                retained.add(
+                        "%s keeps the higher retention, because the former one would delete data; only 'fix --reconcile' lowers it"
+                                .formatted(file.path()));
+            }
             String former = file.beforeDigest().orElse(PlannedFile.ABSENT);
             if (!look.digest().equals(former)) {
                 conflicts.compare(
@@ -638,8 +645,8 @@ public final class Undoer {
                             look.real(),
                             file.path(),
                             look.text(),
-                            file.live() ? look.text() : before,
-                            before,
+                            file.live() ? look.text() : restored,
+                            restored,
                             look.digest(),
                             Optional.ofNullable(backups.get(file.path()))
                                     .map(looks::get)
