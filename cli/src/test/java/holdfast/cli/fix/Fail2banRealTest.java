@@ -113,7 +113,7 @@ final class Fail2banRealTest {
         assertThat(node.sh("fail2ban-client status holdfast-proxmox")).doesNotContain("198.51.100.5");
         assertThat(fix.undo(old).refusals())
                 .singleElement()
-                .satisfies(refusal -> assertThat(refusal.why()).contains("without the exemptions"));
+                .satisfies(refusal -> assertThat(refusal.why()).contains("filter.d/holdfast-proxmox"));
 
         applied(fix, fix.undo(upgrade));
         assertThat(exempt(node, "sshd")).contains("192.0.2.42", ADMINS);
