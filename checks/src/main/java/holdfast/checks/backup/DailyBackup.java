@@ -177,7 +177,7 @@ public final class DailyBackup {
         }
         changes.addAll(List.of(
                 new Change.Validate("sh -n " + SCRIPT, "the backup script"),
-                new Change.Reload(RELOAD, "make the first backup and schedule a daily one", ServiceLoads.NONE)
+                new Change.Reload(RELOAD, "make a backup now, and schedule a daily one", ServiceLoads.NONE)
                         .declaring(Effect.unit("holdfast-backup.timer"))
                         .keepingVote()));
         Remedy.Steps steps = Remedy.steps(changes.toArray(Change[]::new))

@@ -182,7 +182,9 @@ public final class RunLookup {
     public Map<String, String> releasesIn(String run) {
         Map<String, String> releases = new HashMap<>();
         try {
-            if (store.isPresent() && !store.get().findByPrefix(run).isEmpty()) {
+            if (store.isPresent()
+                    && store.get().findByPrefix(run).stream()
+                            .anyMatch(found -> found.counts().isPresent())) {
                 store.get()
                         .read(run)
                         .nodes()

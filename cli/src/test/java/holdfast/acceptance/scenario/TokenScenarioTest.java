@@ -35,7 +35,16 @@ final class TokenScenarioTest extends Scenario {
         cleanUp.restoreAccess();
         String unused = "acceptance@pve!unused" + System.currentTimeMillis();
         create(unused, "unused");
-        holdfast.expect(0, "undo", "last", "--yes");
+        assertThat(holdfast.expect(0, "undo", "last", "--yes").err()).doesNotContain("has no report");
+
+        // holdfast's test of the earlier token with this name is no use. A health check on a node is one.
+        create(unused, "local");
+        holdfast.expect(0, "undo", "last", "--check");
+        cluster.last()
+                .sh(
+                        "curl -fsk -H @- https://localhost:8006/api2/json/version",
+                        "Authorization: PVEAPIToken=%s=%s\n".formatted(unused, secret("local")));
+        holdfast.expect(1, "undo", "last", "--yes");
 
         create(TOKEN, "first");
         // The member that has created the token does not see this call.

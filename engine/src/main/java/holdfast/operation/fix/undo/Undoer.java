@@ -294,7 +294,7 @@ public final class Undoer {
                 return Optional.empty();
             }
             TargetPlan undo = targetPlan(run, entry, executor, verified, session, steps.get());
-            return Optional.of(usedTokens.permitted(run.id(), entry, examined(run, entry, session, undo)));
+            return Optional.of(usedTokens.permitted(run, entry, examined(run, entry, session, undo)));
         }
     }
 
@@ -381,7 +381,10 @@ public final class Undoer {
         Optional<String> changedCluster =
                 entry.members().isEmpty() ? Optional.empty() : Optional.of(inCluster.orElse(entry.target()));
         List<String> notes = new ArrayList<>(withdrawnFileNotes(entry));
-        reverted(run, entry).ifPresent(notes::add);
+        boolean onlyRetains = !steps.notes().isEmpty()
+                && steps.commands().isEmpty()
+                && steps.files().stream().noneMatch(PlannedFile::changes);
+        reverted(run, entry).filter(_ -> !onlyRetains).ifPresent(notes::add);
         notes.addAll(steps.notes());
         return new TargetPlan(
                 entry.target(),
