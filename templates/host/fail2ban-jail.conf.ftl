@@ -7,7 +7,7 @@ holdfast_exempt = 127.0.0.1/8 ::1<#list exempt as network> ${network}</#list>
 enabled = true
 backend = systemd
 journalmatch = SYSLOG_IDENTIFIER=sshd _UID=0 + SYSLOG_IDENTIFIER=sshd-session _UID=0
-port = <#list bannedPorts as banned>${banned}<#sep>,</#list>
+port = <#list sshPorts as sshPort>${sshPort}<#sep>,</#list>
 # Also count rejected keys. Unlike mode = aggressive, this ignores port checks by monitoring systems.
 failregex = ^<F-MLFFORGET>(?:Connection (?:closed|reset) by|Disconnected from)</F-MLFFORGET> authenticating user \S+ <ADDR> port \d+ \[preauth\]$
             %(known/failregex)s

@@ -89,22 +89,19 @@ public final class Fail2ban {
      *
      * @param port the API port
      * @param exempt the networks that are never banned
-     * @param sshPorts the ports that sshd listens on
+     * @param sshPorts the ports that sshd listens on, and any others that its jail already blocks
      * @param otherJails the operator's own enabled jails, which get the same exemptions
-     * @param bannedPorts the ports of sshd, and any others that its jail already blocks
      * @param maxRetry the limit for the API, as are both times
      */
     public record Jail(
             int port,
             List<Cidr> exempt,
-            List<Integer> sshPorts,
+            List<JailValue> sshPorts,
             List<JailName> otherJails,
-            List<JailValue> bannedPorts,
             JailValue maxRetry,
             JailValue findTime,
             JailValue banTime) {
         public Jail {
-            bannedPorts = List.copyOf(bannedPorts);
             exempt = List.copyOf(exempt);
             sshPorts = List.copyOf(sshPorts);
             otherJails = List.copyOf(otherJails);
@@ -185,9 +182,8 @@ public final class Fail2ban {
                         .filter(network -> !network.isLoopback())
                         .distinct()
                         .toList(),
-                state.sshPorts(),
-                others.stream().map(JailName::new).toList(),
                 state.limits().portsWith(state.sshPorts()),
+                others.stream().map(JailName::new).toList(),
                 state.limits().maxRetry(),
                 state.limits().findTime(),
                 state.limits().banTime());

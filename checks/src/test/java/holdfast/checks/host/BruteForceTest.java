@@ -365,9 +365,8 @@ final class BruteForceTest {
         return new Fail2ban.Jail(
                 8006,
                 exempt,
-                List.of(22, 2222),
-                others,
                 List.of(new JailValue("22"), new JailValue("2222")),
+                others,
                 new JailValue("5"),
                 new JailValue("1h"),
                 new JailValue("1h"));
