@@ -47,7 +47,7 @@ final class ExitCodesTest {
                 | 5 | The outcome is not confirmed: inspect the node |
                 | 6 | A maintenance is paused, or a dry run of a fix has pending changes |
                 | 70 | Internal error or out of memory: see the last line of the output |
-                | 130 | Interrupted |
+                | 130 | Interrupted; after SIGTERM, the shell reports 143 |
 
                 If standard output cannot be written, a command exits with 3 instead of reporting a result.
                 `holdfast COMMAND --help` shows what each code means for that command. Note these cases:

@@ -255,6 +255,8 @@ final class SecretsStayTest {
         assertThat(run("undo", discarded, "--diff", "--yes", "--confirm-timeout", "15")
                         .out())
                 .contains("+Environment=***", "+Match User deploy", "-MaxAuthTries 4");
+        // The undo keeps the higher retention.
+        edited.replaceAll((_, text) -> text.replace("\nkeep=22\n", "\nkeep=24\n"));
         assertThat(editedFiles(node)).isEqualTo(edited);
         checkAddedValuesAreHidden();
     }
