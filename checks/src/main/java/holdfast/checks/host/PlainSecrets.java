@@ -55,7 +55,7 @@ public final class PlainSecrets implements Check.OfNode<PlainSecrets.Facts> {
                 Integer.parseUnsignedInt(sections.text("tokens").orThrow()),
                 RowFormat.tabs(Leak.class)
                         .all(sections.text("found").orThrow(), "unrecognized line in the list of files"),
-                sections.text("partial").orElse("").lines().toList());
+                sections.text("partial").orThrow().lines().toList());
     }
 
     private static String extent(Facts facts) {

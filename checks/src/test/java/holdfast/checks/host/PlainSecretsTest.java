@@ -21,7 +21,10 @@ final class PlainSecretsTest {
                 new FakeSource()
                         .outputs(
                                 "host.plain-secrets",
-                                section("tokens", tokens) + section("found", found) + finished()));
+                                section("tokens", tokens)
+                                        + section("found", found)
+                                        + section("partial", "")
+                                        + finished()));
     }
 
     @Test
