@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.acceptance.Scenario;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class TokenScenarioTest extends Scenario {
@@ -31,6 +32,7 @@ final class TokenScenarioTest extends Scenario {
     }
 
     @Test
+    @Tag("exhaustive")
     void undoDeletesATokenInUseOnlyWithRevoke() {
         cleanUp.restoreAccess();
         String unused = "acceptance@pve!unused" + System.currentTimeMillis();
@@ -42,8 +44,9 @@ final class TokenScenarioTest extends Scenario {
         holdfast.expect(0, "undo", "last", "--check");
         cluster.last()
                 .sh(
-                        "curl -fsk -H @- https://localhost:8006/api2/json/version",
-                        "Authorization: PVEAPIToken=%s=%s\n".formatted(unused, secret("local")));
+                        "openssl s_client -quiet -connect 127.0.0.1:8006 2>/dev/null | grep -a '^HTTP/1.. 200'",
+                        "GET /api2/json/version HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nAuthorization: PVEAPIToken=%s=%s\r\n\r\n"
+                                .formatted(unused, secret("local")));
         holdfast.expect(1, "undo", "last", "--yes");
 
         create(TOKEN, "first");
