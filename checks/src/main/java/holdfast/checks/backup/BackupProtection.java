@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The retention and the encryption of a node's configuration backups, whoever has set them. A plain fix keeps both, and
- * only a reconciliation loosens them.
+ * The retention and the encryption of a node's configuration backups, including manual settings. A plain fix keeps both,
+ * and only a reconciliation loosens them.
  *
  * @param keep the number of backups that the node keeps
  * @param recipients empty if the backups are not encrypted
