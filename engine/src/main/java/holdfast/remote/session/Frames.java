@@ -76,7 +76,13 @@ record Frames(
             return new Frames(uid, clock, Map.of(), Set.of(), "the output was truncated before the first probe result");
         }
         Index listed = Index.parse(text.substring(index, data));
-        Map<String, byte[]> files = listed.files(bytes, data + (nonce + " data\n").length());
+        int start = data + (nonce + " data\n").length();
+        if (listed.totalSize() > bytes.length - start) {
+            String failure =
+                    "the output was truncated after %d of %d bytes".formatted(bytes.length - start, listed.totalSize());
+            return new Frames(uid, clock, Map.of(), Set.of(), failure);
+        }
+        Map<String, byte[]> files = listed.files(bytes, start);
         Map<String, Reading<Output>> outputs = new HashMap<>();
         Set<String> timedOut = new HashSet<>();
         for (var command : script.commands()) {
@@ -86,8 +92,7 @@ record Frames(
                     script.factor().scale(command.limit()),
                     files.get(name + ".r"),
                     files.get(name + ".o"),
-                    files.get(name + ".e"),
-                    listed.sizes().getOrDefault(name + ".r", 0) > 0);
+                    files.get(name + ".e"));
             outputs.put(name, output);
             if (TIMED_OUT.contains(exit(files.get(name + ".r"))) || output.matches(Frames::reportsTimeout)) {
                 timedOut.add(name);
@@ -114,34 +119,25 @@ record Frames(
             return new Index(sizes);
         }
 
-        /** Returns the files that arrived complete. */
+        long totalSize() {
+            return sizes.values().stream().mapToLong(Integer::longValue).sum();
+        }
+
         Map<String, byte[]> files(byte[] bytes, int start) {
             Map<String, byte[]> files = new HashMap<>();
             int position = start;
             for (Map.Entry<String, Integer> file : sizes.entrySet()) {
                 int size = file.getValue();
-                if (size <= bytes.length - position) {
-                    files.put(file.getKey(), Arrays.copyOfRange(bytes, position, position + size));
-                    position += size;
-                } else {
-                    position = bytes.length;
-                }
+                files.put(file.getKey(), Arrays.copyOfRange(bytes, position, position + size));
+                position += size;
             }
             return files;
         }
     }
 
     private static Reading<Output> output(
-            String name,
-            Duration limit,
-            byte @Nullable [] status,
-            byte @Nullable [] out,
-            byte @Nullable [] err,
-            boolean ended) {
+            String name, Duration limit, byte @Nullable [] status, byte @Nullable [] out, byte @Nullable [] err) {
         String exit = exit(status);
-        if (ended && (out == null || err == null || status == null)) {
-            return Reading.unknown("the probe's output was truncated");
-        }
         if (out == null || err == null) {
             return Reading.unknown("the probe returned no result");
         }

@@ -346,7 +346,7 @@ final class CollectScriptTest {
 
     // ------------------------------------------------------------------ transport errors
 
-    /** Wherever the output is truncated, a Known value equals the value from the complete output. */
+    /** Wherever the output is truncated, the node has either all of its results, or an error. */
     @Test
     void truncatedOutputNeverChangesResult() {
         CollectScript small = script(List.of(
@@ -364,16 +364,7 @@ final class CollectScriptTest {
                 .allSatisfy((name, reading) -> assertThat(reading).as(name).isInstanceOf(Reading.Known.class));
         for (int end = 0; end < complete.length; end++) {
             Frames cut = parse(small, Arrays.copyOf(complete, end));
-            int at = end;
-            cut.outputs().forEach((name, reading) -> {
-                if (reading instanceof Reading.Known<Output>) {
-                    assertThat(reading).as("%s, cut at %d", name, at).isEqualTo(all.get(name));
-                } else {
-                    assertThat(reading)
-                            .as("%s, cut at %d", name, at)
-                            .isEqualTo(new Reading.Unknown<Output>("the probe's output was truncated"));
-                }
-            });
+            assertThat(cut.outputs()).as("cut at %d", end).isEqualTo(cut.failure() == null ? all : Map.of());
         }
     }
 
@@ -418,10 +409,8 @@ final class CollectScriptTest {
         String framed =
                 "%1$s hello 0 1.5\n%1$s index\n999999999 a.plain.o\n0 a.plain.e\n2 a.plain.r\n%1$s data\nhello\n0\n"
                         .formatted(script.nonce());
-        assertThat(parse(script, framed.getBytes(StandardCharsets.UTF_8))
-                        .outputs()
-                        .get("a.plain"))
-                .isEqualTo(new Reading.Unknown<Output>("the probe's output was truncated"));
+        assertThat(parse(script, framed.getBytes(StandardCharsets.UTF_8)).failure())
+                .isEqualTo("the output was truncated after 8 of 1000000001 bytes");
     }
 
     @Test
