@@ -1,7 +1,9 @@
 package holdfast.model.retention;
 
+import holdfast.base.text.Clean;
 import holdfast.model.retention.RetentionSetting.Location;
 import holdfast.remote.node.NodeException;
+import holdfast.remote.node.Phase;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.SourceReader;
@@ -25,13 +27,24 @@ public record HigherRetention(String path, String defaults) {
 
     private static final String FRAME_OF_DROP_IN = "#.*|\\[Journal]|Storage=persistent";
 
-    /** Queries the node only for journald's drop-in. If that fails, the file is restored as it was. */
+    /**
+     * Queries the node only for journald's drop-in.
+     *
+     * @throws NodeException if that fails, because restoring the file could then delete logs
+     */
     public static HigherRetention of(String path, RootSession session) throws NodeException {
         if (!path.equals(Location.JOURNALD)) {
             return new HigherRetention(path, "");
         }
         RootSession.ScriptResult limits = session.query(OTHER_JOURNAL_LIMITS, Duration.ofSeconds(30), 4096);
-        return new HigherRetention(path, limits.ok() ? limits.output() : "");
+        if (!limits.ok()) {
+            throw new NodeException(
+                    Phase.PROBE,
+                    "cannot read the limits of the journal, so restoring %s could delete logs: %s; correct this on the node, and try again",
+                    path,
+                    Clean.line(limits.output().strip(), 200));
+        }
+        return new HigherRetention(path, limits.output());
     }
 
     /**
