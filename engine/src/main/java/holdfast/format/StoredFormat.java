@@ -4,7 +4,7 @@ import java.util.Optional;
 
 /** The kinds of data that holdfast stores, each with the version that this build writes. */
 public enum StoredFormat {
-    HISTORY("history", 8),
+    HISTORY("history", 9),
 
     NOTIFICATION_STATE("notification state", 2),
 
@@ -15,7 +15,7 @@ public enum StoredFormat {
 
     SAVED_PLAN("saved plan", 1),
 
-    BASELINE("baseline file", 1),
+    BASELINE("baseline file", 2),
     POLICY("policy", 1);
 
     private final String noun;

@@ -1,6 +1,7 @@
 package holdfast.inventory;
 
 import holdfast.model.policy.Policy;
+import holdfast.remote.cached.KnownAuthorities;
 import holdfast.remote.node.Target;
 import java.util.Collection;
 import java.util.List;
@@ -14,6 +15,11 @@ import java.util.stream.Stream;
  * @param policy its merged policy
  */
 public record Assignment(Target target, Policy policy) {
+    /** See {@link Policy#knowing}. */
+    public Assignment knowing(KnownAuthorities authorities) {
+        return policy.namesAuthority() ? new Assignment(target, policy.knowing(authorities)) : this;
+    }
+
     /** Finds the host of a cluster member without connecting: by its address, or else by its name. */
     public static Optional<Assignment> ofMember(String member, Collection<String> addresses, List<Assignment> hosts) {
         return Stream.concat(

@@ -49,7 +49,8 @@ public final class DeniedCalls implements AccessCheck {
                             facts.now(),
                             new Reading.Unknown<>(lost.text()),
                             facts.memory(),
-                            facts.certificates()))
+                            facts.certificates(),
+                            facts.authority()))
                     .orElse(facts));
 
     @Override

@@ -12,6 +12,7 @@ import holdfast.base.text.Plural;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyKeys;
 import holdfast.model.policy.RoutineChangeRule;
+import holdfast.model.proxmox.AuthorityCertificate;
 import holdfast.model.proxmox.ConfigFiles;
 import holdfast.remote.cached.AccessEvent;
 import holdfast.remote.cached.ConfigSnapshot;
@@ -49,8 +50,12 @@ public final class ConfigDrift implements Check.OfConfig<ConfigDrift.Facts> {
     /** A finding keeps 40 lines of evidence. */
     private static final int LISTED = 38;
 
+    /** The scan also needs the state of the CA's key, for {@link ConfigFiles#DIGESTS_OF_CA}. */
+    private static final Probe<ConfigFiles> FILES =
+            Probe.both(ConfigFiles.PROBE, AuthorityCertificate.HAS_PRIVATE_KEY, (files, _) -> files);
+
     private static final Probe<Map.Entry<ConfigFiles, List<ApiChange>>> CONFIG =
-            Probe.both(ConfigFiles.PROBE, ApiChange.PROBE, Map::entry);
+            Probe.both(FILES, ApiChange.PROBE, Map::entry);
 
     private static final Probe<Optional<ConfigSnapshot.Approved>> APPROVED =
             new Probe.Several<>(List.of(), Source::approvedConfig);

@@ -1,29 +1,24 @@
 package holdfast.checks.config;
 
+import holdfast.model.proxmox.AuthorityCertificate;
 import holdfast.remote.cached.ConfigIdentity;
 import holdfast.remote.cached.ConfigItem;
 import holdfast.remote.cached.ConfigSnapshot;
+import holdfast.remote.cached.KeyedDigests;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.regex.Pattern;
 
 /**
- * Recognizes that a cluster's CA, the CA's key or the cluster's name differs from the approved run. The digests of a
+ * Recognizes that a cluster's CA, the CA's key or the cluster's name differs from the approved run. A renewal is no
+ * difference. The digests of a
  * snapshot are keyed with the CA's key, so they all change with it.
  */
 final class LostBaseline {
 
-    private static final ConfigItem CA = ConfigItem.of("/etc/pve/pve-root-ca.pem");
-    private static final Pattern DIGEST = Pattern.compile("\\(hidden, [0-9a-f]{16}\\)");
-
-    /** A node has hundreds of digests. With fewer than this, ordinary changes could replace all of them. */
-    private static final int ENOUGH_DIGESTS = 4;
+    private static final ConfigItem CA = ConfigItem.of(ConfigSnapshot.AUTHORITY);
 
     private final ConfigSnapshot.Approved approved;
     private final Map<String, String> presentItems;
@@ -32,17 +27,7 @@ final class LostBaseline {
     LostBaseline(ConfigSnapshot.Approved approved, Map<String, String> presentItems) {
         this.approved = approved;
         this.presentItems = presentItems;
-        Set<String> old = digests(approved.items());
-        Set<String> present = digests(presentItems);
-        this.hasOtherKey = Math.min(old.size(), present.size()) >= ENOUGH_DIGESTS && Collections.disjoint(old, present);
-    }
-
-    private static Set<String> digests(Map<String, String> items) {
-        Set<String> digests = new HashSet<>();
-        for (String text : items.values()) {
-            DIGEST.matcher(text).results().forEach(digest -> digests.add(digest.group()));
-        }
-        return digests;
+        this.hasOtherKey = KeyedDigests.of(approved.items()).haveOtherKeyThan(KeyedDigests.of(presentItems));
     }
 
     /** Returns the present items, in which each line that differs only in a digest of another key has its expected text. */
@@ -63,24 +48,21 @@ final class LostBaseline {
         }
         StringBuilder lines = new StringBuilder();
         for (String line : ItemChange.lines(text)) {
-            String masked = masked(line);
-            Optional<String> same =
-                    unused.stream().filter(old -> masked(old).equals(masked)).findFirst();
+            String masked = KeyedDigests.removeFrom(line);
+            Optional<String> same = unused.stream()
+                    .filter(old -> KeyedDigests.removeFrom(old).equals(masked))
+                    .findFirst();
             same.ifPresent(unused::remove);
             lines.append(same.orElse(line)).append('\n');
         }
         return lines.toString();
     }
 
-    private static String masked(String line) {
-        return DIGEST.matcher(line).replaceAll("");
-    }
-
     /** Returns the one difference that says what has changed, and what can no longer be compared. */
     Optional<ItemDifference> difference() {
         Optional<ConfigIdentity> changedIdentity = approved.changedIdentity();
         if (changedIdentity.isEmpty() && !hasOtherKey) {
-            return Optional.empty();
+            return otherCertificate();
         }
         String cause =
                 changedIdentity.map(LostBaseline::cause).orElse("the key of the Proxmox VE CA changed or is missing");
@@ -93,6 +75,23 @@ final class LostBaseline {
         String state = changedIdentity.map(ConfigIdentity::present).orElse("") + (hasOtherKey ? " other key" : "");
         return Optional.of(new ItemDifference(
                 CA, "", new ItemDifference.Plain(), "", state, ItemDifference.Rank.BASELINE, cause + rest));
+    }
+
+    /** An approval that has not recorded the certificate has nothing to compare it with. */
+    private Optional<ItemDifference> otherCertificate() {
+        String before = approved.items().get(CA.key());
+        String now = presentItems.get(CA.key());
+        if (before == null || now == null || AuthorityCertificate.isRenewal(before, now)) {
+            return Optional.empty();
+        }
+        return Optional.of(new ItemDifference(
+                CA,
+                "",
+                new ItemDifference.Plain(),
+                before,
+                now,
+                ItemDifference.Rank.BASELINE,
+                "the Proxmox VE CA has the same key, but another subject or other constraints"));
     }
 
     private static String cause(ConfigIdentity identity) {

@@ -85,7 +85,7 @@ final class ReturnedAccess {
                 case ACCOUNT -> isActive(items.get(ending.node() + ":" + ConfigSnapshot.ACCOUNT + name));
                 case KEY -> !nodes.isEmpty();
             };
-            if (isBack && !ledger.settled().contains(id(ending))) {
+            if (isBack && !isSettled(ending)) {
                 returned.add(new Returned(ending, nodes, false));
             }
         }
@@ -125,7 +125,7 @@ final class ReturnedAccess {
 
     /** A member that has any record of the access was reached, or got it from a later run. */
     private boolean isOpen(AccessEvent missed) {
-        return !ledger.settled().contains(id(missed))
+        return !isSettled(missed)
                 && events.stream()
                         .noneMatch(event -> event.access().equals(missed.access())
                                 && event.node().equals(missed.node()));
@@ -211,7 +211,7 @@ final class ReturnedAccess {
         }
         List<ConfigNotes.Change> changes = returned.stream()
                 .map(one -> new ConfigNotes.Change(
-                        id(one.ending()),
+                        id(one.ending(), ledger.clusters().getLast()),
                         describe(one),
                         (one.wasMissed() ? "not reached by holdfast run " : "ended by holdfast run ")
                                 + one.ending().run()))
@@ -245,9 +245,13 @@ final class ReturnedAccess {
         return FaultId.of(Waiver.RETURNED_ACCESS, (access.name() + " " + detail).strip(), ending.run());
     }
 
-    private String id(AccessEvent ending) {
+    private boolean isSettled(AccessEvent ending) {
+        return ledger.clusters().stream().anyMatch(cluster -> ledger.settled().contains(id(ending, cluster)));
+    }
+
+    private static String id(AccessEvent ending, String cluster) {
         return ConfigNotes.Change.id(
-                ConfigNotes.RETURNED, ledger.cluster() + " " + fault(ending).value());
+                ConfigNotes.RETURNED, cluster + " " + fault(ending).value());
     }
 
     private static String describe(Returned one) {

@@ -60,8 +60,8 @@ final class TokenRotationTest {
                         with("user:ci@pve:1:0::::::\ntoken:ci@pve!run:0:1:created=2026-11-01:\n")
                                 .source()
                                 .fails("proxmox.certificates", 45, "/etc/pve is not mounted"))
-                .under("access: { lists: [ { cluster: other } ] }")
-                .isUnknown("cannot determine which access list applies to this cluster: /etc/pve is not mounted");
+                .under("access: { lists: [ { cluster: 'ca-key:1234' } ] }")
+                .isUnknown("pve-root-ca.pem could not be read");
         bench(
                         new TokenRotation(),
                         with("user:ci@pve:1:0::::::\ntoken:ci@pve!run:0:1::\n")

@@ -54,7 +54,7 @@ final class ReturnedAccessTest {
     }
 
     private Verdict after(AccessEvent... events) {
-        node.ledger = new AccessLedger("one", List.of(events), Set.of());
+        node.ledger = new AccessLedger(List.of("one"), List.of(events), Set.of());
         return node.verdict();
     }
 
@@ -197,7 +197,7 @@ final class ReturnedAccessTest {
                         .getFirst()
                         .id());
 
-        node.ledger = new AccessLedger("one", node.ledger.events(), settled);
+        node.ledger = new AccessLedger(List.of("one"), node.ledger.events(), settled);
         assertThat(node.verdict()).isInstanceOf(Verdict.Pass.class);
         node.recorded = List.of(ended(LATER, Kind.ACCESS, TOKEN));
         assertThat(node.verdict()).isInstanceOf(Verdict.Fail.class);

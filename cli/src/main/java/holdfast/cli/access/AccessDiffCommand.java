@@ -13,6 +13,7 @@ import holdfast.cli.options.Choice;
 import holdfast.cli.options.ResultOptions;
 import holdfast.inventory.Host;
 import holdfast.model.access.AccessImpact;
+import holdfast.model.access.AccessList;
 import holdfast.model.access.ConfigEdit;
 import holdfast.model.policy.Policies;
 import holdfast.model.policy.Policy;
@@ -103,7 +104,7 @@ public final class AccessDiffCommand implements Callable<Integer> {
                 .allMatch(host -> host.policy().get(PolicyKeys.ACCESS_LISTS).isEmpty())) {
             throw new UsageError("the policy has no access list; " + EXPORT_HINT);
         }
-        AccessRun run = options.query(hosts);
+        AccessRun run = options.query(hosts).withKnownLists();
         List<AccessRun.Compared> found = run.diff();
         String text = switch (outputFormat) {
             case "json" -> AccessReport.diff(run, found);
@@ -141,10 +142,12 @@ public final class AccessDiffCommand implements Callable<Integer> {
             throw new UsageError(
                     "--if: %s has no access list; create one with 'holdfast access export -o FILE'".formatted(list));
         }
-        WhatIf changed = WhatIf.of(
-                options.query(options.hosts()),
-                known -> ConfigEdit.matching(
-                        wanted.accessList(known.names())
+        List<AccessList> lists = wanted.get(PolicyKeys.ACCESS_LISTS);
+        WhatIf changed = WhatIf.withPolicy(
+                options.query(options.hosts(), policy -> policy.with(PolicyKeys.ACCESS_LISTS, lists)),
+                (known, policy) -> ConfigEdit.matching(
+                        policy.accessList(known)
+                                .orThrow()
                                 .orElseThrow(() ->
                                         new IllegalArgumentException(list + " has no access list for this cluster")),
                         known.files().config()));

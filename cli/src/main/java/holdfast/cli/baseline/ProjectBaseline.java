@@ -16,6 +16,7 @@ import holdfast.inventory.Assignment;
 import holdfast.remote.cached.ConfigChange;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -78,8 +79,10 @@ public final class ProjectBaseline {
             List<ConfigChange> changes,
             List<Assignment> nodes,
             Notices notices) {
+        Map<String, String> approvedKeys = scan == null ? Map.of() : scan.approvedKeys();
         return afterChange(
-                old -> new ChangeApproval(changes, nodes).addTo(FixApproval.of(old, before, after)), notices);
+                old -> new ChangeApproval(changes, nodes, approvedKeys).addTo(FixApproval.of(old, before, after)),
+                notices);
     }
 
     /**
@@ -90,7 +93,7 @@ public final class ProjectBaseline {
      */
     @CheckReturnValue
     public boolean afterUndo(List<ConfigChange> changes, List<Assignment> nodes, Notices notices) {
-        return afterChange(new ChangeApproval(changes, nodes)::addTo, notices);
+        return afterChange(new ChangeApproval(changes, nodes, Map.of())::addTo, notices);
     }
 
     private boolean afterChange(UnaryOperator<ApprovedFleet> change, Notices notices) {

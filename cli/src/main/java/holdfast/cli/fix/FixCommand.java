@@ -15,6 +15,7 @@ import holdfast.cli.console.Notices;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.history.Archive;
+import holdfast.cli.history.StoredScanCache;
 import holdfast.cli.operation.FleetContext;
 import holdfast.cli.operation.JournaledRun;
 import holdfast.cli.options.CheckSelection;
@@ -269,14 +270,15 @@ public final class FixCommand implements Callable<Integer> {
             throws InterruptedException {
         FleetContext fleet = run.fleet();
         ProjectBaseline baseline = baselineOptions.open(inventory.options.sources);
+        StoredScanCache past = archive.past(/* deep= */ true)
+                .approvedIn(RunIdentity.series(options.seriesName(), inventory, selection));
         Scan scan = new Scan(
                         fleet.sessions(),
                         request.checks(),
                         request.readForks(),
                         fleet.notices().progress(),
                         request.templates())
-                .remembering(baseline.before(archive.past(/* deep= */ true)
-                        .approvedIn(RunIdentity.series(options.seriesName(), inventory, selection))))
+                .remembering(baseline.before(past))
                 .against(request.inventory(), inventory.options.sources)
                 .forFix();
         Inventory shared = inventory.withoutExtraVars(request.inventory());
@@ -308,9 +310,11 @@ public final class FixCommand implements Callable<Integer> {
                 review,
                 selected,
                 saved);
-        FixWorkflow.Result<FixConsole.Shown> result = new FixWorkflow(
-                        fleet.sessions(), scan, editor, request, archive.past(/* deep= */ false)::accessLedger)
-                .run(console);
+        FixWorkflow.Result<FixConsole.Shown> result =
+                new FixWorkflow(fleet.sessions(), scan, editor, request, past::accessLedger).run(console);
+        if (!fixing.confirmation().isDryRun()) {
+            past.saveAuthorities();
+        }
         List<Outcome> earlier =
                 settled.stream().map(InterruptedRun.Settled::outcome).toList();
         int code = console.finish(result, earlier, selection, reconcile, files);

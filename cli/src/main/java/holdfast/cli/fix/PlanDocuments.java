@@ -21,6 +21,7 @@ import holdfast.operation.fix.plan.PlannedCommand;
 import holdfast.operation.fix.plan.PlannedFile;
 import holdfast.operation.fix.plan.Stage;
 import holdfast.operation.fix.plan.TargetPlan;
+import holdfast.remote.cached.CaIdentity;
 import holdfast.remote.remedy.Change;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -74,7 +75,10 @@ final class PlanDocuments {
                     "%s with the CA %s"
                             .formatted(
                                     host.membership().map(Membership::nodeName).orElse("unknown"),
-                                    ClusterKey.of(host.source()).authority().orElse("unknown"))));
+                                    ClusterKey.of(host.source())
+                                            .authority()
+                                            .map(CaIdentity::certificate)
+                                            .orElse("unknown"))));
         }
         target.access().grants().forEach(access -> lines.add(plain(Kind.GRANTS, access)));
         target.losses()

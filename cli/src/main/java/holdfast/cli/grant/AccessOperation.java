@@ -10,6 +10,7 @@ import holdfast.cli.console.Terminal;
 import holdfast.cli.fix.ChangeOperation;
 import holdfast.cli.fix.DirectChange;
 import holdfast.cli.history.Archive;
+import holdfast.cli.history.EarlierAuthorities;
 import holdfast.cli.operation.FleetContext;
 import holdfast.cli.operation.JournaledRun;
 import holdfast.inventory.Assignment;
@@ -56,7 +57,9 @@ record AccessOperation(
                     new FleetContext(
                             spec, screen, notices, access.inventory, access.ssh, options.store, hosts, sessions),
                     command)) {
-                AccessPlan plan = plan(sessions, nodes, access.forks.reads(), progress);
+                EarlierAuthorities earlier =
+                        new EarlierAuthorities(options.store, access.inventory.options.sources, notices);
+                AccessPlan plan = plan(sessions, earlier.addTo(nodes), access.forks.reads(), progress);
                 progress.close();
                 AccessChangeView view = new AccessChangeView(screen);
                 view.preview(plan);

@@ -27,11 +27,12 @@ final class ApprovedConfigs {
     /**
      * Returns the configuration of a cluster or standalone node. It has no items if the run has none of these hosts.
      *
-     * @param key its present key in the history
+     * @param present its keys in the history, with the present one last
      * @throws StoreException if the database cannot be read
      */
-    Optional<ConfigSnapshot.Approved> of(String key, List<String> hosts) throws StoreException {
+    Optional<ConfigSnapshot.Approved> of(List<String> present, List<String> hosts) throws StoreException {
         ConfigBaselines stored = store.configBaselines();
+        String key = present.getLast();
         String approvedKey = approvedKey(key, hosts);
         if (approvedKey.equals(ConfigIdentity.NOT_RECORDED)) {
             Optional<ConfigSnapshot.Approved> own = stored.at(run, key);
@@ -39,7 +40,7 @@ final class ApprovedConfigs {
                 return own;
             }
         }
-        return stored.at(run, new ConfigIdentity(approvedKey, key));
+        return stored.at(run, approvedKey, present);
     }
 
     /** Returns the present key, unless the approved run has these hosts only under other keys. */

@@ -11,6 +11,7 @@ import holdfast.output.store.StoreException;
 import holdfast.remote.cached.ConfigIdentity;
 import holdfast.remote.cached.ConfigItem;
 import holdfast.remote.cached.ConfigSnapshot;
+import holdfast.remote.cached.KnownAuthorities;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -55,6 +56,7 @@ record FileApproval(Store store, Run run) {
                 hostsByKey.computeIfAbsent(key, first -> new ArrayList<>()).add(node.name());
             }
         }
+        KnownAuthorities known = store.hostAuthorities().read(run.context().series());
         List<ScanApproval.ReadConfig> configs = new ArrayList<>();
         for (Map.Entry<String, List<String>> hosts : hostsByKey.entrySet()) {
             Map<String, String> items = store.configBaselines()
@@ -62,7 +64,8 @@ record FileApproval(Store store, Run run) {
                     .map(ConfigSnapshot.Approved::items)
                     .orElse(Map.of());
             if (!items.isEmpty()) {
-                String key = ConfigIdentity.portable(hosts.getKey());
+                String key = earlier.approvedKey(
+                        known.storageKeysOf(ConfigIdentity.portable(hosts.getKey())), hosts.getValue());
                 Set<String> unread = earlier.config(key, hosts.getValue())
                         .map(old -> unreadOwners(old, items))
                         .orElse(Set.of());

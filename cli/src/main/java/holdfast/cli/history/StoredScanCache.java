@@ -10,13 +10,17 @@ import holdfast.output.store.StoreException;
 import holdfast.remote.cached.AccessLedger;
 import holdfast.remote.cached.ApiUsageHistory;
 import holdfast.remote.cached.CachedProbeResult;
+import holdfast.remote.cached.ClusterIdentity;
 import holdfast.remote.cached.ConfigIdentity;
 import holdfast.remote.cached.ConfigSnapshot;
+import holdfast.remote.cached.KeyedDigests;
+import holdfast.remote.cached.KnownAuthorities;
 import holdfast.remote.cached.Review;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * The probe cache and API usage that scans share through the history database. Access is synchronized because a store
@@ -37,6 +41,7 @@ public final class StoredScanCache implements ScanCache {
     private Series series = Series.NONE;
     private Optional<Approval> approved = Optional.empty();
     private Optional<ApprovedConfigs> approvedConfigs = Optional.empty();
+    private Optional<StoredClusters> clusters = Optional.empty();
     private long pendingBytes;
     private boolean hasWrites;
     private boolean unreadable;
@@ -54,9 +59,25 @@ public final class StoredScanCache implements ScanCache {
     }
 
     @Override
-    public synchronized ApiUsageHistory ofCluster(String cluster) {
+    public synchronized ClusterIdentity recognize(
+            ClusterIdentity cluster, List<String> hosts, Supplier<KeyedDigests> digests) {
         try {
-            return store.isEmpty() ? ApiUsageHistory.NONE : store.get().uses().memory(cluster);
+            return clusters.isEmpty() ? cluster : clusters.get().recognize(cluster, hosts, digests);
+        } catch (StoreException e) {
+            notices.error("cannot read the earlier certificates of a cluster's CA: " + e.why());
+            return cluster;
+        }
+    }
+
+    @Override
+    public synchronized KnownAuthorities authorities() {
+        return clusters.map(StoredClusters::stored).orElse(KnownAuthorities.NONE);
+    }
+
+    @Override
+    public synchronized ApiUsageHistory ofCluster(ClusterIdentity cluster) {
+        try {
+            return store.isEmpty() ? ApiUsageHistory.NONE : store.get().uses().memory(cluster.storageKeys());
         } catch (StoreException e) {
             notices.error("cannot read the API usage recorded by earlier scans: " + e.why());
             return ApiUsageHistory.NONE;
@@ -99,6 +120,7 @@ public final class StoredScanCache implements ScanCache {
         try {
             approved = store.isEmpty() ? Optional.empty() : RunLookup.approval(store.get(), series);
             approvedConfigs = approved.map(approval -> new ApprovedConfigs(store.orElseThrow(), approval.run()));
+            clusters = store.isEmpty() ? Optional.empty() : Optional.of(new StoredClusters(store.get(), series));
         } catch (StoreException e) {
             notices.error("cannot read the approved run: " + e.why());
         }
@@ -111,11 +133,12 @@ public final class StoredScanCache implements ScanCache {
     }
 
     @Override
-    public synchronized Optional<ConfigSnapshot.Approved> approvedConfig(Optional<String> cluster, List<String> hosts) {
+    public synchronized Optional<ConfigSnapshot.Approved> approvedConfig(
+            Optional<ClusterIdentity> cluster, List<String> hosts) {
         try {
             return approvedConfigs.isEmpty()
                     ? Optional.empty()
-                    : approvedConfigs.get().of(key(cluster, hosts), hosts);
+                    : approvedConfigs.get().of(keys(cluster, hosts), hosts);
         } catch (StoreException e) {
             notices.error("cannot read the configuration of the approved run: " + e.why());
             return Optional.empty();
@@ -123,8 +146,10 @@ public final class StoredScanCache implements ScanCache {
     }
 
     @Override
-    public synchronized AccessLedger accessLedger(Optional<String> cluster, List<String> hosts) {
-        return hosts.isEmpty() ? AccessLedger.EMPTY : accessLedger(key(cluster, hosts));
+    public synchronized AccessLedger accessLedger(Optional<ClusterIdentity> cluster, List<String> hosts) {
+        return hosts.isEmpty()
+                ? AccessLedger.EMPTY
+                : accessLedger(keys(cluster, hosts).getLast());
     }
 
     /** Takes the key of a cluster or standalone node. */
@@ -132,7 +157,10 @@ public final class StoredScanCache implements ScanCache {
         try {
             return store.isEmpty()
                     ? AccessLedger.EMPTY
-                    : store.get().accessEvents().ledger(cluster);
+                    : store.get()
+                            .accessEvents()
+                            .ledger(clusters.map(known -> known.accessKeys(cluster))
+                                    .orElse(List.of(cluster)));
         } catch (StoreException e) {
             notices.error("cannot read which access earlier runs have ended: " + e.why());
             return AccessLedger.EMPTY;
@@ -141,23 +169,36 @@ public final class StoredScanCache implements ScanCache {
 
     @Override
     public synchronized void keepConfig(
-            Optional<String> cluster,
+            Optional<ClusterIdentity> cluster,
             List<String> hosts,
             ConfigSnapshot config,
             Optional<ConfigSnapshot.Accepted> work) {
-        String key = key(cluster, hosts);
+        String key = keys(cluster, hosts).getLast();
         hosts.forEach(host -> keysOfHosts.put(host, key));
         configs.put(key, config);
         work.ifPresent(some -> accepted.put(key, some));
     }
 
-    private String key(Optional<String> cluster, List<String> hosts) {
-        return cluster.orElseGet(
-                () -> ConfigIdentity.withoutCa(series.complete().text(), hosts.getFirst()));
+    private List<String> keys(Optional<ClusterIdentity> cluster, List<String> hosts) {
+        return cluster.map(ClusterIdentity::storageKeys)
+                .orElseGet(
+                        () -> List.of(ConfigIdentity.withoutCa(series.complete().text(), hosts.getFirst())));
+    }
+
+    /** Writes the CA certificates that the scans have seen for the first time. */
+    public synchronized void saveAuthorities() {
+        try {
+            if (clusters.isPresent()) {
+                clusters.get().save();
+            }
+        } catch (StoreException e) {
+            notices.error("cannot store the keys of the clusters' CAs: " + e.why());
+        }
     }
 
     /** Writes the pending results. */
     public synchronized void finish() {
+        saveAuthorities();
         try {
             if (store.isPresent() && !keysOfHosts.isEmpty()) {
                 store.get().configVersions().add(configs);

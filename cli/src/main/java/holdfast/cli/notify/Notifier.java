@@ -227,9 +227,9 @@ public final class Notifier {
             try {
                 Map<String, String> own = record.read(series, key(channel));
                 Map<String, String> before = fleet.map(state -> state.received(
-                                own,
-                                record.read(series.plain(), key(channel)),
-                                record.read(series.plain(), key(channel) + SHARED)))
+                                state.afterRenewals(own),
+                                state.afterRenewals(record.read(series.plain(), key(channel))),
+                                state.afterRenewals(record.read(series.plain(), key(channel) + SHARED))))
                         .orElse(own);
                 Notification notification = source.after(before);
                 if (run.isPresent()) {
@@ -293,7 +293,9 @@ public final class Notifier {
         List<Notification.Event> delivered = new ArrayList<>(notification.events());
         delivered.removeAll(new HashSet<>(left.events()));
         fleet.ifPresent(state -> record.update(
-                series.plain(), key(channel) + SHARED, shared -> state.updated(shared, delivered, before, after)));
+                series.plain(),
+                key(channel) + SHARED,
+                shared -> state.updated(state.afterRenewals(shared), delivered, before, after)));
         if (notification.events().isEmpty()) {
             notices.accept(
                     before.isEmpty()

@@ -1,6 +1,8 @@
 package holdfast.cli.token;
 
 import holdfast.base.text.Plural;
+import holdfast.cli.console.UsageError;
+import holdfast.model.access.AccessList;
 import holdfast.model.access.ClusterAccess;
 import holdfast.model.access.ConfigEdit;
 import holdfast.model.access.Principal;
@@ -10,6 +12,7 @@ import holdfast.model.access.UserConfig.Token;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyKeys;
 import holdfast.operation.token.Rotation;
+import holdfast.remote.probe.Reading;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
@@ -33,10 +36,13 @@ record DueRotations(List<Step> steps, List<String> undated, UserConfig after) {
     record Step(Principal token, Principal successor, boolean started, String description) {}
 
     static DueRotations of(ClusterAccess access, Policy policy, Instant now) {
+        Optional<AccessList> list = switch (policy.accessList(access)) {
+            case Reading.Known<Optional<AccessList>>(var known) -> known;
+            case Reading.Unknown<Optional<AccessList>>(var why) -> throw new UsageError("no token was rotated: " + why);
+        };
         return of(
                 access.files().config(),
-                new RotationSchedule(
-                        policy.accessList(access.names()), policy.get(PolicyKeys.ACCESS_TOKEN_ROTATION_DAYS)),
+                new RotationSchedule(list, policy.get(PolicyKeys.ACCESS_TOKEN_ROTATION_DAYS)),
                 now);
     }
 

@@ -1,6 +1,7 @@
 package holdfast.cli.token;
 
 import holdfast.audit.query.AccessPoll;
+import holdfast.audit.result.Series;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
 import holdfast.cli.access.AccessOptions;
@@ -8,20 +9,25 @@ import holdfast.cli.console.LiveProgress;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
+import holdfast.cli.history.EarlierAuthorities;
 import holdfast.cli.operation.FleetContext;
 import holdfast.cli.options.StoreOptions;
 import holdfast.inventory.Assignment;
 import holdfast.inventory.Host;
+import holdfast.model.access.AccessList;
 import holdfast.model.access.ClusterAccess;
 import holdfast.operation.token.TokenException;
 import holdfast.operation.token.TokenOperator;
 import holdfast.output.store.Store;
 import holdfast.output.store.StoreException;
 import holdfast.remote.cached.ApiUsageHistory;
+import holdfast.remote.cached.CaIdentity;
+import holdfast.remote.cached.ClusterIdentity;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.session.Sessions;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** The open connections of a {@code token} subcommand. */
@@ -38,6 +44,7 @@ record TokenContext(FleetContext fleet, int forks, LiveProgress progress, List<A
         Terminal screen = access.screen.on(options.environment.terminal());
         List<Host> hosts = access.hosts();
         Notices notices = new Notices(options.environment, access.screen.quiet);
+        EarlierAuthorities earlier = new EarlierAuthorities(options.store, access.inventory.options.sources, notices);
         int code;
         try {
             code = access.ssh.on(
@@ -55,7 +62,7 @@ record TokenContext(FleetContext fleet, int forks, LiveProgress progress, List<A
                                     sessions),
                             access.forks.reads(),
                             progress,
-                            nodes)));
+                            earlier.addTo(nodes))));
         } catch (ClusterUnavailableException e) {
             screen.err().println("holdfast: " + Clean.line(String.valueOf(e.getMessage()), 1000));
             return ExitCode.INCOMPLETE;
@@ -134,6 +141,15 @@ record TokenContext(FleetContext fleet, int forks, LiveProgress progress, List<A
         };
     }
 
+    /** Returns a cluster's access list. If it cannot be determined, a command goes on without it, after a notice. */
+    Optional<AccessList> list(AccessPoll.OfCluster cluster, ClusterAccess access) {
+        Reading<Optional<AccessList>> list = cluster.policy().accessList(access);
+        if (list instanceof Reading.Unknown<Optional<AccessList>>(var why)) {
+            notices().accept("%s: %s".formatted(Clean.line(cluster.name(), 100), why));
+        }
+        return list.orElse(Optional.empty());
+    }
+
     /** Returns the API usage that earlier scans stored for a cluster. Creates no database. */
     Reading<ApiUsageHistory> history(AccessPoll.OfCluster cluster) {
         StoreOptions store = fleet.store();
@@ -143,11 +159,15 @@ record TokenContext(FleetContext fleet, int forks, LiveProgress progress, List<A
         if (!store.address().exists()) {
             return Reading.unknown("%s does not exist", store.address().text());
         }
-        if (cluster.id().isEmpty()) {
+        Optional<CaIdentity> authority = cluster.access().toOptional().flatMap(ClusterAccess::authority);
+        if (authority.isEmpty()) {
             return Reading.unknown("the cluster's CA certificate could not be read");
         }
         try (Store open = store.open()) {
-            return Reading.known(open.uses().memory(cluster.id().get() + " " + cluster.name()));
+            ClusterIdentity identity = open.hostAuthorities()
+                    .read(Series.NONE)
+                    .identify(new ClusterIdentity(authority.get(), cluster.name()));
+            return Reading.known(open.uses().memory(identity.storageKeys()));
         } catch (StoreException e) {
             return Reading.unknown("%s", e.why());
         }

@@ -67,8 +67,8 @@ final class TokenListCommand implements Callable<Integer> {
                 if (cluster.access()
                         instanceof
                         holdfast.remote.probe.Reading.Known<holdfast.model.access.ClusterAccess>(var access)) {
-                    List<TokenRow> all = TokenRow.of(
-                            access, cluster.log(), cluster.policy().accessList(access.names()), now.getEpochSecond());
+                    List<TokenRow> all =
+                            TokenRow.of(access, cluster.log(), context.list(cluster, access), now.getEpochSecond());
                     Optional<SeenFrom> seen = seenFrom.search(context, cluster);
                     complete &= seen.stream().allMatch(found -> found.gaps().isEmpty());
                     rows.put(cluster, seen.map(found -> found.among(all)).orElse(all));

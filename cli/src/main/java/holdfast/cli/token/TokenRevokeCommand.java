@@ -122,7 +122,7 @@ final class TokenRevokeCommand implements Callable<Integer> {
             List<TokenRow> all = TokenRow.of(
                     access,
                     cluster.log(),
-                    cluster.policy().accessList(access.names()),
+                    context.list(cluster, access),
                     environment.now().getEpochSecond());
             Optional<SeenFrom> seen = seenFrom.search(context, cluster);
             List<TokenRow> rows = seen.map(found -> found.among(all)).orElseGet(() -> List.of(named(all, cluster)));

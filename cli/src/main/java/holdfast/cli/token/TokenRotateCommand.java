@@ -249,8 +249,7 @@ final class TokenRotateCommand implements Callable<Integer> {
     private int begin(TokenContext context, AccessPoll.OfCluster cluster, Token old) throws InterruptedException {
         return TokenOperation.run(context, "token rotate", cluster, (operator, of, access) -> {
             Instant now = environment.now();
-            Optional<AccessList.TokenEntry> entry =
-                    of.policy().accessList(access.names()).flatMap(list -> list.token(old.id()));
+            Optional<AccessList.TokenEntry> entry = context.list(of, access).flatMap(list -> list.token(old.id()));
             TokenRequest[] request = new TokenRequest[1];
             TokenCreator.CreatedToken result = new TokenCreator(operator)
                     .create(

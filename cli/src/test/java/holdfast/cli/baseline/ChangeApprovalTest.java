@@ -29,13 +29,15 @@ final class ChangeApprovalTest {
                 change(ConfigChange.Kind.FIX, ENABLED, "1", "0"),
                 change(ConfigChange.Kind.FIX, USERS, found, found.replace("old@pve:1", "old@pve:0")));
 
-        ApprovedFleet.Config proposed =
-                new ChangeApproval(changes, List.of()).addTo(fleet).configs().getFirst();
+        ApprovedFleet.Config proposed = new ChangeApproval(changes, List.of(), Map.of())
+                .addTo(fleet)
+                .configs()
+                .getFirst();
 
         assertThat(proposed.items()).containsEntry(USERS, APPROVED);
         assertThat(proposed.userEntries()).isEqualTo(Map.of(ENABLED, Optional.of("0")));
         OwnChanges expectedLater = OwnChanges.appliedTo(
-                proposed.asApproved(Instant.EPOCH, "ca prod", List.of()), /* acceptsRoutine= */ false);
+                proposed.asApproved(Instant.EPOCH, List.of("ca prod"), List.of()), /* acceptsRoutine= */ false);
         assertThat(expectedLater.userEntries()).isEqualTo(proposed.userEntries());
     }
 

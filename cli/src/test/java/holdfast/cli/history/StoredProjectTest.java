@@ -17,6 +17,7 @@ import holdfast.remote.cached.ConfigSnapshot;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
@@ -111,7 +112,7 @@ final class StoredProjectTest {
                             "cnode2:" + ConfigSnapshot.SSHD_READ,
                             "cnode3:" + ConfigSnapshot.CUSTOM_CERTIFICATE);
             assertThat(last.changes()).isEmpty();
-            assertThat(store.accessEvents().ledger(CLUSTER).events()).hasSize(6);
+            assertThat(store.accessEvents().ledger(List.of(CLUSTER)).events()).hasSize(6);
         }
     }
 }

@@ -196,7 +196,7 @@ final class StoredRunsTest {
                     .containsKeys("vm:100", "solo1:/etc/apt/apt.conf.d/76pveconf")
                     .doesNotContainKey("vm:101");
             assertThat(new ApprovedConfigs(store, run)
-                            .of("another-ca solo1", List.of("solo1"))
+                            .of(List.of("another-ca solo1"), List.of("solo1"))
                             .orElseThrow()
                             .items())
                     .as("the migration has determined the key of the host, which this release did not store")

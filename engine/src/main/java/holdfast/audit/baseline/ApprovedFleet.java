@@ -1,9 +1,13 @@
 package holdfast.audit.baseline;
 
+import holdfast.audit.result.ClusterResult;
 import holdfast.model.access.UserEntry;
+import holdfast.model.proxmox.AuthorityCertificate;
+import holdfast.remote.cached.ClusterIdentity;
 import holdfast.remote.cached.ConfigChange;
 import holdfast.remote.cached.ConfigIdentity;
 import holdfast.remote.cached.ConfigSnapshot;
+import holdfast.remote.cached.KnownAuthorities;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -43,9 +47,14 @@ public record ApprovedFleet(
     /**
      * An approved cluster.
      *
-     * @param id the SHA-256 of its CA certificate
+     * @param id the key of its CA, or in version 1 of the file the SHA-256 of its certificate
      */
-    public record Cluster(String name, Optional<String> id, Set<String> members, Map<String, ApprovedResult> results) {}
+    public record Cluster(String name, Optional<String> id, Set<String> members, Map<String, ApprovedResult> results) {
+
+        boolean hasCaOf(ClusterResult present) {
+            return id.map(present.allIds()::contains).orElse(present.id().isEmpty());
+        }
+    }
 
     /**
      * What {@code config.drift} compares a cluster or a standalone node with.
@@ -58,8 +67,17 @@ public record ApprovedFleet(
     public record Config(
             String key, Set<String> hosts, Map<String, String> items, Map<String, Optional<String>> userEntries) {
 
-        /** Returns this configuration as the check receives it, with further changes. */
-        public ConfigSnapshot.Approved asApproved(Instant at, String presentKey, List<ConfigChange> later) {
+        /** Returns the key of its CA, which version 1 of the file has not recorded. */
+        public Optional<String> caKey() {
+            return AuthorityCertificate.keyIn(items.getOrDefault(ConfigSnapshot.AUTHORITY, ""));
+        }
+
+        /**
+         * Returns this configuration as the check receives it, with further changes.
+         *
+         * @param presentKeys see {@link ClusterIdentity#storageKeys}
+         */
+        public ConfigSnapshot.Approved asApproved(Instant at, List<String> presentKeys, List<ConfigChange> later) {
             String run = ConfigSnapshot.Approved.FILE;
             List<ConfigChange> changes = new ArrayList<>();
             if (!userEntries.isEmpty()) {
@@ -70,22 +88,41 @@ public record ApprovedFleet(
                         key, run, ConfigChange.Kind.FIX, entry, ConfigChange.digest(inText.get(entry)), value)));
             }
             changes.addAll(later);
-            return new ConfigSnapshot.Approved(
-                    run,
-                    at,
-                    items,
-                    changes,
-                    Optional.of(new ConfigIdentity(key, presentKey)).filter(ConfigIdentity::hasChanged));
+            return new ConfigSnapshot.Approved(run, at, items, changes, ConfigIdentity.changed(key, presentKeys));
         }
     }
 
-    /** Returns the configuration with this key, or else the one that these hosts had under another CA or name. */
+    /** Returns the CAs of the approved hosts. */
+    public List<KnownAuthorities.Sighting> sightings() {
+        List<KnownAuthorities.Sighting> all = new ArrayList<>();
+        for (Config config : configs) {
+            Optional<String> caKey = config.caKey();
+            config.hosts()
+                    .forEach(host -> all.add(
+                            new KnownAuthorities.Sighting(config.key(), caKey, host, /* isOfThisFleet= */ true)));
+        }
+        return all;
+    }
+
+    /** Returns the key that a cluster has in this file, or else its present one. A renewed CA does not change the file. */
+    public String approvedKey(List<String> presentKeys, List<String> hosts) {
+        return config(presentKeys, hosts)
+                .map(Config::key)
+                .filter(presentKeys::contains)
+                .orElse(presentKeys.getLast());
+    }
+
     public Optional<Config> config(String key, List<String> hosts) {
+        return config(List.of(key), hosts);
+    }
+
+    /** Returns the configuration with one of these keys, or else the one that these hosts had under another CA or name. */
+    public Optional<Config> config(List<String> keys, List<String> hosts) {
         List<Config> ofHosts = configs.stream()
                 .filter(config -> !Collections.disjoint(config.hosts(), hosts))
                 .toList();
         for (Config config : ofHosts.isEmpty() ? configs : ofHosts) {
-            if (config.key().equals(key)) {
+            if (keys.contains(config.key())) {
                 return Optional.of(config);
             }
         }
@@ -93,14 +130,15 @@ public record ApprovedFleet(
     }
 
     /** Two clusters can have the same name, so their members decide first. */
-    Optional<Cluster> cluster(String name, Optional<String> id, List<String> members) {
-        return clusters.stream()
-                .filter(cluster -> !Collections.disjoint(cluster.members(), members))
-                .filter(cluster -> cluster.name().equals(name))
+    Optional<Cluster> cluster(ClusterResult present) {
+        List<Cluster> named = clusters.stream()
+                .filter(cluster -> cluster.name().equals(present.name()))
+                .toList();
+        return named.stream()
+                .filter(cluster -> !Collections.disjoint(cluster.members(), present.members()))
                 .findFirst()
-                .or(() -> clusters.stream()
-                        .filter(cluster ->
-                                cluster.name().equals(name) && cluster.id().equals(id))
+                .or(() -> named.stream()
+                        .filter(cluster -> cluster.hasCaOf(present))
                         .findFirst());
     }
 

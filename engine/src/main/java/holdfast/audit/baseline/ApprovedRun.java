@@ -65,8 +65,7 @@ public final class ApprovedRun {
     private static List<ClusterResult> clusters(ApprovedFleet fleet, Run present) {
         IdentityHashMap<ApprovedFleet.Cluster, List<Finding>> now = new IdentityHashMap<>();
         for (ClusterResult cluster : present.clusters()) {
-            fleet.cluster(cluster.name(), cluster.id(), cluster.members())
-                    .ifPresent(approved -> now.put(approved, cluster.findings()));
+            fleet.cluster(cluster).ifPresent(approved -> now.put(approved, cluster.findings()));
         }
         List<ClusterResult> clusters = new ArrayList<>();
         for (ApprovedFleet.Cluster cluster : fleet.clusters()) {

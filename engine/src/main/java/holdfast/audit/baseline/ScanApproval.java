@@ -104,7 +104,7 @@ public final class ScanApproval {
         List<ApprovedFleet.Cluster> clusters = new ArrayList<>();
         List<ApprovedFleet.Cluster> unseen = new ArrayList<>(earlier.clusters());
         for (ClusterResult cluster : run.clusters()) {
-            Optional<ApprovedFleet.Cluster> old = earlier.cluster(cluster.name(), cluster.id(), cluster.members());
+            Optional<ApprovedFleet.Cluster> old = earlier.cluster(cluster);
             boolean lacksMembers = old.filter(
                             approved -> approved.members().stream().anyMatch(this::wasLeftOut))
                     .isPresent();
@@ -112,7 +112,7 @@ public final class ScanApproval {
                 old.ifPresent(unseen::remove);
                 clusters.add(new ApprovedFleet.Cluster(
                         cluster.name(),
-                        cluster.id(),
+                        id(cluster, old),
                         Set.copyOf(cluster.members()),
                         results(old.map(ApprovedFleet.Cluster::results).orElse(Map.of()), cluster.findings(), checks)));
             }
@@ -121,6 +121,14 @@ public final class ScanApproval {
                 .filter(cluster -> cluster.members().stream().anyMatch(this::wasLeftOut))
                 .forEach(clusters::add);
         return clusters;
+    }
+
+    /** An approved ID stays while it is right, so that a fleet without changes gets the same file. */
+    private static Optional<String> id(ClusterResult cluster, Optional<ApprovedFleet.Cluster> old) {
+        return old.filter(approved -> approved.hasCaOf(cluster))
+                .flatMap(ApprovedFleet.Cluster::id)
+                .or(cluster.lineage()::caKey)
+                .or(cluster::id);
     }
 
     private Map<String, ApprovedResult> results(

@@ -15,6 +15,7 @@ import holdfast.model.policy.Waiver;
 import holdfast.model.proxmox.NodeFacts;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -189,10 +190,10 @@ public record Drift(Baseline since, List<Difference> differences, List<String> r
 
         private void clusters() {
             Map<Key, ClusterResult> old = new LinkedHashMap<>();
-            before.clusters().forEach(cluster -> old.put(key(cluster, after.clusters()), cluster));
+            before.clusters().forEach(cluster -> old.put(key(cluster, laterId(cluster), after.clusters()), cluster));
             Set<Key> keys = new LinkedHashSet<>();
             for (ClusterResult cluster : after.clusters()) {
-                Key key = key(cluster, before.clusters());
+                Key key = key(cluster, cluster.id(), before.clusters());
                 keys.add(key);
                 ClusterResult earlier = old.get(key);
                 if (earlier == null) {
@@ -268,11 +269,21 @@ public record Drift(Baseline since, List<Difference> differences, List<String> r
         /**
          * Two clusters can have the same name. If no member could read the CA, the name is all there is to match on.
          */
-        private static Key key(ClusterResult cluster, List<ClusterResult> others) {
+        private static Key key(ClusterResult cluster, Optional<String> id, List<ClusterResult> others) {
             boolean known = others.stream()
                     .filter(other -> other.name().equals(cluster.name()))
                     .allMatch(other -> other.id().isPresent());
-            return new Key(true, known ? cluster.id().orElse(cluster.name()) : cluster.name());
+            return new Key(true, known ? id.orElse(cluster.name()) : cluster.name());
+        }
+
+        /** Returns the ID of a cluster in the later run, which differs if its CA was renewed. */
+        private Optional<String> laterId(ClusterResult earlier) {
+            List<String> ids = earlier.allIds();
+            return after.clusters().stream()
+                    .filter(later -> !Collections.disjoint(ids, later.allIds()))
+                    .max(Comparator.comparing(later -> later.name().equals(earlier.name())))
+                    .flatMap(ClusterResult::id)
+                    .or(earlier::id);
         }
 
         /**

@@ -10,6 +10,9 @@ import holdfast.model.access.ClusterAccess;
 import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.Certificates;
 import holdfast.model.proxmox.Membership;
+import holdfast.remote.cached.CaIdentity;
+import holdfast.remote.cached.ClusterIdentity;
+import holdfast.remote.cached.KnownAuthorities;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.ProbeCommand;
 import holdfast.remote.probe.Reading;
@@ -107,6 +110,11 @@ public final class AccessPoll {
             unreachable = java.util.Collections.unmodifiableMap(new LinkedHashMap<>(unreachable));
         }
 
+        /** Returns a copy with another access configuration. */
+        public OfCluster with(Reading<ClusterAccess> other) {
+            return new OfCluster(name, id, standalone, members, unreachable, other, policy, sources, assignments);
+        }
+
         /**
          * Returns the members whose {@code user.cfg} differs from the evaluated one. The API may decide differently
          * there, so no result is definite while any exist.
@@ -180,7 +188,7 @@ public final class AccessPoll {
             Assignment assignment,
             Reading<Source> source,
             Reading<Membership> membership,
-            Optional<String> authority,
+            Optional<CaIdentity> authority,
             Optional<Machine> machine)
             implements Placement.Queried {
 
@@ -216,10 +224,25 @@ public final class AccessPoll {
                 unplaced.put(node.name(), why);
             }
         }
-        return new Result(placement.clusters().stream().map(AccessPoll::cluster).toList(), unplaced);
+        KnownAuthorities present = authorities(placement);
+        return new Result(
+                placement.clusters().stream().map(one -> cluster(one, present)).toList(), unplaced);
     }
 
-    private static OfCluster cluster(Placement.Cluster<QueriedNode> cluster) {
+    private static KnownAuthorities authorities(Placement<QueriedNode> placement) {
+        List<KnownAuthorities.Sighting> all = new ArrayList<>();
+        for (Placement.Cluster<QueriedNode> cluster : placement.clusters()) {
+            List<String> hosts = cluster.nodes().stream().map(QueriedNode::name).toList();
+            cluster.group()
+                    .authority()
+                    .map(authority ->
+                            new ClusterIdentity(authority, cluster.group().name()))
+                    .ifPresent(identity -> all.addAll(KnownAuthorities.sightingsOf(identity, hosts)));
+        }
+        return new KnownAuthorities(all);
+    }
+
+    private static OfCluster cluster(Placement.Cluster<QueriedNode> cluster, KnownAuthorities authorities) {
         Map<String, String> unreachable = new LinkedHashMap<>();
         Map<String, Reading<ClusterAccess.OfMember>> reported = new LinkedHashMap<>();
         Map<String, Reading<Source>> sources = new LinkedHashMap<>();
@@ -243,7 +266,8 @@ public final class AccessPoll {
                                 Comparator.comparing(
                                         node -> node.assignment().target().name()))
                         .assignment()
-                        .policy(),
+                        .policy()
+                        .knowing(authorities),
                 sources,
                 cluster.nodes().stream().map(QueriedNode::assignment).toList());
     }

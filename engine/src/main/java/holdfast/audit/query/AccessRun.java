@@ -247,25 +247,35 @@ public record AccessRun(Instant queriedAt, long millis, AccessPoll.Result polled
                 || globs.stream().anyMatch(glob -> Glob.matches(glob, subject.id()));
     }
 
+    /** Returns a copy in which a cluster is unknown if its access list cannot be determined. */
+    public AccessRun withKnownLists() {
+        List<AccessPoll.OfCluster> clusters = polled.clusters().stream()
+                .map(cluster -> cluster.with(cluster.access()
+                        .then(known -> cluster.policy().accessList(known).map(_ -> known))))
+                .toList();
+        return new AccessRun(queriedAt, millis, new AccessPoll.Result(clusters, polled.unplaced()));
+    }
+
     /** Compares every cluster with its list in the policy. */
     public List<Compared> diff() {
-        return polled.clusters().stream()
-                .map(cluster -> switch (cluster.access()) {
-                    case Reading.Unknown<ClusterAccess> unknown ->
-                        new Compared(cluster, Optional.empty(), List.of(), List.of());
-                    case Reading.Known<ClusterAccess>(var known) -> {
-                        Optional<AccessList> list = cluster.policy().accessList(known.names());
-                        List<String> notes = new ArrayList<>(notes(cluster));
-                        UserConfig config = withoutGrants(known.files().config(), queriedAt, notes);
-                        yield new Compared(
-                                cluster,
-                                list,
-                                list.map(wanted -> AccessDiff.of(wanted, config))
-                                        .orElseGet(List::of),
-                                notes);
-                    }
-                })
-                .toList();
+        return polled.clusters().stream().map(this::compare).toList();
+    }
+
+    private Compared compare(AccessPoll.OfCluster cluster) {
+        return switch (cluster.access().then(cluster.policy()::accessList)) {
+            case Reading.Unknown<Optional<AccessList>> _ ->
+                new Compared(cluster, Optional.empty(), List.of(), List.of());
+            case Reading.Known<Optional<AccessList>>(var list) -> {
+                List<String> notes = new ArrayList<>(notes(cluster));
+                UserConfig config =
+                        withoutGrants(cluster.access().orThrow().files().config(), queriedAt, notes);
+                yield new Compared(
+                        cluster,
+                        list,
+                        list.map(wanted -> AccessDiff.of(wanted, config)).orElseGet(List::of),
+                        notes);
+            }
+        };
     }
 
     /** An export omits temporary grants. Any role can have such a name, so only a plausible end counts, with a note. */
@@ -298,27 +308,27 @@ public record AccessRun(Instant queriedAt, long millis, AccessPoll.Result polled
                         cluster,
                         cluster.access()
                                 .then(known -> cluster.divergentMembers().isEmpty()
-                                        ? label(cluster).map(label -> list(cluster, known, label))
+                                        ? label(known).then(label -> list(cluster, known, label))
                                         : Reading.<AccessList>unknown(
                                                 "the cluster members disagree: %s",
                                                 String.join("; ", notes(cluster))))))
                 .toList();
     }
 
-    private static AccessList list(AccessPoll.OfCluster cluster, ClusterAccess known, String label) {
+    private static Reading<AccessList> list(AccessPoll.OfCluster cluster, ClusterAccess known, String label) {
         UserConfig config = known.files().config();
         List<Guest> guests = known.files().guests().orElse(List.of());
         return cluster.policy()
-                .accessList(known.names())
-                .map(former -> AccessExport.of(Optional.of(label), config, guests, former))
-                .orElseGet(() -> AccessExport.of(Optional.of(label), config, guests));
+                .accessList(known)
+                .map(list -> list.map(former -> AccessExport.of(Optional.of(label), config, guests, former))
+                        .orElseGet(() -> AccessExport.of(Optional.of(label), config, guests)));
     }
 
     /**
-     * Returns the name that a policy uses for the list: the cluster name, or its CA fingerprint if the name is not
+     * Returns the name that a policy uses for the list: the cluster name, or the key of its CA if the name is not
      * unique.
      */
-    private Reading<String> label(AccessPoll.OfCluster cluster) {
+    private Reading<String> label(ClusterAccess cluster) {
         boolean unique = polled.clusters().stream()
                         .filter(other -> other.name().equals(cluster.name()))
                         .count()
@@ -326,8 +336,8 @@ public record AccessRun(Instant queriedAt, long millis, AccessPoll.Result polled
         if (unique && LABEL.matcher(cluster.name()).matches()) {
             return Reading.known(cluster.name());
         }
-        return cluster.id()
-                .map(Reading::known)
+        return cluster.authority()
+                .map(authority -> Reading.known(authority.key()))
                 .orElseGet(
                         () -> Reading.unknown(
                                 "the cluster's name is not unique and its CA could not be read: export this cluster separately with -l"));

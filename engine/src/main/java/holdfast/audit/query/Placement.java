@@ -5,6 +5,7 @@ import holdfast.audit.scan.Clusters;
 import holdfast.audit.scan.Machine;
 import holdfast.inventory.Assignment;
 import holdfast.model.proxmox.Membership;
+import holdfast.remote.cached.CaIdentity;
 import holdfast.remote.probe.Reading;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -37,8 +38,7 @@ record Placement<N extends Placement.Queried>(
 
         boolean isClustered();
 
-        /** The SHA-256 of its CA certificate. */
-        Optional<String> authority();
+        Optional<CaIdentity> authority();
 
         Optional<Machine> machine();
 

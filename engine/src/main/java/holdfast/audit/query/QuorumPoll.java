@@ -8,6 +8,7 @@ import holdfast.audit.scan.Progress;
 import holdfast.inventory.Assignment;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyKeys;
+import holdfast.model.proxmox.AuthorityCertificate;
 import holdfast.model.proxmox.CorosyncStart;
 import holdfast.model.proxmox.LinkStatistics;
 import holdfast.model.proxmox.MemberLoad;
@@ -20,6 +21,7 @@ import holdfast.model.quorum.HostObstacles;
 import holdfast.model.quorum.MemberState;
 import holdfast.model.quorum.MemberWork;
 import holdfast.model.quorum.Rejoin;
+import holdfast.remote.cached.CaIdentity;
 import holdfast.remote.node.Phase;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.ProbeCommand;
@@ -239,9 +241,10 @@ public final class QuorumPoll {
         }
 
         @Override
-        public Optional<String> authority() {
+        public Optional<CaIdentity> authority() {
             return state.then(MemberState::files)
                     .then(files -> files.authority())
+                    .map(AuthorityCertificate::identity)
                     .toOptional();
         }
     }

@@ -268,9 +268,12 @@ public record ShardMerge(Run run, List<String> split) {
         parts.forEach(part -> part.findings()
                 .forEach(finding -> byCheck.computeIfAbsent(finding.check(), check -> new ArrayList<>())
                         .add(finding)));
+        ClusterResult identified =
+                parts.stream().filter(part -> part.id().isPresent()).findFirst().orElse(parts.getFirst());
         return new ClusterResult(
                 parts.getFirst().name(),
-                parts.stream().flatMap(part -> part.id().stream()).findFirst(),
+                identified.id(),
+                identified.lineage(),
                 sorted(
                         parts.stream()
                                 .flatMap(part -> part.members().stream())

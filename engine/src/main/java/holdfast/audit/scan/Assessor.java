@@ -23,6 +23,7 @@ import holdfast.model.quorum.MemberState;
 import holdfast.remote.cached.AccessLedger;
 import holdfast.remote.cached.ApiUsageHistory;
 import holdfast.remote.cached.ConfigSnapshot;
+import holdfast.remote.cached.KnownAuthorities;
 import holdfast.remote.cached.Review;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
@@ -138,14 +139,17 @@ final class Assessor {
             ApiUsageHistory memory,
             Optional<ConfigSnapshot.Approved> approved,
             Optional<Review> review,
-            AccessLedger ledger) {
+            AccessLedger ledger,
+            KnownAuthorities authorities) {
         List<ScannedNode> members = ScannedNode.machines(datacenter.nodes());
         List<Evaluator.Read> read = members.stream()
                 .map(member -> new Evaluator.Read(
                         member.name(), member.source(memory, approved, review, ledger), member.assignment.policy()))
                 .toList();
         List<String> names = datacenter.hosts();
-        List<Policy> policies = datacenter.policies();
+        List<Policy> policies = datacenter.policies().stream()
+                .map(policy -> policy.knowing(authorities))
+                .toList();
         List<Finding> found = new ArrayList<>();
         for (Check<?> check : checks) {
             if (check instanceof Check.OfCluster<?> ofCluster) {
@@ -159,13 +163,13 @@ final class Assessor {
                                         waiver -> waiver.namesCluster(cluster.name(), names),
                                         policy,
                                         members)))
-                        .orElseGet(() -> withoutCluster(ofCluster, members.getFirst(), read)));
+                        .orElseGet(() -> withoutCluster(ofCluster, members.getFirst(), read, policies.getFirst())));
             }
         }
         return new DatacenterResult(
                 List.copyOf(found),
                 datacenter.cluster().flatMap(cluster -> count(read)),
-                datacenter.key().flatMap(key -> apiUse(read)),
+                datacenter.identity().flatMap(_ -> apiUse(read)),
                 config(read),
                 approved.flatMap(any -> accepted(read, policies)));
     }
@@ -238,12 +242,11 @@ final class Assessor {
         return Evaluator.cluster(check, own -> Objects.requireNonNull(probes.get(own)), read, policy);
     }
 
-    private Finding withoutCluster(Check.OfCluster<?> check, ScannedNode node, List<Evaluator.Read> read) {
+    private Finding withoutCluster(
+            Check.OfCluster<?> check, ScannedNode node, List<Evaluator.Read> read, Policy policy) {
         Verdict verdict = notProxmox(check, node).orElseGet(() -> switch (node.membership) {
             case Reading.Known<Membership>(var known) ->
-                check.appliesToStandalone()
-                        ? evaluate(check, List.of(node), read, node.assignment.policy())
-                        : standalone(node, known);
+                check.appliesToStandalone() ? evaluate(check, List.of(node), read, policy) : standalone(node, known);
             case Reading.Unknown<Membership>(var why) -> new Verdict.Unknown(why);
         });
         return finding(check, verdict, node);

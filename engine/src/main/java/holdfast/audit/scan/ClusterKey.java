@@ -1,7 +1,8 @@
 package holdfast.audit.scan;
 
-import holdfast.model.proxmox.Certificates;
+import holdfast.model.proxmox.AuthorityCertificate;
 import holdfast.model.proxmox.Membership;
+import holdfast.remote.cached.CaIdentity;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Source;
 import java.util.Optional;
@@ -9,13 +10,13 @@ import java.util.Optional;
 /**
  * The cluster that a node reports it belongs to, before all nodes have responded.
  *
- * @param authority the fingerprint of its CA certificate
+ * @param authority its CA
  */
-public record ClusterKey(Optional<String> authority, Optional<String> name) {
+public record ClusterKey(Optional<CaIdentity> authority, Optional<String> name) {
 
     public static ClusterKey of(Reading<Source> source) {
         return new ClusterKey(
-                source.then(Certificates.CA_FINGERPRINT::read).orElse(Optional.empty()),
+                source.then(AuthorityCertificate.IDENTITY::read).orElse(Optional.empty()),
                 source.then(Membership.EVEN_IF_INVALID::read).toOptional().flatMap(Membership::clusterName));
     }
 }

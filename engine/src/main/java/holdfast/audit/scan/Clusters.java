@@ -1,6 +1,7 @@
 package holdfast.audit.scan;
 
 import holdfast.model.proxmox.Membership;
+import holdfast.remote.cached.CaIdentity;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -20,13 +21,19 @@ public final class Clusters {
      * The members of one cluster.
      *
      * @param name the corosync cluster name
-     * @param id the fingerprint of its CA; empty if no member could read it
+     * @param authority its CA; empty if no member could read it
      * @param members in the given order
      */
-    public record Group<T>(String name, Optional<String> id, List<T> members) {}
+    public record Group<T>(String name, Optional<CaIdentity> authority, List<T> members) {
+
+        /** Returns the SHA-256 of its CA certificate. */
+        public Optional<String> id() {
+            return authority.map(CaIdentity::certificate);
+        }
+    }
 
     /**
-     * Groups by CA fingerprint, since two clusters may have the same name. Clusters that share a CA, because one was
+     * Groups by the CA's key, since two clusters may have the same name. Clusters that share a CA, because one was
      * split from the other, are distinguished by name and addresses. A member that cannot read its CA joins the only
      * group with its cluster name or, if there are several, the one with the same addresses in corosync.conf; otherwise
      * it goes into a separate group for that name.
@@ -34,11 +41,14 @@ public final class Clusters {
      * @param clustered nodes that are cluster members
      */
     public static <T> List<Group<T>> group(
-            List<T> clustered, Function<T, Membership> membershipOf, Function<T, Optional<String>> authorityOf) {
+            List<T> clustered, Function<T, Membership> membershipOf, Function<T, Optional<CaIdentity>> authorityOf) {
+        Map<String, CaIdentity> authorities = new HashMap<>();
         Map<String, Set<String>> idsOfName = new HashMap<>();
         Map<List<String>, Set<String>> idsOfAddresses = new HashMap<>();
         for (T node : clustered) {
-            authorityOf.apply(node).ifPresent(id -> {
+            authorityOf.apply(node).ifPresent(authority -> {
+                String id = authority.key();
+                authorities.putIfAbsent(id, authority);
                 Membership membership = membershipOf.apply(node);
                 idsOfName
                         .computeIfAbsent(name(membership), key -> new HashSet<>())
@@ -55,6 +65,7 @@ public final class Clusters {
                     node,
                     authorityOf
                             .apply(node)
+                            .map(CaIdentity::key)
                             .or(() -> only(idsOfName.getOrDefault(name(membership), Set.of())))
                             .or(() -> only(idsOfAddresses.getOrDefault(addresses(membership), Set.of()))));
         }
@@ -72,7 +83,7 @@ public final class Clusters {
                                     .anyMatch(other -> isSameCluster(membershipOf.apply(other), membership)))
                     .findFirst()
                     .orElseGet(() -> {
-                        Group<T> first = new Group<>(name, id, new ArrayList<>());
+                        Group<T> first = new Group<>(name, id.map(authorities::get), new ArrayList<>());
                         groups.add(first);
                         ofId.add(first);
                         return first;

@@ -1,12 +1,16 @@
 package holdfast.audit.scan;
 
 import holdfast.model.policy.Policy;
+import holdfast.model.proxmox.ConfigFiles;
 import holdfast.remote.cached.ApiUsageHistory;
+import holdfast.remote.cached.ClusterIdentity;
+import holdfast.remote.cached.KeyedDigests;
 import holdfast.remote.probe.Source;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -15,9 +19,19 @@ import java.util.Set;
  * node that is standalone or whose membership is unknown.
  *
  * @param nodes in inventory order
- * @param key its key in the history: CA and name, since a cloned node has the CA of the original
+ * @param identity its CA and its name, since a cloned node has the CA of the original
  */
-record Datacenter(List<ScannedNode> nodes, Optional<Clusters.Group<ScannedNode>> cluster, Optional<String> key) {
+record Datacenter(
+        List<ScannedNode> nodes, Optional<Clusters.Group<ScannedNode>> cluster, Optional<ClusterIdentity> identity) {
+
+    /** Returns the digests of the first member that has some; see {@link ConfigFiles#DIGESTS_OF_CA}. */
+    KeyedDigests digestsOfCa() {
+        return nodes.stream()
+                .flatMap(node -> node.source(ApiUsageHistory.NONE).then(ConfigFiles.DIGESTS_OF_CA::read).stream())
+                .filter(digests -> !digests.all().isEmpty())
+                .findFirst()
+                .orElseGet(() -> KeyedDigests.of(Map.of()));
+    }
 
     List<String> hosts() {
         return nodes.stream().map(ScannedNode::name).toList();
@@ -50,7 +64,9 @@ record Datacenter(List<ScannedNode> nodes, Optional<Clusters.Group<ScannedNode>>
                 node -> node.clustered().orElseThrow(),
                 node -> node.cluster.authority())) {
             all.add(new Datacenter(
-                    group.members(), Optional.of(group), group.id().map(authority -> authority + " " + group.name())));
+                    group.members(),
+                    Optional.of(group),
+                    group.authority().map(authority -> new ClusterIdentity(authority, group.name()))));
         }
         for (ScannedNode node : scanned) {
             if (node.clustered().isEmpty()) {
@@ -61,25 +77,33 @@ record Datacenter(List<ScannedNode> nodes, Optional<Clusters.Group<ScannedNode>>
                                 .toOptional()
                                 .flatMap(known -> node.cluster
                                         .authority()
-                                        .map(authority -> authority + " " + known.nodeName()))));
+                                        .map(authority -> new ClusterIdentity(authority, known.nodeName())))));
             }
         }
         return all.size() == 1 ? all : withoutSharedKeys(all, new HashSet<>(ScannedNode.machines(scanned)));
     }
 
     /**
-     * Removes the keys of clones with the same name and CA, whose stored API usage could not be distinguished later.
+     * Removes the identities of clones with the same name and CA, whose stored API usage could not be distinguished later.
      */
     private static List<Datacenter> withoutSharedKeys(List<Datacenter> all, Set<ScannedNode> machines) {
         Set<String> taken = new HashSet<>();
         Set<String> shared = new HashSet<>();
         for (Datacenter one : all) {
             if (one.nodes.stream().anyMatch(machines::contains)) {
-                one.key.filter(key -> !taken.add(key)).ifPresent(shared::add);
+                one.identity
+                        .map(Datacenter::keyAndName)
+                        .filter(key -> !taken.add(key))
+                        .ifPresent(shared::add);
             }
         }
         return all.stream()
-                .map(one -> new Datacenter(one.nodes, one.cluster, one.key.filter(key -> !shared.contains(key))))
+                .map(one -> new Datacenter(
+                        one.nodes, one.cluster, one.identity.filter(own -> !shared.contains(keyAndName(own)))))
                 .toList();
+    }
+
+    private static String keyAndName(ClusterIdentity identity) {
+        return identity.authority().key() + " " + identity.name();
     }
 }

@@ -16,7 +16,10 @@ import holdfast.model.accounts.LoginExpiry;
 import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.Membership;
 import holdfast.remote.cached.ApiUsageHistory;
+import holdfast.remote.cached.CaIdentity;
+import holdfast.remote.cached.ClusterIdentity;
 import holdfast.remote.cached.ConfigSnapshot;
+import holdfast.remote.cached.KnownAuthorities;
 import holdfast.remote.node.LoginFailure;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Source;
@@ -251,6 +254,8 @@ public final class Scan {
         /** An early evaluation is used only if the datacenter is unchanged once all nodes have responded. */
         private final Map<Datacenter, Future<Assessor.DatacenterResult>> assessed = new ConcurrentHashMap<>();
 
+        private final Map<Datacenter, Optional<ClusterIdentity>> recognized = new ConcurrentHashMap<>();
+
         Pass(List<Assignment> assignments, Spool spool, ExecutorService evaluators) {
             this.assignments = assignments;
             this.spool = spool;
@@ -274,11 +279,16 @@ public final class Scan {
         private Evaluated startEvaluation(NodeReader.NodeReading reading) {
             ScannedNode node = new ScannedNode(reading, probePlans(reading.assignment()), spool, interner);
             Future<List<Finding>> findings = evaluators.submit(() -> assessor.assessNode(node));
-            Datacenter.among(arrivals.completedBy(node)).forEach(this::assess);
+            for (Datacenter complete : Datacenter.among(arrivals.completedBy(node))) {
+                // A list that names a CA can belong to a cluster that has not responded yet.
+                if (complete.policies().stream().noneMatch(Policy::namesAuthority)) {
+                    assess(complete, KnownAuthorities.NONE);
+                }
+            }
             return new Evaluated(node, findings);
         }
 
-        private void assess(Datacenter datacenter) {
+        private void assess(Datacenter datacenter, KnownAuthorities authorities) {
             if (!assessed.containsKey(datacenter)) {
                 assessed.put(
                         datacenter,
@@ -287,15 +297,46 @@ public final class Scan {
                                 memory(datacenter),
                                 approvedConfig(datacenter),
                                 past.review(),
-                                past.accessLedger(datacenter.key(), datacenter.hosts()))));
+                                past.accessLedger(identity(datacenter), datacenter.hosts()),
+                                authorities)));
             }
+        }
+
+        private Optional<ClusterIdentity> identity(Datacenter datacenter) {
+            return recognized.computeIfAbsent(
+                    datacenter,
+                    _ -> datacenter
+                            .identity()
+                            .map(present -> past.recognize(present, datacenter.hosts(), datacenter::digestsOfCa)));
+        }
+
+        /** Returns the CAs of earlier scans and of this one, if an access list needs them. */
+        private KnownAuthorities authorities(List<Datacenter> datacenters) {
+            if (probePlans.keySet().stream().noneMatch(Policy::namesAuthority)) {
+                return KnownAuthorities.NONE;
+            }
+            List<KnownAuthorities.Sighting> present = new ArrayList<>();
+            for (Datacenter datacenter : datacenters) {
+                identity(datacenter)
+                        .ifPresent(
+                                cluster -> present.addAll(KnownAuthorities.sightingsOf(cluster, datacenter.hosts())));
+            }
+            return past.authorities().plus(present);
+        }
+
+        private ClusterResult.Lineage lineage(Datacenter datacenter, Clusters.Group<ScannedNode> group) {
+            return new ClusterResult.Lineage(
+                    group.authority().map(CaIdentity::key),
+                    identity(datacenter)
+                            .map(ClusterIdentity::earlierCertificates)
+                            .orElse(List.of()));
         }
 
         /** A fix must not fail for the differences that it makes itself. */
         private Optional<ConfigSnapshot.Approved> approvedConfig(Datacenter datacenter) {
             return isForFix || datacenter.nodes().stream().noneMatch(ScannedNode::wasRead)
                     ? Optional.empty()
-                    : past.approvedConfig(datacenter.key(), datacenter.hosts());
+                    : past.approvedConfig(identity(datacenter), datacenter.hosts());
         }
 
         private Assessor.DatacenterResult together(Datacenter datacenter) throws InterruptedException {
@@ -303,7 +344,7 @@ public final class Scan {
         }
 
         private ApiUsageHistory memory(Datacenter datacenter) {
-            return datacenter.key().map(past::ofCluster).orElse(ApiUsageHistory.NONE);
+            return identity(datacenter).map(past::ofCluster).orElse(ApiUsageHistory.NONE);
         }
 
         Result result() throws InterruptedException {
@@ -315,7 +356,8 @@ public final class Scan {
                             LocalCommands.run(probePlans(reading.assignment()).locals(), reading, reader.factor())));
             List<ScannedNode> scanned = all.stream().map(Evaluated::node).toList();
             List<Datacenter> datacenters = Datacenter.among(scanned);
-            datacenters.forEach(this::assess);
+            KnownAuthorities authorities = authorities(datacenters);
+            datacenters.forEach(datacenter -> assess(datacenter, authorities));
             // Store only now, so that no login waits for a lock on the history.
             datacenters.stream()
                     .filter(this::isLasting)
@@ -334,16 +376,18 @@ public final class Scan {
                 List<Finding> shared = pending.ofCluster(withRefusals(datacenter, together, found));
                 datacenter.nodes().forEach(node -> found.computeIfPresent(node, pending::ofNode));
                 datacenter.nodes().forEach(node -> homes.put(node, datacenter));
-                datacenter.key().ifPresent(key -> together.use().ifPresent(use -> uses.put(key, use)));
+                identity(datacenter)
+                        .ifPresent(cluster -> together.use().ifPresent(use -> uses.put(cluster.storageKey(), use)));
                 together.config()
                         .filter(config -> isLasting(datacenter))
                         .ifPresent(config ->
-                                past.keepConfig(datacenter.key(), datacenter.hosts(), config, together.accepted()));
+                                past.keepConfig(identity(datacenter), datacenter.hosts(), config, together.accepted()));
                 datacenter
                         .cluster()
                         .ifPresent(group -> clusters.add(new ClusterResult(
                                 name(group),
                                 group.id(),
+                                lineage(datacenter, group),
                                 group.members().stream().map(ScannedNode::name).toList(),
                                 together.count(),
                                 shared,
@@ -357,7 +401,7 @@ public final class Scan {
                 Datacenter home = Objects.requireNonNull(homes.get(node));
                 nodes.add(node.result(home.cluster().map(Scan::name), Objects.requireNonNull(found.get(node))));
                 seen.add(new Seen(
-                        node.assignment,
+                        node.assignment.knowing(authorities),
                         isForFix
                                 ? node.source(memory(home), members.computeIfAbsent(home, Datacenter::sources))
                                 : NOT_KEPT,

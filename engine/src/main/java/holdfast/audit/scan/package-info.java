@@ -1,7 +1,7 @@
 /**
  * A run over a fleet: connect, collect, evaluate.
  *
- * <p>Members are grouped by their CA's fingerprint, or by an unambiguous cluster name if the CA is unreadable. A
+ * <p>Members are grouped by their CA's key, or by an unambiguous cluster name if the CA is unreadable. A
  * cluster check receives the readings of all members and produces one finding. A machine with two inventory names
  * ({@code scan.Alias}) is evaluated under both and counts as one member. After all nodes are read, they are grouped
  * again ({@code Datacenter}), and any cluster that changed is evaluated again.

@@ -30,7 +30,8 @@ public final class Migrations {
             "5-visits.sql",
             "6-configuration.sql",
             "7-defaults.sql",
-            "8-tables.sql");
+            "8-tables.sql",
+            "9-authorities.sql");
 
     private static final String VERSIONS = "holdfast_schema";
 

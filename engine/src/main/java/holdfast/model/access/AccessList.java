@@ -9,8 +9,8 @@ import java.util.Optional;
  * The approved access to a cluster. {@code access export} writes it, a policy contains it, and {@code access diff}
  * compares with it.
  *
- * @param cluster the cluster's name or CA fingerprint, or a standalone node's name; empty if the list applies to every
- *     cluster with this policy
+ * @param cluster the name of a cluster or standalone node, or its CA (see {@link ListSelection}); empty if the list
+ *     applies to every cluster with this policy
  * @param users all users; {@code root@pam} is optional because it cannot be removed
  * @param roles the custom roles
  * @param acl all ACL entries

@@ -1,14 +1,18 @@
 package holdfast.model.access;
 
-import holdfast.model.proxmox.Certificates;
+import holdfast.model.proxmox.AuthorityCertificate;
 import holdfast.model.proxmox.Membership;
+import holdfast.remote.cached.CaIdentity;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A cluster's access files. {@code /etc/pve} is replicated, so all members should have the same files; those of the
@@ -18,45 +22,47 @@ import java.util.stream.Collectors;
  * @param consistentMembers the members that have these files, in inventory order
  * @param others the other members, each with the files that differ
  * @param unreadable the members that could not be read, with the reason
- * @param names the cluster's identifiers: its name and CA fingerprint, or a standalone node's name
+ * @param name the name of the cluster or standalone node
+ * @param authority its CA; empty if that was not read
  */
 public record ClusterAccess(
         AccessFiles files,
         List<String> consistentMembers,
         Map<String, List<String>> others,
         Map<String, String> unreadable,
-        List<String> names) {
+        String name,
+        Optional<CaIdentity> authority) {
 
     /**
      * One member's data.
      *
      * @param files its access files
-     * @param names the cluster's identifiers according to this member
+     * @param authority its CA; empty if that was not read
      */
-    public record OfMember(AccessFiles files, List<String> names) {
-        public OfMember {
-            names = List.copyOf(names);
-        }
-    }
+    public record OfMember(AccessFiles files, Membership membership, Optional<CaIdentity> authority) {}
 
     /** Collects one member's data. */
     public static final Probe<OfMember> PROBE = Probe.both(
             AccessFiles.PROBE,
-            Probe.both(Membership.PROBE, Probe.attempt(Certificates.PROBE), ClusterAccess::names),
-            OfMember::new);
+            Probe.both(Membership.PROBE, Probe.attempt(AuthorityCertificate.IDENTITY), Map::entry),
+            (files, node) -> new OfMember(files, node.getKey(), node.getValue().orElse(Optional.empty())));
 
     public ClusterAccess {
         consistentMembers = List.copyOf(consistentMembers);
         others = java.util.Collections.unmodifiableMap(new LinkedHashMap<>(others));
         unreadable = java.util.Collections.unmodifiableMap(new LinkedHashMap<>(unreadable));
-        names = List.copyOf(names);
     }
 
-    private static List<String> names(Membership membership, Reading<Certificates> certificates) {
-        List<String> names = new ArrayList<>();
-        names.add(membership.clusterName().orElse(membership.nodeName()));
-        certificates.then(Certificates::authority).ifKnown(known -> names.add(known.fingerprint()));
-        return names;
+    /** Returns the same cluster with another user.cfg. */
+    public ClusterAccess with(UserConfig config) {
+        return new ClusterAccess(files.with(config), consistentMembers, others, unreadable, name, authority);
+    }
+
+    /** Returns the inventory names of all selected members. */
+    public List<String> hosts() {
+        return Stream.of(consistentMembers, others.keySet(), unreadable.keySet())
+                .flatMap(Collection::stream)
+                .toList();
     }
 
     /**
@@ -101,7 +107,12 @@ public record ClusterAccess(
                         different(reference.files(), member.getValue().files()));
             }
         }
-        return Reading.known(new ClusterAccess(reference.files(), majority, others, unreadable, reference.names()));
+        Membership membership = reference.membership();
+        String name = membership.clusterName().orElse(membership.nodeName());
+        Optional<CaIdentity> authority = known.values().stream()
+                .flatMap(member -> member.authority().stream())
+                .findFirst();
+        return Reading.known(new ClusterAccess(reference.files(), majority, others, unreadable, name, authority));
     }
 
     private static List<String> different(AccessFiles one, AccessFiles other) {

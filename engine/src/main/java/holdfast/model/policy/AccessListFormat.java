@@ -63,7 +63,7 @@ public final class AccessListFormat {
                     Field.optional(
                             "cluster",
                             ItemFormat.CLUSTER,
-                            "the cluster name, the SHA-256 of its CA, or a standalone node's name; if omitted, the list applies to every cluster"),
+                            "the name of a cluster or standalone node, the key of its CA (ca-key:…) or the SHA-256 of its CA certificate; if omitted, the list applies to every cluster"),
                     new Field("users", USERS, false, "all users"),
                     new Field("groups", GROUPS, false, "all groups"),
                     new Field("tokens", TOKENS, false, "all API tokens"),

@@ -65,8 +65,8 @@ public enum ItemFormat {
             "^[A-Za-z0-9._-]+(/[A-Za-z0-9._-]+){0,2}$"),
     PATH("an ACL path such as /vms/100", "ACL paths such as /vms/100", "^/[A-Za-z0-9._/-]*$"),
     CLUSTER(
-            "a cluster name or the SHA-256 of its CA",
-            "cluster names or the SHA-256 of their CAs",
+            "a cluster name, or the key or the SHA-256 of its CA",
+            "cluster names, or the keys or the SHA-256 of their CAs",
             "^[A-Za-z0-9][A-Za-z0-9:._-]{0,94}$"),
     BACKUP_TARGET(
             "a directory such as /mnt/pve/nas/holdfast or root@backup.example.com:/srv/pve, or an empty string",

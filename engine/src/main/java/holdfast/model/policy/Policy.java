@@ -3,7 +3,11 @@ package holdfast.model.policy;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.PublicKeyLine;
 import holdfast.model.access.AccessList;
+import holdfast.model.access.ClusterAccess;
+import holdfast.model.access.ListSelection;
+import holdfast.remote.cached.KnownAuthorities;
 import holdfast.remote.probe.LoginUsed;
+import holdfast.remote.probe.Reading;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -26,9 +30,15 @@ import org.jspecify.annotations.Nullable;
  * @param revokesInUse whether this run may remove tokens that an access list marks as in use; only {@code fix --revoke}
  *     sets it
  * @param hasHistory false on a runner that keeps nothing, where a check cannot wait for later scans to count days
+ * @param authorities shows which clusters the access lists belong to that name a CA
  */
 public record Policy(
-        Values values, Set<String> heldAccounts, Set<String> heldKeys, boolean revokesInUse, boolean hasHistory) {
+        Values values,
+        Set<String> heldAccounts,
+        Set<String> heldKeys,
+        boolean revokesInUse,
+        boolean hasHistory,
+        KnownAuthorities authorities) {
     /** The values of some keys. Outside this class, they can only be compared, and given to another policy. */
     public static final class Values {
         private final Map<PolicyKey<?>, Object> byKey;
@@ -59,7 +69,13 @@ public record Policy(
         for (PolicyKey<?> key : PolicyKeys.all()) {
             byKey.put(key, key.read(validated.apply(key)));
         }
-        return new Policy(new Values(byKey), Set.of(), Set.of(), /* revokesInUse= */ false, /* hasHistory= */ true);
+        return new Policy(
+                new Values(byKey),
+                Set.of(),
+                Set.of(),
+                /* revokesInUse= */ false,
+                /* hasHistory= */ true,
+                KnownAuthorities.NONE);
     }
 
     @SuppressWarnings("unchecked") // of() and with() store only a value of the key's type
@@ -78,29 +94,29 @@ public record Policy(
         byKey.putAll(changed.byKey);
         return byKey.equals(values.byKey)
                 ? this
-                : new Policy(new Values(byKey), heldAccounts, heldKeys, revokesInUse, hasHistory);
+                : new Policy(new Values(byKey), heldAccounts, heldKeys, revokesInUse, hasHistory, authorities);
     }
 
     /** Returns a copy with which a fix leaves these administrator accounts unchanged. */
     public Policy holding(Set<String> accounts) {
-        return new Policy(values, accounts, heldKeys, revokesInUse, hasHistory);
+        return new Policy(values, accounts, heldKeys, revokesInUse, hasHistory, authorities);
     }
 
     /** Returns a copy with which a fix also leaves these keys as they are. */
     public Policy holdingKeys(Collection<String> fingerprints) {
         Set<String> all = new HashSet<>(heldKeys);
         all.addAll(fingerprints);
-        return new Policy(values, heldAccounts, all, revokesInUse, hasHistory);
+        return new Policy(values, heldAccounts, all, revokesInUse, hasHistory, authorities);
     }
 
     /** Returns a copy that also allows this run to remove tokens that an access list marks as in use. */
     public Policy revokingInUse() {
-        return new Policy(values, heldAccounts, heldKeys, /* revokesInUse= */ true, hasHistory);
+        return new Policy(values, heldAccounts, heldKeys, /* revokesInUse= */ true, hasHistory, authorities);
     }
 
     /** Returns a copy for a scan whose data no later scan will have. */
     public Policy withoutHistory() {
-        return new Policy(values, heldAccounts, heldKeys, revokesInUse, /* hasHistory= */ false);
+        return new Policy(values, heldAccounts, heldKeys, revokesInUse, /* hasHistory= */ false, authorities);
     }
 
     public Policy withoutAdminNetwork(Cidr network) {
@@ -117,14 +133,22 @@ public record Policy(
         return new Values(rules);
     }
 
-    /** Returns the list for a cluster with one of these names, or else the list that applies to all clusters. */
-    public Optional<AccessList> accessList(List<String> names) {
-        List<AccessList> lists = get(PolicyKeys.ACCESS_LISTS);
-        return lists.stream()
-                .filter(list -> list.cluster().filter(names::contains).isPresent())
-                .findFirst()
-                .or(() ->
-                        lists.stream().filter(list -> list.cluster().isEmpty()).findFirst());
+    /** Returns the list of a cluster, or else the list that applies to all clusters; see {@link ListSelection}. */
+    public Reading<Optional<AccessList>> accessList(ClusterAccess cluster) {
+        return new ListSelection(get(PolicyKeys.ACCESS_LISTS), authorities).of(cluster);
+    }
+
+    /** Whether an access list names its cluster by the CA. */
+    public boolean namesAuthority() {
+        return get(PolicyKeys.ACCESS_LISTS).stream().anyMatch(ListSelection::namesAuthority);
+    }
+
+    /** Returns a copy that also knows these CAs, or this policy if none of its access lists names one. */
+    public Policy knowing(KnownAuthorities more) {
+        return namesAuthority()
+                ? new Policy(
+                        values, heldAccounts, heldKeys, revokesInUse, hasHistory, authorities.plus(more.sightings()))
+                : this;
     }
 
     public LoginExceptions loginExceptions() {

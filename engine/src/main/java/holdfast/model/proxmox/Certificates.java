@@ -76,16 +76,6 @@ public record Certificates(
                     ? Reading.known(of(Sections.parse(output.stdout())))
                     : Reading.unknown("%s", output.errorMessage()));
 
-    /** Only the fingerprint of the CA, which a scan needs before it evaluates the node. */
-    public static final Probe<Optional<String>> CA_FINGERPRINT = Probe.command(NAME, COMMAND, LIMIT, output -> {
-        Sections sections = Sections.parse(output.stdout());
-        // The last section shows that the output is complete.
-        return sections.section("pveproxy-ssl.key")
-                .flatMap(last -> parse(sections.text("pve-root-ca.pem").orElse("")).stream()
-                        .findFirst())
-                .map(Certificate::fingerprint);
-    });
-
     static Certificates of(Sections sections) {
         Reading<Membership.Members> members = sections.text("members").then(NodeNames::members);
         Optional<String> name = sections.section("local")

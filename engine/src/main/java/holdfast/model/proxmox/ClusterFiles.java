@@ -16,14 +16,14 @@ import java.util.Optional;
  * @param corosyncConf the text of {@code /etc/pve/corosync.conf}; empty if absent
  * @param guests all guests of the cluster
  * @param highAvailability the HA status
- * @param authority the fingerprint of the cluster's CA, which distinguishes clusters with the same name
+ * @param authority the cluster's CA, which distinguishes clusters with the same name
  * @param now the member's time when it read the HA status, in seconds since 1970
  */
 public record ClusterFiles(
         Reading<Optional<String>> corosyncConf,
         Reading<List<Guest>> guests,
         Reading<HighAvailability> highAvailability,
-        Reading<String> authority,
+        Reading<AuthorityCertificate> authority,
         Reading<Long> now) {
 
     /** Perl functions for reading {@code /etc/pve}: {@code mounted}, {@code conf}, {@code certificates}. */
@@ -45,9 +45,7 @@ public record ClusterFiles(
                 sections.file("manager")
                         .then(manager -> sections.text("agents")
                                 .then(agents -> parsed(() -> HighAvailability.of(manager, agents)))),
-                sections.text("authority")
-                        .then(text -> Certificates.first("pve-root-ca.pem", text))
-                        .map(certificate -> certificate.fingerprint()),
+                sections.text("authority").then(AuthorityCertificate::parse),
                 sections.text("now").then(text -> parsed(() -> Long.valueOf(text))));
     }
 

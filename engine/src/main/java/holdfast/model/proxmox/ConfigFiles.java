@@ -3,6 +3,7 @@ package holdfast.model.proxmox;
 import holdfast.base.text.Clean;
 import holdfast.remote.cached.AccessEvent;
 import holdfast.remote.cached.ConfigSnapshot;
+import holdfast.remote.cached.KeyedDigests;
 import holdfast.remote.probe.CacheMode;
 import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Perl;
@@ -58,8 +59,16 @@ public record ConfigFiles(
     public static final Probe<ConfigFiles> PROBE = Probe.both(
             Probe.both(Membership.PROBE, ClusterFiles.PROBE, Map::entry),
             Probe.both(FILES, GuestSettings.PROBE, Map::entry),
-            (cluster, read) ->
-                    of(cluster.getKey(), cluster.getValue().guests().orThrow(), read.getKey(), read.getValue()));
+            (cluster, read) -> of(cluster.getKey(), cluster.getValue(), read.getKey(), read.getValue()));
+
+    /**
+     * The node's digests, which show whether a stored configuration was read with the key of the present CA. There are
+     * none if the private key that they were computed with is not known to be that of the CA certificate.
+     */
+    public static final Probe<KeyedDigests> DIGESTS_OF_CA = Probe.both(
+            PROBE,
+            AuthorityCertificate.HAS_PRIVATE_KEY,
+            (files, hasKey) -> KeyedDigests.of(hasKey ? snapshot(List.of(files)).items() : Map.of()));
 
     /** Stands for an account in {@link #KEYS}, with the key by which the node's root logs in to other members. */
     public static final String OWN_KEY = "/own";
@@ -83,12 +92,14 @@ public record ConfigFiles(
     }
 
     private static ConfigFiles of(
-            Membership membership, List<Guest> guests, Sections sections, List<GuestSettings> settings) {
+            Membership membership, ClusterFiles cluster, Sections sections, List<GuestSettings> settings) {
+        List<Guest> guests = cluster.guests().orThrow();
         String node = membership.nodeName();
         Map<String, String> own = new HashMap<>(files(sections.text("guests").orThrow()));
         files(sections.text("own").orThrow()).forEach((path, text) -> own.put(node + ":" + path, text));
         own.put(node + ":/", "");
         Map<String, String> shared = files(sections.text("shared").orThrow());
+        cluster.authority().ifKnown(authority -> shared.put(ConfigSnapshot.AUTHORITY, authority.item()));
         if (Stream.of("cluster", "accounts", "system").anyMatch(sections.all()::containsKey)) {
             for (String section : List.of("accounts", "system")) {
                 files(sections.text(section).orThrow()).forEach((path, text) -> own.put(node + ":" + path, text));

@@ -7,6 +7,7 @@ import holdfast.model.access.Principal;
 import holdfast.model.access.UserConfig;
 import holdfast.model.policy.PolicyKeys;
 import holdfast.operation.token.TokenRow;
+import holdfast.remote.probe.Reading;
 import holdfast.remote.session.Sessions;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,8 +27,12 @@ final class Dependents {
             AccessPlan plan) {
         long now = sessions.time().instant().getEpochSecond();
         UserConfig config = access.files().config();
-        Optional<AccessList> list = polled.policy().accessList(access.names());
+        Reading<Optional<AccessList>> selected = polled.policy().accessList(access);
+        Optional<AccessList> list = selected.orElse(Optional.empty());
         List<String> notes = new ArrayList<>();
+        if (selected instanceof Reading.Unknown<Optional<AccessList>>(var why)) {
+            notes.add("the owners of the tokens are not known: " + why);
+        }
         for (TokenRow row : TokenRow.of(access, polled.log(), list, now)) {
             if (row.token().user().equals(user.id())) {
                 notes.add("the clients of token %s%s will fail: %s%s"

@@ -183,6 +183,11 @@ public record AlertCondition(
      * be reworded.
      */
     static Scope subject(ClusterResult cluster, Run run) {
+        return subject(cluster, cluster.id(), run);
+    }
+
+    /** Returns the subject that a cluster has with one of its IDs. */
+    static Scope subject(ClusterResult cluster, Optional<String> certificate, Run run) {
         boolean unique = run.clusters().stream()
                         .filter(other -> other.name().equals(cluster.name()))
                         .count()
@@ -194,7 +199,7 @@ public record AlertCondition(
                         : "%s (%s)"
                                 .formatted(
                                         cluster.name(),
-                                        cluster.id()
+                                        certificate
                                                 .map(id -> id.substring(0, Math.min(8, id.length())))
                                                 .orElse("its CA could not be read")));
     }

@@ -34,6 +34,9 @@ public final class FleetState {
 
     private final Map<Scope, Scope> ownClusters = new HashMap<>();
 
+    /** The present subject of each cluster, by the one that it had before its CA was renewed. */
+    private final Map<Scope, Scope> renewedClusters = new HashMap<>();
+
     /**
      * Creates the view of one run.
      *
@@ -54,7 +57,27 @@ public final class FleetState {
             Scope shared = new Scope(own.scope(), cluster.id().orElse(own.name()));
             sharedClusters.put(own, shared);
             ownClusters.put(shared, own);
+            for (String earlier : cluster.lineage().earlierIds()) {
+                renewedClusters.put(AlertCondition.subject(cluster, Optional.of(earlier), run), own);
+                renewedClusters.put(new Scope(own.scope(), earlier), shared);
+            }
         }
+        // A clone can still have the earlier certificate.
+        renewedClusters
+                .keySet()
+                .removeIf(former -> sharedClusters.containsKey(former) || ownClusters.containsKey(former));
+    }
+
+    /** Returns a stored state with the present subjects of the clusters. Of two entries for one condition, the later stays. */
+    public Map<String, String> afterRenewals(Map<String, String> stored) {
+        Map<String, String> states = new LinkedHashMap<>(stored);
+        stored.forEach((text, state) -> translated(text, renewedClusters)
+                .filter(present -> !present.equals(text))
+                .ifPresent(present -> {
+                    states.remove(text);
+                    states.putIfAbsent(present, state);
+                }));
+        return states;
     }
 
     /**

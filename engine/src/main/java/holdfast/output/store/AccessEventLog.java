@@ -7,6 +7,7 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -42,19 +43,22 @@ public final class AccessEventLog {
     /**
      * Returns the events of a cluster.
      *
+     * @param clusters see {@link AccessLedger#clusters}
      * @throws StoreException if the database cannot be read
      */
-    public AccessLedger ledger(String cluster) throws StoreException {
+    public AccessLedger ledger(List<String> clusters) throws StoreException {
+        String placeholders = String.join(", ", Collections.nCopies(clusters.size(), "?"));
         return transactions.reading("read", () -> {
             List<AccessEvent> events = new ArrayList<>();
             Sql.query(
                     connection,
-                    "SELECT * FROM access_event WHERE cluster = ? ORDER BY since, run, step",
-                    List.of(cluster),
+                    "SELECT * FROM access_event WHERE cluster IN (%s) ORDER BY since, run, step"
+                            .formatted(placeholders),
+                    List.copyOf(clusters),
                     row -> events.add(event(row)));
             Set<String> settled = new HashSet<>();
             Sql.query(connection, "SELECT id FROM settled_access", List.of(), row -> settled.add(row.getString(1)));
-            return new AccessLedger(cluster, events, settled);
+            return new AccessLedger(clusters, events, settled);
         });
     }
 

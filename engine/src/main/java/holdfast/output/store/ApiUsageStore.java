@@ -1,7 +1,10 @@
 package holdfast.output.store;
 
+import holdfast.audit.result.Series;
 import holdfast.remote.cached.ApiUsageHistory;
 import holdfast.remote.cached.ApiUsageHistory.DateRange;
+import holdfast.remote.cached.ClusterIdentity;
+import holdfast.remote.cached.KnownAuthorities;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -37,10 +40,11 @@ public final class ApiUsageStore {
     /**
      * Returns a cluster's API usage as recorded by earlier scans.
      *
+     * @param keys see {@link ClusterIdentity#storageKeys}
      * @throws StoreException if the database cannot be read
      */
-    public ApiUsageHistory memory(String cluster) throws StoreException {
-        return transactions.reading("read", () -> read(cluster));
+    public ApiUsageHistory memory(List<String> keys) throws StoreException {
+        return transactions.reading("read", () -> read(keys));
     }
 
     /**
@@ -51,19 +55,25 @@ public final class ApiUsageStore {
      */
     public void update(Map<String, UnaryOperator<ApiUsageHistory>> seen, Instant now) throws StoreException {
         transactions.writing("written", () -> {
+            KnownAuthorities known = new HostAuthorities(transactions).known(Series.NONE);
             for (Map.Entry<String, UnaryOperator<ApiUsageHistory>> one : seen.entrySet()) {
-                write(one.getKey(), one.getValue().apply(read(one.getKey())));
+                List<String> keys = known.storageKeysOf(one.getKey());
+                ApiUsageHistory updated = one.getValue().apply(read(keys));
+                // The data moves to the present certificate.
+                for (String key : keys) {
+                    write(key, key.equals(one.getKey()) ? updated : ApiUsageHistory.NONE);
+                }
             }
             deleteExpired(now);
             return seen.size();
         });
     }
 
-    private ApiUsageHistory read(String cluster) throws SQLException, StoreException {
+    private ApiUsageHistory read(List<String> keys) throws SQLException, StoreException {
         Optional<DateRange> coverage = Optional.empty();
         SortedMap<String, DateRange> found = new TreeMap<>();
         SortedMap<String, SortedMap<String, DateRange>> used = new TreeMap<>();
-        for (Map.Entry<RowKey, DateRange> row : rows(cluster).entrySet()) {
+        for (Map.Entry<RowKey, DateRange> row : mergedRows(keys).entrySet()) {
             RowKey key = row.getKey();
             if (key.equals(COVERAGE_ROW)) {
                 coverage = Optional.of(row.getValue());
@@ -74,6 +84,23 @@ public final class ApiUsageStore {
             }
         }
         return new ApiUsageHistory(coverage, found, used);
+    }
+
+    private Map<RowKey, DateRange> mergedRows(List<String> keys) throws SQLException, StoreException {
+        Map<RowKey, DateRange> merged = new HashMap<>();
+        for (String cluster : keys) {
+            rows(cluster)
+                    .forEach((key, days) -> merged.merge(
+                            key, days, key.equals(COVERAGE_ROW) ? ApiUsageStore::continued : DateRange::union));
+        }
+        return merged;
+    }
+
+    /** The coverage has no gaps, so after one only the later range counts. */
+    private static DateRange continued(DateRange one, DateRange other) {
+        DateRange later = one.last().isAfter(other.last()) ? one : other;
+        DateRange earlier = later.equals(one) ? other : one;
+        return later.first().isAfter(earlier.last()) ? later : later.union(earlier);
     }
 
     /** Replaces the stored data, leaving unchanged rows untouched. */

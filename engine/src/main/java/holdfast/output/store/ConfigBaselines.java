@@ -10,9 +10,11 @@ import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Reads what {@code config.drift} compares with: the watched items of a run, and the expected changes since then. */
 public final class ConfigBaselines {
@@ -29,30 +31,31 @@ public final class ConfigBaselines {
      * @throws StoreException if the database cannot be read
      */
     public Optional<ConfigSnapshot.Approved> at(String run, String cluster) throws StoreException {
-        return at(run, new ConfigIdentity(cluster, cluster));
+        return at(run, cluster, List.of(cluster));
     }
 
     /**
      * Like {@link #at(String, String)}, for hosts whose key may have changed since.
      *
+     * @param approved their storage key in the run
+     * @param present the storage keys of their present cluster, with the present one last
      * @throws StoreException if the database cannot be read
      */
-    public Optional<ConfigSnapshot.Approved> at(String run, ConfigIdentity identity) throws StoreException {
+    public Optional<ConfigSnapshot.Approved> at(String run, String approved, List<String> present)
+            throws StoreException {
         return transactions.reading("read", () -> {
             ChainEntry entry = entry(run).orElse(null);
             if (entry == null) {
                 return Optional.empty();
             }
-            List<ConfigChange> changes = new ArrayList<>(changesAfter(entry, identity.approved()));
-            if (identity.hasChanged()) {
-                changes.addAll(changesAfter(entry, identity.present()));
-            }
+            Set<String> keys = new LinkedHashSet<>(List.of(approved));
+            keys.addAll(present);
             return Optional.of(new ConfigSnapshot.Approved(
                     run,
                     Instant.ofEpochMilli(entry.at()),
-                    new ConfigVersions(transactions).at(identity.approved(), entry.seq()),
-                    changes,
-                    Optional.of(identity).filter(ConfigIdentity::hasChanged)));
+                    new ConfigVersions(transactions).at(approved, entry.seq()),
+                    changesAfter(entry, keys),
+                    ConfigIdentity.changed(approved, present)));
         });
     }
 
@@ -69,9 +72,12 @@ public final class ConfigBaselines {
     }
 
     /** Within one run, the accepted work precedes the run's own changes. */
-    private List<ConfigChange> changesAfter(ChainEntry entry, String cluster) throws SQLException, StoreException {
-        List<Sequenced> all = new ArrayList<>(new AcceptedWorkLog(transactions).after(cluster, entry));
-        all.addAll(new ConfigChangeLog(transactions).after(cluster, entry.seq()));
+    private List<ConfigChange> changesAfter(ChainEntry entry, Set<String> keys) throws SQLException, StoreException {
+        List<Sequenced> all = new ArrayList<>();
+        for (String cluster : keys) {
+            all.addAll(new AcceptedWorkLog(transactions).after(cluster, entry));
+            all.addAll(new ConfigChangeLog(transactions).after(cluster, entry.seq()));
+        }
         all.sort(Comparator.comparingLong(Sequenced::seq));
         return all.stream().map(Sequenced::change).toList();
     }

@@ -128,6 +128,10 @@ public final class Store implements AutoCloseable {
         return new HostClusters(transactions);
     }
 
+    public HostAuthorities hostAuthorities() {
+        return new HostAuthorities(transactions);
+    }
+
     public AccessEventLog accessEvents() {
         return new AccessEventLog(transactions);
     }

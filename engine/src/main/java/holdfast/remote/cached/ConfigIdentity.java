@@ -1,10 +1,12 @@
 package holdfast.remote.cached;
 
 import holdfast.base.text.Digests;
+import java.util.List;
+import java.util.Optional;
 
 /**
- * The keys under which the history stores the configuration of some hosts. A key is the fingerprint of the CA, a space,
- * and the name of the cluster or standalone node.
+ * The keys under which the history stores the configuration of some hosts. A key is the SHA-256 of the CA
+ * certificate, a space, and the name of the cluster or standalone node. A {@link ClusterIdentity} can have several.
  *
  * @param approved the key in the approved run, or {@link #NOT_RECORDED}
  */
@@ -14,6 +16,10 @@ public record ConfigIdentity(String approved, String present) {
     public static final String NOT_RECORDED = "";
 
     private static final String NO_CA = "unidentified-";
+
+    static String key(String certificate, String name) {
+        return certificate + " " + name;
+    }
 
     /** Returns the key of a host whose CA cannot be read, or whose key a clone also has. */
     public static String withoutCa(String series, String host) {
@@ -25,16 +31,23 @@ public record ConfigIdentity(String approved, String present) {
         return key.startsWith(NO_CA) ? NO_CA + "ca " + name(key) : key;
     }
 
+    /**
+     * Returns both keys, unless the approved one is a key of the present cluster.
+     *
+     * @param present see {@link ClusterIdentity#storageKeys}
+     */
+    public static Optional<ConfigIdentity> changed(String approved, List<String> present) {
+        return present.contains(approved)
+                ? Optional.empty()
+                : Optional.of(new ConfigIdentity(approved, present.getLast()));
+    }
+
     public boolean hasLostItsCa() {
         return present.startsWith(NO_CA);
     }
 
-    public boolean hasChanged() {
-        return !approved.equals(present);
-    }
-
     public boolean hasOtherCa() {
-        return hasChanged() && !authority(approved).equals(authority(present));
+        return !authority(approved).equals(authority(present));
     }
 
     public String approvedName() {
@@ -45,7 +58,8 @@ public record ConfigIdentity(String approved, String present) {
         return name(present);
     }
 
-    private static String authority(String key) {
+    /** Returns the SHA-256 of the CA certificate in a key. */
+    public static String authority(String key) {
         return key.substring(0, Math.max(0, key.indexOf(' ')));
     }
 

@@ -30,6 +30,7 @@ final class ConfigKeys {
             ConfigSnapshot.TEMPLATES, Group.TEMPLATES,
             ConfigSnapshot.DESTROYED, Group.DESTROY_TASKS,
             ConfigSnapshot.KERNEL_DIRECTIVES, Group.KERNEL_DIRECTIVES,
+            ConfigSnapshot.AUTHORITY, Group.BASIC,
             ConfigSnapshot.ACCEPTED, Group.BASIC);
 
     private ConfigKeys() {}

@@ -92,6 +92,9 @@ public record ConfigSnapshot(SortedMap<String, String> items, Set<String> unread
 
     public static final String USERS = "/etc/pve/user.cfg";
 
+    /** The item with the key, the subject and the constraints of the cluster's CA. */
+    public static final String AUTHORITY = "/etc/pve/pve-root-ca.pem";
+
     /** The item with the VMIDs of all guests. */
     public static final String GUESTS = "/etc/pve/.vmlist";
 

@@ -88,9 +88,9 @@ final class BaselineReaderTest {
     }
 
     @Test
-    void firstVersionIsReadAndWritten() {
+    void firstVersionIsReadAndWrittenAsTheSecond() {
         assertThat(read(VERSION_1, new Problems())).contains(fleet("text"));
-        assertThat(BaselineWriter.text(fleet("text"))).endsWith("\n" + VERSION_1);
+        assertThat(BaselineWriter.text(fleet("text"))).endsWith("\n" + VERSION_1.replace("format: 1", "format: 2"));
     }
 
     @Test
@@ -116,7 +116,7 @@ final class BaselineReaderTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            format: 1            | format: 2           | 1  | upgrade holdfast
+            format: 1            | format: 3           | 1  | upgrade holdfast
             skip not-applicable  | skipped             | 13 | expected one of pass, skip, unknown
             severity: high       | severty: high       | 20 | unknown key "severty"
             node pve1:           | nodes pve1:         | 14 | unknown key "nodes pve1"

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.SkipReason;
 import holdfast.audit.result.Basis;
+import holdfast.audit.result.ClusterResult;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.Finding.Status;
 import holdfast.audit.result.NodeResult;
@@ -151,6 +152,52 @@ class DriftTest {
                 cluster("lab", "bb", List.of("b"), fail),
                 cluster("lab", "aa", List.of("a"), pass));
         assertThat(Drift.between(before, swapped, "").any()).isFalse();
+    }
+
+    @Test
+    void clusterWithARenewedCaIsTheSameButOneWithAnotherKeyIsNew() {
+        ClusterResult lab = cluster("lab", "aa", List.of("a"), one(Status.FAIL));
+        Run before = run(0, List.of(node("a")), lab);
+        Run renewed = run(1, List.of(node("a")), Runs.renewed(lab, "bb"));
+        Run replaced = run(1, List.of(node("a")), cluster("lab", "bb", List.of("a"), one(Status.FAIL)));
+        assertThat(kinds(Drift.between(before, renewed, ""))).isEmpty();
+        assertThat(kinds(Drift.between(renewed, before, ""))).isEmpty();
+        assertThat(kinds(Drift.between(before, replaced, "")))
+                .containsExactly(Difference.Kind.NEW, Difference.Kind.GONE);
+    }
+
+    @Test
+    void failureOfAClusterThatWasUnreachableInTheBaselineIsDrift() {
+        Finding quorum = finding("cluster.quorum", Severity.CRITICAL, Status.FAIL, "not quorate");
+        Run down = run(0, List.of(unreachable("a", "sshd.root-login")));
+        Run up = run(1, List.of(node("a", one(Status.PASS))), cluster("lab", "aa", List.of("a"), quorum));
+        assertThat(kinds(Drift.between(down, up, "")))
+                .containsExactlyInAnyOrder(Difference.Kind.BACK, Difference.Kind.FAILING);
+    }
+
+    @Test
+    void failureOfANodeOutsideTheLimitOfTheBaselineIsDrift() {
+        Run onlyA = run(0, List.of(node("a", one(Status.PASS))));
+        Run before = new Run(
+                onlyA.id(),
+                "scan",
+                onlyA.startedAt(),
+                onlyA.finishedAt(),
+                new Run.Context(
+                        "0.1.0",
+                        "ops",
+                        "desk",
+                        List.of("fleet.yml"),
+                        "1".repeat(64),
+                        "a",
+                        Series.parse("fleet.yml -l a")),
+                onlyA.checks(),
+                onlyA.nodes(),
+                onlyA.clusters());
+        Run failing = run(1, List.of(node("a", one(Status.PASS)), node("b", one(Status.FAIL))));
+        Run passing = run(1, List.of(node("a", one(Status.PASS)), node("b", one(Status.PASS))));
+        assertThat(kinds(Drift.between(before, failing, ""))).containsExactly(Difference.Kind.FAILING);
+        assertThat(kinds(Drift.between(before, passing, ""))).isEmpty();
     }
 
     /** A member that could not read its CA in this run still belongs to the same cluster. */

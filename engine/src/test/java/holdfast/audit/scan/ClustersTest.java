@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.model.proxmox.CorosyncConf;
 import holdfast.model.proxmox.Membership;
+import holdfast.remote.cached.CaIdentity;
 import holdfast.remote.probe.Reading;
 import java.util.List;
 import java.util.Optional;
@@ -12,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** Two clusters with the same name are distinguished, even if a member cannot read its CA. */
 final class ClustersTest {
 
-    private record Node(String name, Membership membership, Optional<String> authority) {}
+    private record Node(String name, Membership membership, Optional<CaIdentity> authority) {}
 
     private static Node node(String name, String network, String authority) {
         return node(name, "prod", network, authority);
@@ -37,7 +38,9 @@ final class ClustersTest {
         return new Node(
                 name,
                 new Membership("pve1", Optional.of(conf), Optional.of(CorosyncConf.parse(conf)), Reading.unknown("no")),
-                authority.isEmpty() ? Optional.empty() : Optional.of(authority));
+                authority.isEmpty()
+                        ? Optional.empty()
+                        : Optional.of(new CaIdentity("certificate of " + name, authority)));
     }
 
     private static List<List<String>> groups(Node... nodes) {

@@ -120,6 +120,19 @@ public final class Runs {
                 List.of());
     }
 
+    /** Returns the cluster after its CA was renewed. */
+    public static ClusterResult renewed(ClusterResult earlier, String id) {
+        return new ClusterResult(
+                earlier.name(),
+                Optional.of(id),
+                new ClusterResult.Lineage(
+                        Optional.of("key of " + id), List.of(earlier.id().orElseThrow())),
+                earlier.members(),
+                earlier.count(),
+                earlier.findings(),
+                List.of());
+    }
+
     /** A cluster with its findings. */
     public static ClusterResult cluster(String name, String id, List<String> members, Finding... findings) {
         return new ClusterResult(

@@ -3,6 +3,7 @@ package holdfast.model.access;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.inventory.Inventory;
+import holdfast.model.policy.PolicyKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,8 +26,8 @@ final class JobRolesTest {
                 .hosts()
                 .getFirst()
                 .policy()
-                .accessList(List.of("lab"))
-                .orElseThrow()
+                .get(PolicyKeys.ACCESS_LISTS)
+                .getFirst()
                 .roles();
 
         assertThat(roles).hasSize(8).allSatisfy(role -> {

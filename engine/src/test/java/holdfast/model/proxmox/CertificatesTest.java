@@ -4,6 +4,7 @@ import static holdfast.testkit.SectionOutput.absent;
 import static holdfast.testkit.SectionOutput.section;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.remote.cached.CaIdentity;
 import holdfast.remote.probe.Reading;
 import holdfast.testkit.FakeSource;
 import holdfast.testkit.Gen;
@@ -166,9 +167,10 @@ final class CertificatesTest {
     }
 
     private static Optional<String> caFingerprint(String text) {
-        return Certificates.CA_FINGERPRINT
+        return AuthorityCertificate.IDENTITY
                 .read(new FakeSource().outputs("proxmox.certificates", text))
-                .orThrow();
+                .orThrow()
+                .map(CaIdentity::certificate);
     }
 
     @Test

@@ -48,7 +48,7 @@ final class ClusterFilesTest {
         assertThat(files.guests()).isEqualTo(Reading.known(java.util.List.of(new Guest(100, "pve1", "qemu"))));
         assertThat(files.highAvailability() instanceof Reading.Known<HighAvailability>(var ha) && ha.fences("pve1"))
                 .isTrue();
-        assertThat(files.authority() instanceof Reading.Known<String>(var digest) && digest.matches("[0-9a-f]{64}"))
+        assertThat(files.authority().matches(ca -> ca.identity().certificate().matches("[0-9a-f]{64}")))
                 .isTrue();
     }
 

@@ -7,10 +7,13 @@ import static holdfast.audit.scan.Runs.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.audit.check.Severity;
+import holdfast.audit.result.ClusterResult;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.Finding.Status;
+import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Run;
 import holdfast.audit.result.Series;
+import holdfast.audit.scan.Runs;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
@@ -37,11 +40,13 @@ final class FleetStateTest {
                 results.nodes(),
                 results.clusters());
         FleetState fleet = new FleetState(run, isLikeOthers, isLikeOthers);
-        Map<String, String> before =
-                fleet.received(states.getOrDefault(series, Map.of()), states.getOrDefault("fleet", Map.of()), shared);
+        Map<String, String> before = fleet.received(
+                fleet.afterRenewals(states.getOrDefault(series, Map.of())),
+                fleet.afterRenewals(states.getOrDefault("fleet", Map.of())),
+                fleet.afterRenewals(shared));
         Notification sent = Notification.of(run, before, Optional.empty(), Optional::empty, EnumSet.allOf(Topic.class));
         states.put(series, sent.conditions());
-        shared = fleet.updated(shared, sent.events(), before, sent.conditions());
+        shared = fleet.updated(fleet.afterRenewals(shared), sent.events(), before, sent.conditions());
         return sent.events().stream().map(Notification.Event::description).toList();
     }
 
@@ -69,6 +74,19 @@ final class FleetStateTest {
         assertThat(notified("fleet -t a", ofNode(PASSES), true)).isEmpty();
         assertThat(notified("fleet", ofNode(FAILS), true)).isEmpty();
         assertThat(notified("fleet -l pve1", ofNode(FAILS), true)).isEmpty();
+    }
+
+    @Test
+    void renewedCaOfOneOfTwoClustersWithTheSameNameSendsNothing() {
+        List<NodeResult> nodes = List.of(node("a"), node("b"));
+        ClusterResult first = cluster("lab", "aa", List.of("a"), FAILS);
+        ClusterResult second = cluster("lab", "bb", List.of("b"), FAILS);
+        assertThat(notified("fleet", run(0, nodes, first, second), true)).hasSize(2);
+
+        ClusterResult renewed = Runs.renewed(first, "cc");
+        assertThat(notified("fleet", run(1, nodes, renewed, second), true)).isEmpty();
+        assertThat(notified("fleet -l a", run(2, List.of(node("a")), renewed), true))
+                .isEmpty();
     }
 
     @Test

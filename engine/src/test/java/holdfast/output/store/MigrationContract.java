@@ -210,7 +210,7 @@ abstract class MigrationContract {
                 .as("two standalone nodes were called pve2")
                 .isEqualTo(Map.of("pve1", CLUSTER, "pve2", ConfigIdentity.NOT_RECORDED));
 
-        AccessLedger ledger = store.accessEvents().ledger(CLUSTER);
+        AccessLedger ledger = store.accessEvents().ledger(List.of(CLUSTER));
         assertThat(ledger.events())
                 .containsExactly(
                         new AccessEvent("r2", Kind.ACCESS, new Access(AccessEvent.Type.TOKEN, "ci@pve!a"), "", true),
@@ -277,7 +277,7 @@ abstract class MigrationContract {
         try (Store store = Store.open(readOnlyAddress(), state)) {
             assertThat(store.read(RUN).findings()).containsExactly(FAILURE, FAILURE);
             assertThat(store.probeCache().read("pve1")).isEmpty();
-            assertThat(store.accessEvents().ledger(CLUSTER).events()).isEmpty();
+            assertThat(store.accessEvents().ledger(List.of(CLUSTER)).events()).isEmpty();
         }
         assertThat(schemaVersion()).isOne();
     }

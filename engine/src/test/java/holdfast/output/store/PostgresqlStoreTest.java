@@ -89,7 +89,7 @@ final class PostgresqlStoreTest extends StoreContract {
         try (Store store = Store.open(new StoreAddress.Server(url), state)) {
             List<ThrowingCallable> reads = List.of(
                     () -> store.configBaselines().at(SampleRuns.id(1), "cluster"),
-                    () -> store.accessEvents().ledger("cluster"));
+                    () -> store.accessEvents().ledger(List.of("cluster")));
             for (ThrowingCallable read : reads) {
                 assertThatThrownBy(read)
                         .isInstanceOf(StoreException.class)

@@ -756,17 +756,17 @@ abstract class StoreContract extends MigrationContract {
             }
         }
         try (Store store = open()) {
-            ApiUsageHistory known = store.uses().memory("lab");
+            ApiUsageHistory known = store.uses().memory(List.of("lab"));
             assertThat(known.usesOf("ann@pve"))
                     .hasSize(4)
                     .containsEntry("192.0.2.3", new ApiUsageHistory.DateRange(DAY.plusDays(3), DAY.plusDays(3)));
             assertThat(known.coverage()).contains(new ApiUsageHistory.DateRange(DAY, DAY.plusDays(4)));
             assertThat(known.found()).containsOnlyKeys("ann@pve");
-            assertThat(store.uses().memory("other").usesOf("ann@pve")).hasSize(1);
-            assertThat(store.uses().memory("nobody")).isEqualTo(ApiUsageHistory.NONE);
+            assertThat(store.uses().memory(List.of("other")).usesOf("ann@pve")).hasSize(1);
+            assertThat(store.uses().memory(List.of("nobody"))).isEqualTo(ApiUsageHistory.NONE);
             store.uses().update(Map.of("lab", before -> ApiUsageHistory.NONE), Instant.now());
-            assertThat(store.uses().memory("lab")).isEqualTo(ApiUsageHistory.NONE);
-            assertThat(store.uses().memory("other")).isNotEqualTo(ApiUsageHistory.NONE);
+            assertThat(store.uses().memory(List.of("lab"))).isEqualTo(ApiUsageHistory.NONE);
+            assertThat(store.uses().memory(List.of("other"))).isNotEqualTo(ApiUsageHistory.NONE);
         }
     }
 

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.Date;
+import java.util.List;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.Extension;
@@ -52,6 +53,11 @@ public final class CertificateAuthority {
         return pem;
     }
 
+    /** Returns another certificate for the CA's key and name, with these further extensions. */
+    public String renew(Extension... more) {
+        return sign(name, key, Instant.now().plus(Duration.ofDays(3650)), List.of(more));
+    }
+
     /** Issues a PEM certificate for the node's names and address that expires after {@code left}. */
     public String issue(String node, Duration left) {
         return sign(
@@ -85,6 +91,10 @@ public final class CertificateAuthority {
     }
 
     private String sign(X500Name subject, KeyPair subjectKey, Instant end, GeneralName... names) {
+        return sign(subject, subjectKey, end, List.of(), names);
+    }
+
+    private String sign(X500Name subject, KeyPair subjectKey, Instant end, List<Extension> more, GeneralName... names) {
         // A node's certificate is valid for two years. The CA's is valid for longer, and must already have started.
         Instant start = subject.equals(name) ? Instant.now() : end.minus(Duration.ofDays(730));
         X509v3CertificateBuilder builder = new X509v3CertificateBuilder(
@@ -97,6 +107,9 @@ public final class CertificateAuthority {
         try {
             if (subject.equals(name)) {
                 builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(true));
+            }
+            for (Extension extension : more) {
+                builder.addExtension(extension);
             }
             if (names.length > 0) {
                 builder.addExtension(Extension.subjectAlternativeName, false, new GeneralNames(names));

@@ -134,9 +134,12 @@ public class EmbeddedCluster<N extends EmbeddedNode> implements AutoCloseable {
 
     /** Issues a certificate from the CA of the node's cluster, or of the first cluster for an unknown node. */
     public String certificate(String node, Duration left) {
-        return authorities
-                .getOrDefault(node, Objects.requireNonNull(authorities.get(node(1).name())))
-                .issue(node, left);
+        return authorities.getOrDefault(node, authority()).issue(node, left);
+    }
+
+    /** Returns the CA of the first cluster. */
+    public CertificateAuthority authority() {
+        return Objects.requireNonNull(authorities.get(node(1).name()));
     }
 
     /** Returns the inventory file, which lists the nodes but no login user. */

@@ -11,6 +11,7 @@ import holdfast.model.access.AccessList;
 import holdfast.model.access.AccessLog;
 import holdfast.model.access.ApiUse;
 import holdfast.model.access.ClusterAccess;
+import holdfast.model.access.ListSelection;
 import holdfast.model.access.PathIndex;
 import holdfast.model.access.Permissions;
 import holdfast.model.access.Principal;
@@ -23,9 +24,12 @@ import holdfast.model.access.UserConfig.Token;
 import holdfast.model.access.UserConfig.User;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyKeys;
+import holdfast.model.proxmox.AuthorityCertificate;
 import holdfast.model.proxmox.Certificates;
+import holdfast.model.proxmox.ConfigFiles;
 import holdfast.model.proxmox.Membership;
 import holdfast.remote.cached.ApiUsageHistory;
+import holdfast.remote.cached.CaIdentity;
 import holdfast.remote.probe.ExpectedLines;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
@@ -87,6 +91,7 @@ public final class Access {
      * @param log its API access log, if requested
      * @param memory the cluster's API usage according to earlier scans
      * @param certificates its certificates, if requested
+     * @param authority its CA, if requested
      */
     public record Facts(
             AccessFiles files,
@@ -94,7 +99,13 @@ public final class Access {
             Instant now,
             Reading<AccessLog> log,
             ApiUsageHistory memory,
-            Reading<Certificates> certificates) {}
+            Reading<Certificates> certificates,
+            Optional<CaIdentity> authority) {
+
+        private ClusterAccess.OfMember asMember() {
+            return new ClusterAccess.OfMember(files, membership, authority);
+        }
+    }
 
     /** Reads only the files, so that slow certificate or log probes cannot delay the result. */
     public static final Probe<Facts> FILES = Probe.both(
@@ -106,7 +117,8 @@ public final class Access {
                     state.now(),
                     Reading.unknown("the access log was not collected"),
                     ApiUsageHistory.NONE,
-                    Reading.unknown("certificates were not collected")));
+                    Reading.unknown("certificates were not collected"),
+                    Optional.empty()));
 
     /** Like {@link #FILES}, for checks of two-factor authentication. */
     public static final Probe<Facts> FILES_AND_FACTORS = withFactors(FILES);
@@ -120,12 +132,32 @@ public final class Access {
             FILES,
             Probe.attempt(Certificates.PROBE),
             (facts, certificates) -> new Facts(
-                    facts.files(), facts.membership(), facts.now(), facts.log(), facts.memory(), certificates));
+                    facts.files(),
+                    facts.membership(),
+                    facts.now(),
+                    facts.log(),
+                    facts.memory(),
+                    certificates,
+                    facts.authority()));
+
+    private static final Probe<Facts> FILES_AND_CA = Probe.both(
+            FILES,
+            Probe.attempt(AuthorityCertificate.IDENTITY),
+            (facts, authority) -> new Facts(
+                    facts.files(),
+                    facts.membership(),
+                    facts.now(),
+                    facts.log(),
+                    facts.memory(),
+                    facts.certificates(),
+                    authority.orElse(Optional.empty())));
+
+    /** The scan needs the digests to recognize a certificate for which an earlier version has not recorded the key. */
+    private static final Probe<Facts> FILES_AND_EARLIER_CA =
+            Probe.both(FILES_AND_CA, Probe.attempt(ConfigFiles.DIGESTS_OF_CA), (facts, _) -> facts);
 
     /** Reads the files and each member's API access log. */
     public static final Probe<Facts> FILES_AND_LOG = withLog(FILES);
-
-    private static final Probe<Facts> ALL = withLog(FILES_AND_CERTIFICATES);
 
     private static Probe<Facts> withLog(Probe<Facts> files) {
         return Probe.both(
@@ -137,7 +169,8 @@ public final class Access {
                         facts.now(),
                         used.log(),
                         used.memory(),
-                        facts.certificates()));
+                        facts.certificates(),
+                        facts.authority()));
     }
 
     private record NodeState(Membership membership, Instant now) {}
@@ -157,19 +190,17 @@ public final class Access {
         this.permissions = new Permissions(cluster.files().config(), maxLookups);
     }
 
-    /** Reads the files and, if the policy has per-cluster access lists, what identifies the cluster. */
+    /** Reads the files and, if an access list names a CA, what identifies that of the cluster. */
     public static Probe<Facts> withList(Policy policy) {
-        return hasLists(policy) ? FILES_AND_CERTIFICATES : FILES;
+        if (policy.get(PolicyKeys.ACCESS_LISTS).stream().anyMatch(ListSelection::namesCertificate)) {
+            return FILES_AND_EARLIER_CA;
+        }
+        return policy.namesAuthority() ? FILES_AND_CA : FILES;
     }
 
     /** Like {@link #withList}, but also reads the API access log. */
     public static Probe<Facts> withListAndLog(Policy policy) {
-        return hasLists(policy) ? ALL : FILES_AND_LOG;
-    }
-
-    private static boolean hasLists(Policy policy) {
-        return policy.get(PolicyKeys.ACCESS_LISTS).stream()
-                .anyMatch(list -> list.cluster().isPresent());
+        return policy.namesAuthority() ? withLog(withList(policy)) : FILES_AND_LOG;
     }
 
     /** Like {@link #evaluate(List, Function)}, and adds these parts of the configuration to a pass. */
@@ -189,8 +220,7 @@ public final class Access {
         Map<String, Reading<ClusterAccess.OfMember>> parts = new LinkedHashMap<>();
         Map<String, Facts> known = new LinkedHashMap<>();
         for (Member<Facts> member : members) {
-            parts.put(
-                    member.node(), member.reading().map(one -> new ClusterAccess.OfMember(one.files(), namesOf(one))));
+            parts.put(member.node(), member.reading().map(Facts::asMember));
             member.reading().ifKnown(one -> known.put(member.node(), one));
         }
         return switch (ClusterAccess.of(parts)) {
@@ -203,15 +233,8 @@ public final class Access {
     /** Returns the view of a single member. */
     public static Reading<Access> of(Facts one) {
         String node = one.membership().nodeName();
-        return ClusterAccess.of(Map.of(node, Reading.known(new ClusterAccess.OfMember(one.files(), namesOf(one)))))
+        return ClusterAccess.of(Map.of(node, Reading.known(one.asMember())))
                 .map(cluster -> new Access(cluster, Map.of(node, one), Long.MAX_VALUE));
-    }
-
-    private static List<String> namesOf(Facts one) {
-        List<String> names = new ArrayList<>();
-        names.add(one.membership().clusterName().orElse(one.membership().nodeName()));
-        one.certificates().then(Certificates::authority).ifKnown(authority -> names.add(authority.fingerprint()));
-        return names;
     }
 
     private Verdict withCaveats(Function<Access, Verdict> evaluation) {
@@ -312,15 +335,7 @@ public final class Access {
 
     /** Returns the same cluster with a different user.cfg. */
     public Access with(UserConfig config) {
-        return new Access(
-                new ClusterAccess(
-                        files().with(config),
-                        cluster.consistentMembers(),
-                        cluster.others(),
-                        cluster.unreadable(),
-                        cluster.names()),
-                facts,
-                maxLookups);
+        return new Access(cluster.with(config), facts, maxLookups);
     }
 
     /** The collection time of the evaluated member, in seconds since 1970. */
@@ -335,18 +350,7 @@ public final class Access {
 
     /** The access list for this cluster; unknown if the policy has lists but the matching one cannot be determined. */
     public Reading<Optional<AccessList>> list(Policy policy) {
-        Facts reference = of(cluster.consistentMembers().get(0));
-        List<AccessList> lists = policy.get(PolicyKeys.ACCESS_LISTS);
-        boolean byName = lists.stream().anyMatch(list -> list.cluster().isPresent());
-        if (byName
-                && lists.stream()
-                        .noneMatch(list ->
-                                list.cluster().filter(cluster.names()::contains).isPresent())
-                && reference.certificates().then(Certificates::authority)
-                        instanceof Reading.Unknown<Certificates.Certificate>(var why)) {
-            return Reading.unknown("cannot determine which access list applies to this cluster: %s", why);
-        }
-        return Reading.known(policy.accessList(cluster.names()));
+        return policy.accessList(cluster);
     }
 
     /** The merged access logs of all members; unknown if any is missing. */

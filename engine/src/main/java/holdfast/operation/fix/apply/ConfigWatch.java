@@ -10,6 +10,7 @@ import holdfast.operation.access.AccountChanges;
 import holdfast.operation.fix.node.NodeScript;
 import holdfast.operation.fix.plan.PlannedFile;
 import holdfast.remote.cached.AccessEvent;
+import holdfast.remote.cached.ClusterIdentity;
 import holdfast.remote.cached.ConfigChange;
 import holdfast.remote.cached.ConfigChange.Kind;
 import holdfast.remote.cached.ConfigItem;
@@ -57,8 +58,10 @@ public final class ConfigWatch {
     private static final Probe<String> CLUSTER_KEY = Probe.both(
             ClusterFiles.PROBE,
             Membership.PROBE,
-            (files, node) -> files.authority().orThrow() + " "
-                    + (node.clustered() ? node.clusterName().orElse("") : node.nodeName()));
+            (files, node) -> new ClusterIdentity(
+                            files.authority().orThrow().identity(),
+                            node.clustered() ? node.clusterName().orElse("") : node.nodeName())
+                    .storageKey());
 
     private final String run;
     private final Kind kind;

@@ -64,6 +64,7 @@ final class AliasMerger {
         return new ClusterResult(
                 cluster.name(),
                 cluster.id(),
+                cluster.lineage(),
                 cluster.members().stream()
                         .map(member -> primaryNames.getOrDefault(member, member))
                         .distinct()

@@ -307,6 +307,9 @@ public final class JsonReader {
         return new ClusterResult(
                 cluster.text("name"),
                 cluster.optional("id").map(Value::text),
+                new ClusterResult.Lineage(
+                        cluster.optional("caKey").map(Value::text),
+                        cluster.optional("earlierIds").isPresent() ? cluster.texts("earlierIds") : List.of()),
                 cluster.texts("members"),
                 cluster.optional("quorate")
                         .map(quorate -> new ClusterResult.Count(

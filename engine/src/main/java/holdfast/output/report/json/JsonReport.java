@@ -247,6 +247,10 @@ public final class JsonReport {
         Optional<ClusterResult.Count> count = cluster.count();
         json.put("name", cluster.name());
         json.put("id", cluster.id().orElse(null));
+        cluster.lineage().caKey().ifPresent(key -> json.put("caKey", key));
+        if (!cluster.lineage().earlierIds().isEmpty()) {
+            strings(json.putArray("earlierIds"), cluster.lineage().earlierIds());
+        }
         strings(json.putArray("members"), cluster.members());
         json.put("quorate", count.map(ClusterResult.Count::quorate).orElse(null));
         json.put("votes", count.map(ClusterResult.Count::votes).orElse(null));
