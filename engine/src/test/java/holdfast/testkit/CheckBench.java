@@ -14,6 +14,7 @@ import holdfast.base.template.Templates;
 import holdfast.base.yaml.Yaml;
 import holdfast.model.policy.Policies;
 import holdfast.model.policy.Policy;
+import holdfast.model.proxmox.RenewalRules;
 import holdfast.remote.probe.Output;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.ProbeCommand;
@@ -56,12 +57,15 @@ public final class CheckBench {
             "cluster.config",
             List.of("cluster.members"),
             "certificate.names",
-            List.of(KeyOutput.PROBE),
+            List.of(KeyOutput.PROBE, RenewalRules.PROBE_NAME),
+            "certificate.served",
+            List.of(RenewalRules.PROBE_NAME),
             "pveproxy.tls",
-            List.of(KeyOutput.PROBE),
+            List.of(KeyOutput.PROBE, RenewalRules.PROBE_NAME),
             "pveproxy.listening",
             List.of(
                     KeyOutput.PROBE,
+                    RenewalRules.PROBE_NAME,
                     "proxmox.certificates",
                     "proxmox.pmxcfs",
                     "cluster.corosync-conf",

@@ -1,6 +1,7 @@
 package holdfast.testkit;
 
 import holdfast.model.proxmox.Pmxcfs;
+import holdfast.model.proxmox.RenewalRules;
 import holdfast.remote.cached.ApiUsageHistory;
 import holdfast.remote.cached.ConfigSnapshot;
 import holdfast.remote.cached.Review;
@@ -131,6 +132,12 @@ public final class FakeSource implements Source {
             // Many checks read it only to explain a failure. It works unless a test says otherwise.
             return new FakeSource()
                     .outputs(command.name(), SectionOutput.section("state", "works") + SectionOutput.finished())
+                    .output(command);
+        }
+        if (reading == null && command.name().equals(RenewalRules.PROBE_NAME)) {
+            // Likewise, most checks read it only for their advice.
+            return new FakeSource()
+                    .outputs(command.name(), new RenewalOutput().text())
                     .output(command);
         }
         if (reading == null) {

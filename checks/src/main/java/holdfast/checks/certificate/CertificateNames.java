@@ -27,6 +27,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -70,6 +71,14 @@ public final class CertificateNames implements Check.OfNode<CertificateNames.Fac
     /** The maximum number of a certificate's names that a message lists. */
     private static final int MAX_LISTED = 10;
 
+    /** The names of the test CAs of Let's Encrypt, today's and the former one. */
+    private static final Pattern STAGING = Pattern.compile("(?i)\\(STAGING\\)|\\bFake LE ");
+
+    /** The option --acme replaces its entire value, so the command repeats the domains in it. */
+    private static final String USE_PRODUCTION =
+            "pvenode config set --acme \"account=production$(sed -n 's/^acme:.*\\(domains=[^,]*\\).*/,\\1/p' /etc/pve/local/config)\""
+                    + " && pvenode acme cert order --force 1";
+
     static final Advice UPLOAD = Advice.onNode(
                     "upload a certificate with its full chain",
                     "pvenode cert set FULLCHAIN.pem KEY.pem --force 1 --restart 1")
@@ -95,17 +104,42 @@ public final class CertificateNames implements Check.OfNode<CertificateNames.Fac
                     .filter(name -> !missing.contains(name))
                     .forEach(missing::add);
         }
+        boolean isStaging = STAGING.matcher(served.issuer()).find();
         boolean chainIncomplete = facts.endpoint().issuerMissing()
+                && !isStaging
                 && !facts.isIssuedByClusterCa()
                 && !facts.endpoint()
                         .sent()
                         .leadsTo(one ->
                                 policy.get(PolicyKeys.CERTIFICATES_CA_FILE).trusts(one, facts.now()));
         Verdict validity = validity(facts, port, served);
-        return !missing.isEmpty()
+        Verdict result = !missing.isEmpty()
                         || (chainIncomplete && facts.files().authority().isKnown())
                 ? FaultId.withFurther(failed(facts, port, missing, chainIncomplete), validity)
                 : validity;
+        return isStaging ? FaultId.withFurther(staging(facts, port), result) : result;
+    }
+
+    /** Adding its root to the trusted CAs would only hide the fault, so this fails even then. */
+    private static Verdict staging(Facts facts, int port) {
+        String issuer = facts.served().issuer();
+        Remedy order = facts.files().acme()
+                ? Remedy.refused(
+                        "a production account requires your agreement to the CA's terms of service",
+                        Advice.onNode(
+                                "register a production account, unless the cluster has one",
+                                "pvenode acme account register production MAIL --directory https://acme-v02.api.letsencrypt.org/directory"),
+                        Advice.onNode("then order a certificate with that account", USE_PRODUCTION)
+                                .loading(Service.PVEPROXY.reload()))
+                : Remedy.refused(
+                        "another ACME client has ordered the certificate",
+                        UPLOAD.prefixed("have that client order from the CA's production directory, then "));
+        return fail("the certificate on port %d is from a staging CA, which clients do not trust: %s", port, issuer)
+                .comparedOn("staging-ca", port)
+                .expected("a certificate from a production CA")
+                .actual("issuer " + issuer)
+                .evidence(evidence(facts))
+                .remedy(otherSource(facts, port).orElse(order));
     }
 
     private static Verdict validity(Facts facts, int port, Certificate served) {
@@ -185,7 +219,7 @@ public final class CertificateNames implements Check.OfNode<CertificateNames.Fac
                                 : "a certificate for " + list(missing))
                 .actual(missing.isEmpty() ? facts.endpoint().chain().size() + " in the served chain" : describe(served))
                 .evidence(evidence(facts))
-                .remedy(remedy(facts, port, missing, chainIncomplete));
+                .remedy(otherSource(facts, port).orElseGet(() -> remedy(facts, missing, chainIncomplete)));
         // Clients may trust a root CA that the node does not.
         return missing.isEmpty() ? fail.severity(Severity.LOW) : fail;
     }
@@ -203,21 +237,26 @@ public final class CertificateNames implements Check.OfNode<CertificateNames.Fac
                 .filter(name -> !served.isFor(name));
     }
 
-    private static Remedy remedy(Facts facts, int port, List<String> missing, boolean chainIncomplete) {
+    /** Returns a refusal if the served certificate is not the one in pveproxy's file. */
+    private static Optional<Remedy> otherSource(Facts facts, int port) {
         Optional<String> otherProgram = facts.endpoint().foreign();
         if (otherProgram.isPresent()) {
-            return Remedy.refused(
+            return Optional.of(Remedy.refused(
                     "port %d is in use by %s, which has its own certificate".formatted(port, otherProgram.get()),
-                    "see pveproxy.listening");
+                    "see pveproxy.listening"));
         }
         if (!facts.files()
                 .served()
                 .matches(disk -> disk.fingerprint().equals(facts.served().fingerprint()))) {
-            return Remedy.refused(
+            return Optional.of(Remedy.refused(
                     "the served certificate differs from %s, which must be fixed first"
                             .formatted(facts.files().servedFile()),
-                    "see certificate.served");
+                    "see certificate.served"));
         }
+        return Optional.empty();
+    }
+
+    private static Remedy remedy(Facts facts, List<String> missing, boolean chainIncomplete) {
         if (chainIncomplete && facts.files().servedFile().equals("pve-ssl.pem")) {
             return facts.disk().renew(List.of("pve-ssl.pem"));
         }

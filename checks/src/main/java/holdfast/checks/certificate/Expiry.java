@@ -14,18 +14,19 @@ import holdfast.base.text.Plural;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyKeys;
 import holdfast.model.policy.Waiver;
+import holdfast.model.proxmox.AutomaticRenewal;
 import holdfast.model.proxmox.CertificateKeys;
 import holdfast.model.proxmox.CertificateKeys.State;
 import holdfast.model.proxmox.Certificates;
 import holdfast.model.proxmox.Certificates.Certificate;
 import holdfast.model.proxmox.NodeCertificates;
 import holdfast.model.proxmox.Reissue;
+import holdfast.model.proxmox.RenewalRules;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Remedy;
 import holdfast.remote.remedy.Service;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -34,6 +35,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Checks that every certificate that the node uses is readable, has its key, and stays valid long enough. */
@@ -50,78 +53,41 @@ import java.util.stream.Stream;
         })
 public final class Expiry implements Check.OfNode<NodeCertificates> {
 
-    /** pveupdate renews certificates once a day, at a random time between 1:00 and 6:00. */
-    private static final Duration RENEWAL_GRACE = Duration.ofHours(36);
+    private static final String NODE = "pve-ssl.pem";
+    private static final String CUSTOM = "pveproxy-ssl.pem";
+    private static final String AUTHORITY = "pve-root-ca.pem";
 
-    private static final List<String> FILES = List.of("pve-ssl.pem", "pveproxy-ssl.pem", "pve-root-ca.pem");
+    /** One certificate file, or a CA in its chain. It is unusable if its life is unknown. */
+    private record CertificateFile(String file, Reading<CertificateLife> life) {
 
-    /**
-     * One certificate file, or a CA in its chain.
-     *
-     * @param error why it is unusable; empty if it is readable
-     * @param renewalDays the number of remaining days at which Proxmox VE renews it automatically; empty if it does not
-     * @param overdue when its renewal becomes overdue; until then, a close expiry date is not a finding
-     */
-    private record CertificateFile(
-            String file,
-            long daysLeft,
-            Instant notAfter,
-            String error,
-            Optional<Integer> renewalDays,
-            Instant overdue) {
-
-        static CertificateFile of(
-                String file, Reading<Certificate> reading, Optional<Integer> renewalDays, Instant now) {
-            return switch (reading) {
-                case Reading.Known<Certificate>(var known) ->
-                    new CertificateFile(
-                            file,
-                            known.daysLeft(now),
-                            known.notAfter(),
-                            "",
-                            renewalDays,
-                            renewalDays
-                                    .map(days -> known.notAfter().minus(Duration.ofDays(days)))
-                                    // A certificate with a shorter lifetime is renewed every day.
-                                    .map(due -> due.isBefore(known.notBefore()) ? known.notBefore() : due)
-                                    .map(due -> due.plus(RENEWAL_GRACE))
-                                    .orElse(Instant.EPOCH));
-                case Reading.Unknown<Certificate>(var why) ->
-                    new CertificateFile(file, 0, Instant.EPOCH, why, renewalDays, Instant.EPOCH);
-            };
+        Instant notAfter() {
+            return life.map(known -> known.certificate().notAfter()).orElse(Instant.EPOCH);
         }
 
-        boolean expired(Instant now) {
-            return notAfter.isBefore(now);
+        boolean fails() {
+            return life.map(CertificateLife::fails).orElse(true);
         }
 
-        FaultMessage fault(Instant now, int failDays) {
-            if (!error.isEmpty()) {
-                return new FaultMessage(
-                        FaultId.of("unusable", file, notAfter), "%s cannot be used: %s".formatted(file, error));
-            }
-            return expired(now)
-                    ? new FaultMessage(
-                            FaultId.of("expired", file, notAfter),
+        boolean isUrgent() {
+            return life.map(CertificateLife::isUrgent).orElse(true);
+        }
+
+        FaultMessage fault() {
+            return switch (life) {
+                case Reading.Unknown<CertificateLife>(var why) ->
+                    new FaultMessage(
+                            FaultId.of("unusable", file, notAfter()), "%s cannot be used: %s".formatted(file, why));
+                case Reading.Known<CertificateLife>(var known)
+                when known.state() == CertificateLife.State.EXPIRED ->
+                    new FaultMessage(
+                            FaultId.of("expired", file, notAfter()),
                             "%s expired %s ago, on %s"
-                                    .formatted(file, Plural.count(-daysLeft - 1, "day"), day(notAfter)))
-                    : new FaultMessage(
-                            FaultId.of("expires-soon", file, notAfter)
-                                    .qualified(daysLeft < failDays ? Waiver.URGENT : ""),
-                            "%s expires in %s, on %s%s"
-                                    .formatted(
-                                            file,
-                                            Plural.count(daysLeft, "day"),
-                                            day(notAfter),
-                                            renewalDays
-                                                    .map(
-                                                            ": pveupdate should have renewed it %d days before expiry"
-                                                                    ::formatted)
-                                                    .orElse("")));
-        }
-
-        boolean fails(Instant now, int days) {
-            return !error.isEmpty() || expired(now) || (daysLeft < days && now.isAfter(overdue));
+                                    .formatted(file, Plural.count(-daysLeft(known) - 1, "day"), day(notAfter())));
+                case Reading.Known<CertificateLife>(var known) ->
+                    new FaultMessage(
+                            FaultId.of("expires-soon", file, notAfter()).qualified(isUrgent() ? Waiver.URGENT : ""),
+                            "%s expires in %s, on %s%s".formatted(file, left(known), day(notAfter()), cause(known)));
+            };
         }
     }
 
@@ -132,41 +98,15 @@ public final class Expiry implements Check.OfNode<NodeCertificates> {
 
     @Override
     public Verdict evaluate(NodeCertificates facts, Policy policy) {
-        Certificates certificates = facts.files();
-        Instant now = facts.now();
-        List<CertificateFile> certificateFiles = new ArrayList<>();
-        certificateFiles.add(CertificateFile.of("pve-ssl.pem", certificates.node(), renewedBelow(certificates), now));
-        // pveproxy ignores a custom certificate without its key, which certificate.served reports.
-        certificates
-                .custom()
-                .filter(custom -> certificates.customKey())
-                .map(custom -> CertificateFile.of(
-                        "pveproxy-ssl.pem",
-                        custom,
-                        certificates.acme() ? Optional.of(Reissue.ACME_DAYS) : Optional.empty(),
-                        now))
-                .ifPresent(certificateFiles::add);
-        certificateFiles.add(CertificateFile.of("pve-root-ca.pem", certificates.authority(), Optional.empty(), now));
-        certificates
-                .chain()
-                .trusting(policy.get(PolicyKeys.CERTIFICATES_CA_FILE).authorities())
-                .limitingIssuer()
-                .filter(issuer -> !certificates.authority().matches(issuer::equals))
-                .ifPresent(issuer -> certificateFiles.add(CertificateFile.of(
-                        "%s: CA %s (signed by %s)"
-                                .formatted(certificates.servedFile(), issuer.subject(), issuer.issuer()),
-                        Reading.known(issuer),
-                        Optional.empty(),
-                        now)));
+        List<CertificateFile> certificateFiles = certificateFiles(facts, policy);
         List<String> evidence = certificateFiles.stream().map(Expiry::describe).toList();
         int failDays = policy.get(PolicyKeys.CERTIFICATES_FAIL_DAYS);
         int warnDays = policy.get(PolicyKeys.CERTIFICATES_WARN_DAYS);
         List<CertificateFile> byExpiry = certificateFiles.stream()
                 .sorted(Comparator.comparing(CertificateFile::notAfter))
                 .toList();
-        List<CertificateFile> failing = byExpiry.stream()
-                .filter(one -> one.fails(now, Math.max(failDays, warnDays)))
-                .toList();
+        List<CertificateFile> failing =
+                byExpiry.stream().filter(CertificateFile::fails).toList();
         List<CertificateKeys.Key> wrongKeys = wrongKeys(facts);
         if (!failing.isEmpty() || !wrongKeys.isEmpty()) {
             List<FaultMessage> faults = new ArrayList<>();
@@ -177,24 +117,108 @@ public final class Expiry implements Check.OfNode<NodeCertificates> {
                 remedies.put(id, remedy(List.of(), List.of(key), facts));
             }
             for (CertificateFile one : failing) {
-                FaultMessage fault = one.fault(now, failDays);
+                FaultMessage fault = one.fault();
                 faults.add(fault);
                 remedies.put(fault.id(), remedy(List.of(one), List.of(), facts));
             }
             Verdict.Fail fail = Faults.of(faults.stream(), id -> remedies.get(id) instanceof Remedy.Steps)
-                    .expected("readable certificates with matching keys and more than %s left (a warning below %d)"
-                            .formatted(Plural.count(failDays, "day"), warnDays))
+                    .expected(expected(failing, policy))
                     .evidence(evidence)
-                    .alsoEvidence(certificates.authorityNote().map("pve-root-ca.pem: "::concat).stream()
+                    .alsoEvidence(authorityNote(facts).map("pve-root-ca.pem: "::concat).stream()
                             .toList())
                     .remedy(remedy(failing, wrongKeys, facts));
             fail = FaultId.addTo(fail, Stream.of(FaultId.of("limit-days", failDays, warnDays)));
-            boolean isUrgent = !wrongKeys.isEmpty()
-                    || failing.getFirst().expired(now)
-                    || failing.getFirst().daysLeft() < failDays;
+            boolean isUrgent = !wrongKeys.isEmpty() || failing.stream().anyMatch(CertificateFile::isUrgent);
             return isUrgent ? fail : fail.severity(Severity.LOW);
         }
         return passed(facts, certificateFiles, byExpiry.getFirst());
+    }
+
+    /** The lifetimes of the CAs and of a certificate from the cluster CA do not scale the limits: no ACME client renews them. */
+    private static List<CertificateFile> certificateFiles(NodeCertificates facts, Policy policy) {
+        Certificates files = facts.files();
+        Reading<RenewalRules> rules = facts.rules();
+        ExpiryLimits unscaled = ExpiryLimits.of(policy);
+        Function<Certificate, CertificateLife> uploaded = one -> new CertificateLife(
+                one, ExpiryLimits.scaled(policy, one.lifetime()), unscaled.warn(), Optional.empty(), facts.now());
+        Function<Certificate, CertificateLife> acme = one -> new CertificateLife(
+                one,
+                ExpiryLimits.scaled(policy, one.lifetime()),
+                unscaled.warn(),
+                Optional.of(rules.then(known -> known.ofAcme(one))),
+                facts.now());
+        BiFunction<Certificate, Optional<Reading<AutomaticRenewal>>, CertificateLife> longLived =
+                (one, renewal) -> new CertificateLife(one, unscaled, unscaled.warn(), renewal, facts.now());
+
+        List<CertificateFile> all = new ArrayList<>();
+        // Proxmox VE renews only certificates that the cluster CA has signed.
+        Reading<CertificateLife> node = files.node()
+                .map(one -> files.authority().matches(authority -> one.issuer().equals(authority.subject()))
+                        ? longLived.apply(one, Optional.of(rules.then(known -> known.ofNode(one))))
+                        : uploaded.apply(one));
+        all.add(new CertificateFile(NODE, node));
+        // pveproxy ignores a custom certificate without its key, which certificate.served reports.
+        files.custom()
+                .filter(custom -> files.customKey())
+                .ifPresent(custom -> all.add(new CertificateFile(CUSTOM, custom.map(files.acme() ? acme : uploaded))));
+        Reading<CertificateLife> authority = files.authority()
+                .map(one -> longLived.apply(one, rules.toOptional().flatMap(known -> known.ofAuthority(one))));
+        all.add(new CertificateFile(AUTHORITY, authority));
+        files.chain()
+                .trusting(policy.get(PolicyKeys.CERTIFICATES_CA_FILE).authorities())
+                .limitingIssuer()
+                .filter(issuer -> !files.authority().matches(issuer::equals))
+                .ifPresent(issuer -> all.add(new CertificateFile(
+                        "%s: CA %s (signed by %s)".formatted(files.servedFile(), issuer.subject(), issuer.issuer()),
+                        Reading.known(longLived.apply(issuer, Optional.empty())))));
+        return all;
+    }
+
+    private static String expected(List<CertificateFile> failing, Policy policy) {
+        ExpiryLimits limits = failing.stream()
+                .flatMap(one -> one.life().stream())
+                .map(CertificateLife::limits)
+                .findFirst()
+                .orElse(ExpiryLimits.of(policy));
+        return "readable certificates with matching keys and more than %s left (a warning below %s)"
+                .formatted(RenewalTimerAdvice.describe(limits.fail()), RenewalTimerAdvice.describe(limits.warn()));
+    }
+
+    private static String cause(CertificateLife life) {
+        return life.knownRenewal()
+                .map(renewal -> {
+                    if (renewal.schedule().isEmpty()) {
+                        return ": pve-daily-update.timer, which renews it, is not active";
+                    }
+                    if (life.state() == CertificateLife.State.EXPIRES_BEFORE_NEXT_RUN) {
+                        return ", which can be before the next run of pve-daily-update.timer";
+                    }
+                    return renewal.window().equals(renewal.lead())
+                            ? ": pveupdate should have renewed it %s before expiry"
+                                    .formatted(RenewalTimerAdvice.describe(renewal.lead()))
+                            : ": pveupdate should renew it in every run";
+                })
+                .orElse("");
+    }
+
+    /** An unrecognized rule matters only for an ACME certificate, which can have any lifetime, or close to an expiry. */
+    private static Optional<String> unknownRenewal(NodeCertificates facts, List<CertificateFile> certificateFiles) {
+        if (facts.rules() instanceof Reading.Unknown<RenewalRules>(var why)) {
+            return Optional.of("could not determine when Proxmox VE renews certificates: " + why);
+        }
+        for (CertificateFile one : certificateFiles) {
+            CertificateLife life = one.life().orThrow();
+            if (life.renewal().orElse(null) instanceof Reading.Unknown<AutomaticRenewal>(var why)
+                    && (one.file().equals(CUSTOM) || life.isWithinNotice())) {
+                return Optional.of("could not determine when Proxmox VE renews %s: %s".formatted(one.file(), why));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<String> authorityNote(NodeCertificates facts) {
+        String renewal = facts.rules().matches(RenewalRules::renewsAuthority) ? "; 'pvecm updatecerts' adds it" : "";
+        return facts.files().authorityNote().map(note -> note + renewal);
     }
 
     private static Verdict passed(
@@ -208,9 +232,13 @@ public final class Expiry implements Check.OfNode<NodeCertificates> {
                 matching.add(key.name());
             }
         }
+        Optional<String> unknownRenewal = unknownRenewal(facts, certificateFiles);
+        if (unknownRenewal.isPresent()) {
+            return new Verdict.Unknown(unknownRenewal.get());
+        }
         Verdict.Pass pass = pass(
                         "the next certificate to expire is %s, in %s",
-                        soonest.file(), Plural.count(soonest.daysLeft(), "day"))
+                        soonest.file(), left(soonest.life().orThrow()))
                 .evidence(
                         "expiry",
                         certificateFiles.stream()
@@ -221,10 +249,16 @@ public final class Expiry implements Check.OfNode<NodeCertificates> {
                                 .toList(),
                         "pvenode cert info")
                 .evidence("keys that match their certificates", matching, "openssl pkey -pubout");
-        return facts.files()
-                .authorityNote()
+        Verdict.Pass described = authorityNote(facts)
                 .map(note -> pass.evidence(note, "/etc/pve/pve-root-ca.pem"))
                 .orElse(pass);
+        return certificateFiles.stream()
+                .filter(one -> one.file().equals(AUTHORITY) && one.life().matches(CertificateLife::isWithinNotice))
+                .findFirst()
+                .map(authority -> described.noting(
+                        "pveupdate renews the cluster CA with its existing key; give the renewed /etc/pve/pve-root-ca.pem to its clients before "
+                                + day(authority.notAfter())))
+                .orElse(described);
     }
 
     /** Omits the key of an unusable certificate, which is a fault of its own. */
@@ -243,29 +277,19 @@ public final class Expiry implements Check.OfNode<NodeCertificates> {
         return keys;
     }
 
-    /** Proxmox VE renews only certificates that the cluster CA has signed. */
-    private static Optional<Integer> renewedBelow(Certificates certificates) {
-        return certificates.node() instanceof Reading.Known<Certificate>(var node)
-                        && certificates
-                                .authority()
-                                .matches(authority -> node.issuer().equals(authority.subject()))
-                ? Optional.of(Reissue.NODE_DAYS)
-                : Optional.empty();
-    }
-
     /** Covers every failing certificate, because the check would otherwise still fail after the fix. */
     private static Remedy remedy(
             List<CertificateFile> failing, List<CertificateKeys.Key> wrongKeys, NodeCertificates facts) {
         if (wrongKeys.contains(facts.keys().authority())) {
-            return Reissue.authorityKeyRefused(facts.keys()).orElseThrow();
+            return Reissue.authorityKeyRefused(facts).orElseThrow();
         }
         List<String> files = new ArrayList<>();
         failing.forEach(one -> files.add(one.file()));
         // A wrong key is no reason to replace a custom certificate: the renewal is refused for it.
         if (wrongKeys.contains(facts.keys().node())) {
-            files.add("pve-ssl.pem");
+            files.add(NODE);
         }
-        if (!FILES.containsAll(files)) {
+        if (!List.of(NODE, CUSTOM, AUTHORITY).containsAll(files)) {
             return Remedy.refused(
                     "only the issuing CA can provide a chain that stays valid",
                     facts.files().acme()
@@ -277,14 +301,57 @@ public final class Expiry implements Check.OfNode<NodeCertificates> {
                                     .loading(Service.PVEPROXY.reload()),
                     "if it is a cross-signature that clients do not need, remove it, or name their root CA in certificates.ca_file");
         }
-        return facts.renew(files);
+        Remedy renewal = facts.renew(files);
+        for (CertificateFile one : failing) {
+            boolean hasWrongKey =
+                    wrongKeys.stream().anyMatch(key -> key.certificate().equals(one.file()));
+            if (renewal instanceof Remedy.Steps steps
+                    && !hasWrongKey
+                    && one.life() instanceof Reading.Known<CertificateLife>(var life)) {
+                renewal = restricted(steps, one.file(), life);
+            }
+        }
+        return renewal;
+    }
+
+    /** A usable certificate is replaced only if it is due, and if its successor passes. */
+    private static Remedy restricted(Remedy.Steps renewal, String file, CertificateLife life) {
+        boolean isExpired = life.state() == CertificateLife.State.EXPIRED;
+        if (!isExpired && life.renewal().orElse(null) instanceof Reading.Unknown<AutomaticRenewal>(var why)) {
+            return Remedy.refused("could not determine whether %s is due for renewal: %s".formatted(file, why))
+                    .advising(renewal.advice());
+        }
+        if (life.knownRenewal().isEmpty()) {
+            return renewal;
+        }
+        AutomaticRenewal automatic = life.knownRenewal().get();
+        // The node certificate gets a new lifetime, whatever the current one has.
+        boolean successorFails = file.equals(CUSTOM) && life.stateAfterRenewal() != CertificateLife.State.VALID;
+        if (automatic.isDue(life.now()) && !successorFails) {
+            return renewal;
+        }
+        Remedy.Refused rest = automatic.schedule().isPresent()
+                ? RenewalTimerAdvice.of(automatic)
+                : Remedy.refused(
+                        "while the timer is stopped, a renewed certificate would be reported too",
+                        Advice.holdfast("start the timer", "fix --checks certificate.renewal"));
+        return isExpired ? renewal.leaving(rest) : rest;
     }
 
     private static String describe(CertificateFile one) {
-        return one.error().isEmpty()
-                ? "%s: valid until %s, %s left"
-                        .formatted(one.file(), day(one.notAfter()), Plural.count(one.daysLeft(), "day"))
-                : "%s: %s".formatted(one.file(), one.error());
+        return switch (one.life()) {
+            case Reading.Known<CertificateLife>(var life) ->
+                "%s: valid until %s, %s left".formatted(one.file(), day(one.notAfter()), left(life));
+            case Reading.Unknown<CertificateLife>(var why) -> "%s: %s".formatted(one.file(), why);
+        };
+    }
+
+    private static long daysLeft(CertificateLife life) {
+        return life.certificate().daysLeft(life.now());
+    }
+
+    private static String left(CertificateLife life) {
+        return daysLeft(life) == 0 ? Plural.count(life.left().toHours(), "hour") : Plural.count(daysLeft(life), "day");
     }
 
     private static String day(Instant instant) {

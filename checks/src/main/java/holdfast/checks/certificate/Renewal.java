@@ -15,9 +15,10 @@ import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
 import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.AcmeOrders;
+import holdfast.model.proxmox.AutomaticRenewal;
 import holdfast.model.proxmox.Certificates;
 import holdfast.model.proxmox.Certificates.Certificate;
-import holdfast.model.proxmox.Reissue;
+import holdfast.model.proxmox.RenewalRules;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.remedy.Advice;
@@ -44,16 +45,21 @@ import java.util.Optional;
         })
 public final class Renewal implements Check.OfNode<Renewal.Facts> {
 
-    record Facts(Optional<AcmeOrders> orders, Certificates certificates, Instant now) {}
+    record Facts(Optional<AcmeOrders> orders, Certificates certificates, Reading<RenewalRules> rules, Instant now) {}
 
     private static final Duration START = Duration.ofSeconds(30);
+
+    /** A task without a result may have been killed, so it counts as running only for this long. */
+    private static final Duration ORDER = Duration.ofHours(1);
+
+    private static final String FIND_ERROR = "find the error: journalctl -u pve-daily-update.service";
 
     @Override
     public Probe<Facts> probe(Policy policy) {
         return Probe.both(
-                AcmeOrders.PROBE,
-                Probe.both(Certificates.PROBE, new Probe.Now(), Map::entry),
-                (orders, known) -> new Facts(orders, known.getKey(), known.getValue()));
+                Probe.both(AcmeOrders.PROBE, Certificates.PROBE, Map::entry),
+                Probe.both(Probe.attempt(RenewalRules.PROBE), new Probe.Now(), Map::entry),
+                (read, timing) -> new Facts(read.getKey(), read.getValue(), timing.getKey(), timing.getValue()));
     }
 
     @Override
@@ -63,11 +69,12 @@ public final class Renewal implements Check.OfNode<Renewal.Facts> {
         }
         AcmeOrders orders = facts.orders().get();
         Verdict certificate = certificate(facts, orders);
-        return runs(orders.timer()) ? certificate : FaultId.withFurther(stoppedTimer(facts, orders), certificate);
+        return facts.rules() instanceof Reading.Known<RenewalRules>(var rules) && !runs(rules.timer())
+                ? FaultId.withFurther(stoppedTimer(facts, orders, rules.timer()), certificate)
+                : certificate;
     }
 
-    private static Verdict stoppedTimer(Facts facts, AcmeOrders orders) {
-        ServiceUnit timer = orders.timer();
+    private static Verdict stoppedTimer(Facts facts, AcmeOrders orders, ServiceUnit timer) {
         if (timer.load().equals("not-found")) {
             return fail("pve-daily-update.timer, which renews certificates, does not exist")
                     .comparedOn("timer-missing")
@@ -123,29 +130,57 @@ public final class Renewal implements Check.OfNode<Renewal.Facts> {
                                 .formatted(Clean.line(orders.missing().getFirst(), 100)),
                         facts,
                         orders);
-            case Reading.Known<Certificate>(var certificate)
-            when isOverdue(certificate, orders, facts.now()) ->
-                notStarted(
-                        FaultId.of("renewal-overdue"),
-                        "the certificate has %s left and has not been renewed"
-                                .formatted(Plural.count(days(certificate, facts), "day")),
-                        facts,
-                        orders);
             case Reading.Known<Certificate>(var certificate) ->
-                pass(
-                                "pve-daily-update.timer checks daily whether the certificate needs renewal; %s left",
-                                Plural.count(days(certificate, facts), "day"))
+                switch (facts.rules().then(rules -> rules.ofAcme(certificate))) {
+                    case Reading.Known<AutomaticRenewal>(var renewal) -> timing(facts, orders, renewal);
+                    case Reading.Unknown<AutomaticRenewal>(var why) ->
+                        unknown("could not determine when Proxmox VE renews the ACME certificate: %s", why);
+                };
+        };
+    }
+
+    private static Verdict timing(Facts facts, AcmeOrders orders, AutomaticRenewal renewal) {
+        Certificate certificate = renewal.certificate();
+        String left = Plural.count(days(certificate, facts), "day");
+        boolean isOrdering = orders.last()
+                .filter(order ->
+                        order.ended().isEmpty() && order.started().plus(ORDER).isAfter(facts.now()))
+                .isPresent();
+        boolean isLate = renewal.isOverdue(facts.now())
+                || (renewal.canExpireBeforeNextRun(facts.now()) && !renewal.canMissWindow());
+        Verdict progress = isLate && !isOrdering
+                ? notStarted(
+                        FaultId.of("renewal-overdue"),
+                        "the certificate has %s left and has not been renewed".formatted(left),
+                        facts,
+                        orders)
+                : pass("pve-daily-update.timer checks regularly whether the certificate needs renewal; %s left", left)
                         .evidence(
                                 "pve-daily-update.timer is active and enabled",
                                 "systemctl status pve-daily-update.timer")
                         .evidence("ACME certificate issued by " + certificate.issuer(), "pvenode cert info");
-        };
+        return renewal.canMissWindow() ? FaultId.withFurther(rareTimer(facts, orders, renewal), progress) : progress;
+    }
+
+    private static Verdict rareTimer(Facts facts, AcmeOrders orders, AutomaticRenewal renewal) {
+        String window = RenewalTimerAdvice.describe(renewal.window());
+        String wait =
+                RenewalTimerAdvice.describe(renewal.schedule().orElseThrow().longestWait());
+        return fail(
+                        "the certificate can expire before the next run of pve-daily-update.timer: it must be renewed within %s, but two runs can be %s apart",
+                        window, wait)
+                .comparedOn("timer-too-rare")
+                .comparedOn("issuer", issuer(facts))
+                .expected("less than %s between two runs".formatted(window))
+                .actual("up to " + wait)
+                .evidence(evidence(facts, orders))
+                .remedy(RenewalTimerAdvice.of(renewal));
     }
 
     /** The fix only starts the timer. It orders no certificate, so a missing one must not roll it back. */
     @Override
     public Verdict evaluateFixed(Facts facts, Policy policy) {
-        return facts.orders().filter(orders -> runs(orders.timer())).isPresent()
+        return facts.orders().isPresent() && facts.rules().matches(rules -> runs(rules.timer()))
                 ? pass("pve-daily-update.timer is active and enabled")
                         .evidence(
                                 "pve-daily-update.timer is active and enabled",
@@ -153,31 +188,35 @@ public final class Renewal implements Check.OfNode<Renewal.Facts> {
                 : evaluate(facts, policy);
     }
 
-    /** Whether the daily timer has had two days to replace a certificate that is due, and no order is running. */
-    private static boolean isOverdue(Certificate certificate, AcmeOrders orders, Instant now) {
-        Instant earlier = now.minus(Duration.ofDays(2));
-        return certificate.daysLeft(earlier) < Reissue.ACME_DAYS
-                && certificate.notBefore().isBefore(earlier)
-                && orders.last()
-                        .filter(order ->
-                                order.ended().isEmpty() && order.started().isAfter(earlier))
-                        .isEmpty();
+    private static Optional<AutomaticRenewal> renewal(Facts facts) {
+        return current(facts)
+                .flatMap(certificate ->
+                        facts.rules().then(rules -> rules.ofAcme(certificate)).toOptional());
+    }
+
+    private static boolean isNotDue(Facts facts) {
+        return renewal(facts).filter(renewal -> !renewal.isDue(facts.now())).isPresent();
+    }
+
+    private static Advice renew(String options) {
+        return Advice.onNode("after fixing the error, renew the certificate", "pvenode acme cert renew" + options)
+                .loading(Service.PVEPROXY.reload());
     }
 
     private static Verdict notStarted(FaultId id, String problem, Facts facts, AcmeOrders orders) {
         return fail("%s", problem)
                 .comparedOn(id.key(), id.value())
                 .comparedOn("issuer", issuer(facts))
-                .expected("renewal %d days before expiry".formatted(Reissue.ACME_DAYS))
+                .expected(renewal(facts)
+                        .map(renewal ->
+                                "renewal %s before expiry".formatted(RenewalTimerAdvice.describe(renewal.window())))
+                        .orElse("renewal before expiry"))
                 .actual("no renewal")
                 .evidence(evidence(facts, orders))
-                .remedy(Remedy.refused(
+                .remedy(new Remedy.Refused(
                         "the ACME account and plugins require credentials that holdfast does not have",
-                        "find the error: journalctl -u pve-daily-update.service",
-                        Advice.onNode(
-                                        "after fixing the error, renew the certificate",
-                                        "pvenode acme cert renew --force 1")
-                                .loading(Service.PVEPROXY.reload())));
+                        isNotDue(facts) ? List.of(FIND_ERROR) : List.of(FIND_ERROR, renew("")),
+                        Optional.empty()));
     }
 
     private static boolean runs(ServiceUnit timer) {
@@ -196,12 +235,9 @@ public final class Renewal implements Check.OfNode<Renewal.Facts> {
                 .remedy(Remedy.refused(
                         "find out why the ACME order failed before ordering again",
                         "read the task log: pvenode task log " + Shell.quote(order.id()),
-                        Advice.onNode(
-                                        "after fixing the error, renew the certificate",
-                                        "pvenode acme cert renew --force 1")
-                                .loading(Service.PVEPROXY.reload())));
+                        renew(isNotDue(facts) ? " --force 1" : "")));
         // Before renewal is due, the failed order must have been a manual one.
-        return certificate.daysLeft(facts.now()) > Reissue.ACME_DAYS ? fail.severity(Severity.LOW) : fail;
+        return isNotDue(facts) ? fail.severity(Severity.LOW) : fail;
     }
 
     /** Returns the ACME certificate, if it is readable. */
@@ -218,11 +254,9 @@ public final class Renewal implements Check.OfNode<Renewal.Facts> {
 
     private static List<String> evidence(Facts facts, AcmeOrders orders) {
         List<String> lines = new ArrayList<>();
-        lines.add("pve-daily-update.timer: %s, %s, next run: %s"
-                .formatted(
-                        orders.timer().active(),
-                        orders.timer().unitFile(),
-                        orders.next().isEmpty() ? "none" : orders.next()));
+        facts.rules()
+                .ifKnown(rules -> lines.add("pve-daily-update.timer: %s, %s"
+                        .formatted(rules.timer().active(), rules.timer().unitFile())));
         orders.last()
                 .ifPresent(order -> lines.add("last order: %s, %s"
                         .formatted(order.started(), order.ended().isEmpty() ? "still running" : order.ended())));

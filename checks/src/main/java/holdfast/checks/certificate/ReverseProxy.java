@@ -141,7 +141,7 @@ record ReverseProxy(String port, String program, String unit, List<Handshake> ha
     private static boolean isReplaced(Certificate old, Certificate current, boolean isAcme, Instant now) {
         boolean sameNames = (!old.subject().isEmpty() && old.subject().equals(current.subject()))
                 || (!old.names().isEmpty() && Set.copyOf(old.names()).equals(Set.copyOf(current.names())));
-        Duration lifetime = Duration.between(old.notBefore(), old.notAfter());
+        Duration lifetime = old.lifetime();
         return sameNames
                 && (old.notBefore().isBefore(current.notBefore())
                         || old.notAfter().isBefore(current.notAfter()))

@@ -69,7 +69,7 @@ final class ServicesFix {
             }
         }
         if (startsProxy && facts.disk().matches(ServicesFix::startReplacesAuthority)) {
-            return Reissue.authorityKeyRefused(facts.disk().orThrow().keys()).orElseThrow();
+            return Reissue.authorityKeyRefused(facts.disk().orThrow()).orElseThrow();
         }
         if (facts.endpoint().chain().isEmpty() && facts.certificateFault().isPresent()) {
             switch (facts.disk().orThrow().repairServed()) {

@@ -50,6 +50,18 @@ final class CertificateNamesTest {
     }
 
     @Test
+    void stagingCaIsNamedEvenIfTheNodeTrustsIt() {
+        String pem = Pem.certificate(
+                "CN=pve1", "CN=(STAGING) Wannabe Watercress R11,O=(STAGING) Let's Encrypt", in(80), "pve1.example.com");
+        on(new CertificateNode().custom(pem).ordersFromAcme().issuerMissing())
+                .fails("is from a staging CA")
+                .advising("pvenode acme account register production")
+                .advising("pvenode acme cert order --force 1")
+                .notAdvising("ca_file");
+        on(new CertificateNode().custom(pem)).fails("is from a staging CA").advising("production directory");
+    }
+
+    @Test
     void changedAddressFails() {
         on(own("192.0.2.99 pve1 pve1.example.com"))
                 .fails("the certificate on port 8006 is not valid for 192.0.2.11")

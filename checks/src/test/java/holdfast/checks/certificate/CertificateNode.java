@@ -1,12 +1,15 @@
 package holdfast.checks.certificate;
 
 import static holdfast.testkit.SectionOutput.absent;
+import static holdfast.testkit.SectionOutput.finished;
 import static holdfast.testkit.SectionOutput.section;
 
+import holdfast.model.proxmox.RenewalRules;
 import holdfast.testkit.ApiEndpointOutput;
 import holdfast.testkit.FakeSource;
 import holdfast.testkit.KeyOutput;
 import holdfast.testkit.Pem;
+import holdfast.testkit.RenewalOutput;
 import java.time.Duration;
 import java.time.Instant;
 
@@ -23,7 +26,7 @@ final class CertificateNode {
     private String served = node;
     private String listeners = ApiEndpointOutput.PVEPROXY;
     private boolean issuerMissing;
-    private String timer = section("timer", timer("loaded", "active", "enabled"));
+    private String rules = new RenewalOutput().text();
     private String order = "";
     private String members = "{\n\"nodename\": \"pve1\",\n\"version\": 0\n}";
     private String hosts = "192.0.2.11 pve1.example.com pve1";
@@ -74,18 +77,17 @@ final class CertificateNode {
 
     /** Sets the systemd state of the renewal timer. */
     CertificateNode renewedBy(String load, String active, String unitFile) {
-        timer = section("timer", timer(load, active, unitFile));
+        return rules(new RenewalOutput().timer(load, active, unitFile));
+    }
+
+    CertificateNode rules(RenewalOutput output) {
+        rules = output.text();
         return this;
     }
 
     CertificateNode withoutSystemd() {
-        timer = section("timer", "System has not been booted with systemd as init system (PID 1).", 1);
+        rules = section("timer", "System has not been booted with systemd as init system (PID 1).", 1) + finished();
         return this;
-    }
-
-    private static String timer(String load, String active, String unitFile) {
-        return "NextElapseUSecRealtime=Sun 2026-11-22 03:12:11 UTC\nLoadState=%s\nActiveState=%s\nUnitFileState=%s"
-                .formatted(load, active, unitFile);
     }
 
     /** Sets the age and the result of the last certificate order task. */
@@ -160,17 +162,13 @@ final class CertificateNode {
         ApiEndpointOutput api = new ApiEndpointOutput().listeners(listeners).serves(served);
         return new FakeSource()
                 .outputs(KeyOutput.PROBE, KeyOutput.of("matches", customKey ? "matches" : "unused", "matches"))
+                .outputs(RenewalRules.PROBE_NAME, rules)
                 .outputs("proxmox.reverse-proxies", proxies + section("tested", proxies.isEmpty() ? "0" : "1"))
                 .outputs(
                         "proxmox.certificates",
                         section("local", local)
                                 + section("acme", "", acme ? 0 : 1)
-                                + (acme
-                                        ? timer
-                                                + section("wanted", "")
-                                                + section("missing", missing)
-                                                + section("order", order)
-                                        : "")
+                                + (acme ? section("missing", missing) + section("order", order) : "")
                                 + nodeSection
                                 + custom
                                 + authority

@@ -112,7 +112,7 @@ final class ExpiryTest {
     void expiringCaRequiresManualReplacement() {
         on(node().authority(Pem.authority(in(5))))
                 .fails("pve-root-ca.pem expires in 5 days")
-                .advising("plan to replace the CA");
+                .advising("replace the CA on one member");
     }
 
     @Test
@@ -165,11 +165,12 @@ final class ExpiryTest {
             Duration.ofSeconds(100));
 
     private static final Change.Run ORDER = new Change.Run(
-                    "pvenode acme cert renew --force 1",
-                    "order a new certificate from the node's ACME service",
+                    "openssl x509 -noout -checkend 2592000 -in /etc/pve/local/pveproxy-ssl.pem >/dev/null || pvenode acme cert renew",
+                    "renew the ACME certificate, which revokes the old one",
                     "",
-                    List.of("/etc/pve/nodes/pve1/pveproxy-ssl.pem", "/etc/pve/nodes/pve1/pveproxy-ssl.key"),
+                    List.of(),
                     Duration.ofMinutes(3))
+            .manual("pvenode acme cert renew")
             .loading(Service.PVEPROXY.reload());
 
     @Test
@@ -202,10 +203,15 @@ final class ExpiryTest {
     }
 
     @Test
+    void certificateFromAFormerClusterCaIsReplaced() {
+        on(node().node(Pem.certificate("CN=pve1", Pem.AUTHORITY.replace("OU=", "OU=former"), in(3))))
+                .fixedBy(steps -> assertThat(steps.changes()).contains(UPDATECERTS));
+    }
+
+    @Test
     void fixIsRefusedIfCaExpiresSoon() {
-        on(node().authority(Pem.authority(in(5)))).refusesToFix("cannot be renewed and must be replaced manually");
-        on(node().node(Pem.node(in(1))).authority(Pem.authority(in(5))))
-                .refusesToFix("cannot be renewed and must be replaced manually");
+        on(node().authority(Pem.authority(in(5)))).refusesToFix("cannot renew the cluster CA");
+        on(node().node(Pem.node(in(1))).authority(Pem.authority(in(5)))).refusesToFix("cannot renew the cluster CA");
         on(node().node(Pem.node(in(1))).authority(Pem.authority(in(14))))
                 .under("certificates: { warn_days: 10, fail_days: 5 }")
                 .refusesToFix("the cluster CA expires in 14 days");

@@ -28,7 +28,7 @@ final class RenewalTest {
     @Test
     void activeTimerAndSuccessfulOrderPass() {
         on(node())
-                .passes("checks daily whether the certificate needs renewal; 40 days left")
+                .passes("checks regularly whether the certificate needs renewal; 40 days left")
                 .neverPassesUnread()
                 .detectsMutations();
         on(node().ordered(50, "WARNINGS: 1")).passes();

@@ -359,7 +359,10 @@ public final class Policies {
         String profile = named == null ? DEFAULT_PROFILE : (String) named.value();
         Map<String, Setting> all = new LinkedHashMap<>(PROFILES.getOrDefault(profile, Map.of()));
         all.putAll(settings);
-        return PolicyReader.policy(all);
+        Set<PolicyKey<?>> pinned = Stream.of(PolicyKeys.CERTIFICATES_WARN_DAYS, PolicyKeys.CERTIFICATES_FAIL_DAYS)
+                .filter(key -> settings.containsKey(key.path()))
+                .collect(Collectors.toSet());
+        return PolicyReader.policy(all).pinning(pinned);
     }
 
     /** Returns one line per policy key, in reference order. Equal policies produce equal lines. */

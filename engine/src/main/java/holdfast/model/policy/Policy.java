@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * The desired state of one node: a profile with the policy files and the inventory's {@code holdfast:} maps merged over
  * it. Read a value with {@link #get} and a key of {@link PolicyKeys}.
  *
+ * @param pinned the keys whose default a check may scale, but whose value the user has set
  * @param heldAccounts the administrator accounts that this run must not change; no policy file sets them
  * @param heldKeys the fingerprints of the keys that this run must neither add nor remove; likewise
  * @param revokesInUse whether this run may remove tokens that an access list marks as in use; only {@code fix --revoke}
@@ -28,7 +29,12 @@ import org.jspecify.annotations.Nullable;
  * @param hasHistory false on a runner that keeps nothing, where a check cannot wait for later scans to count days
  */
 public record Policy(
-        Values values, Set<String> heldAccounts, Set<String> heldKeys, boolean revokesInUse, boolean hasHistory) {
+        Values values,
+        Set<PolicyKey<?>> pinned,
+        Set<String> heldAccounts,
+        Set<String> heldKeys,
+        boolean revokesInUse,
+        boolean hasHistory) {
     /** The values of some keys. Outside this class, they can only be compared, and given to another policy. */
     public static final class Values {
         private final Map<PolicyKey<?>, Object> byKey;
@@ -49,6 +55,7 @@ public record Policy(
     }
 
     public Policy {
+        pinned = Set.copyOf(pinned);
         heldAccounts = Set.copyOf(heldAccounts);
         heldKeys = Set.copyOf(heldKeys);
     }
@@ -59,7 +66,8 @@ public record Policy(
         for (PolicyKey<?> key : PolicyKeys.all()) {
             byKey.put(key, key.read(validated.apply(key)));
         }
-        return new Policy(new Values(byKey), Set.of(), Set.of(), /* revokesInUse= */ false, /* hasHistory= */ true);
+        return new Policy(
+                new Values(byKey), Set.of(), Set.of(), Set.of(), /* revokesInUse= */ false, /* hasHistory= */ true);
     }
 
     @SuppressWarnings("unchecked") // of() and with() store only a value of the key's type
@@ -78,29 +86,33 @@ public record Policy(
         byKey.putAll(changed.byKey);
         return byKey.equals(values.byKey)
                 ? this
-                : new Policy(new Values(byKey), heldAccounts, heldKeys, revokesInUse, hasHistory);
+                : new Policy(new Values(byKey), pinned, heldAccounts, heldKeys, revokesInUse, hasHistory);
+    }
+
+    Policy pinning(Set<PolicyKey<?>> keys) {
+        return new Policy(values, keys, heldAccounts, heldKeys, revokesInUse, hasHistory);
     }
 
     /** Returns a copy with which a fix leaves these administrator accounts unchanged. */
     public Policy holding(Set<String> accounts) {
-        return new Policy(values, accounts, heldKeys, revokesInUse, hasHistory);
+        return new Policy(values, pinned, accounts, heldKeys, revokesInUse, hasHistory);
     }
 
     /** Returns a copy with which a fix also leaves these keys as they are. */
     public Policy holdingKeys(Collection<String> fingerprints) {
         Set<String> all = new HashSet<>(heldKeys);
         all.addAll(fingerprints);
-        return new Policy(values, heldAccounts, all, revokesInUse, hasHistory);
+        return new Policy(values, pinned, heldAccounts, all, revokesInUse, hasHistory);
     }
 
     /** Returns a copy that also allows this run to remove tokens that an access list marks as in use. */
     public Policy revokingInUse() {
-        return new Policy(values, heldAccounts, heldKeys, /* revokesInUse= */ true, hasHistory);
+        return new Policy(values, pinned, heldAccounts, heldKeys, /* revokesInUse= */ true, hasHistory);
     }
 
     /** Returns a copy for a scan whose data no later scan will have. */
     public Policy withoutHistory() {
-        return new Policy(values, heldAccounts, heldKeys, revokesInUse, /* hasHistory= */ false);
+        return new Policy(values, pinned, heldAccounts, heldKeys, revokesInUse, /* hasHistory= */ false);
     }
 
     public Policy withoutAdminNetwork(Cidr network) {

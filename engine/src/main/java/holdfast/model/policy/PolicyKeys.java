@@ -135,12 +135,12 @@ public final class PolicyKeys {
     public static final PolicyKey<Integer> CERTIFICATES_WARN_DAYS = fleetKey(
             "certificates.warn_days",
             DAYS,
-            "A certificate that expires in fewer than this many days is a low-severity finding. A certificate that Proxmox VE renews automatically is reported only when its renewal is overdue.");
+            "A certificate that expires in fewer than this many days is a low-severity finding. Unless you set this key, the limit is at most a quarter of the certificate's lifetime. A certificate that Proxmox VE renews automatically is reported only when its renewal is overdue.");
 
     public static final PolicyKey<Integer> CERTIFICATES_FAIL_DAYS = fleetKey(
             "certificates.fail_days",
             DAYS,
-            "A certificate that expires in fewer than this many days fails with the check's full severity. Must not exceed warn_days.");
+            "A certificate that expires in fewer than this many days fails with the check's full severity. Unless you set this key, the limit is at most an eighth of the certificate's lifetime. Must not exceed warn_days.");
 
     public static final PolicyKey<Boolean> CERTIFICATES_REQUIRE_TRUSTED = fleetKey(
             "certificates.require_trusted",

@@ -3,20 +3,17 @@ package holdfast.model.proxmox;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Sections;
-import holdfast.remote.remedy.ServiceUnit;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * The automatic renewal of a node's ACME certificate.
+ * The orders of a node's ACME certificate.
  *
- * @param timer the timer that starts {@code pveupdate} daily
- * @param next its next run, as systemd prints it; empty if none is scheduled
  * @param last the last order or renewal; empty if Proxmox VE has no record of one
  * @param missing the configured ACME plugins and account that do not exist
  */
-public record AcmeOrders(ServiceUnit timer, String next, Optional<Order> last, List<String> missing) {
+public record AcmeOrders(Optional<Order> last, List<String> missing) {
 
     /**
      * A task that orders a certificate.
@@ -49,23 +46,10 @@ public record AcmeOrders(ServiceUnit timer, String next, Optional<Order> last, L
         if (!acme.get().ok()) {
             return Reading.known(Optional.empty());
         }
-        return sections.text("timer")
-                .then(timer -> sections.text("order")
-                        .then(order -> sections.text("missing").then(missing -> {
-                            UnitProperties unit = UnitProperties.of(timer);
-                            if (unit.get("ActiveState").isEmpty()) {
-                                return Reading.unknown("systemd reported no state for pve-daily-update.timer");
-                            }
-                            return Reading.known(Optional.of(new AcmeOrders(
-                                    unit.unit(
-                                            "pve-daily-update.timer",
-                                            sections.section("wanted")
-                                                    .filter(Sections.Section::ok)
-                                                    .isPresent()),
-                                    unit.get("NextElapseUSecRealtime"),
-                                    order(order.lines().toList()),
-                                    missing.lines().toList())));
-                        })));
+        return sections.text("order")
+                .then(order -> sections.text("missing")
+                        .map(missing -> Optional.of(new AcmeOrders(
+                                order(order.lines().toList()), missing.lines().toList()))));
     }
 
     private static Optional<Order> order(List<String> lines) {

@@ -63,7 +63,7 @@ public record Certificates(
     static final String NAME = "proxmox.certificates";
 
     static final String COMMAND = Perl.command(ClusterFiles.COMMON
-            + SourceReader.code(SourceReader.UNITS, SourceReader.ROOT_CAS)
+            + SourceReader.code(SourceReader.ROOT_CAS)
             + ScriptFile.beside(Certificates.class, "certificates.pl"));
     static final Duration LIMIT = Duration.ofSeconds(8);
 
@@ -268,6 +268,10 @@ public record Certificates(
             return names.stream()
                     .map(one -> one.toLowerCase(Locale.ROOT))
                     .anyMatch(one -> one.equals(name) || one.equals(above));
+        }
+
+        public Duration lifetime() {
+            return Duration.between(notBefore, notAfter);
         }
 
         /** Returns the days until expiry, rounded down; negative once expired. */

@@ -1,6 +1,5 @@
 package holdfast.model.proxmox;
 
-import holdfast.base.text.Manual;
 import holdfast.base.text.Plural;
 import holdfast.model.proxmox.CertificateKeys.State;
 import holdfast.model.proxmox.Certificates.Certificate;
@@ -10,7 +9,6 @@ import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
 import holdfast.remote.remedy.Service;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,15 +19,7 @@ import java.util.Optional;
  */
 public final class Reissue {
 
-    /** pveupdate renews the node certificate when fewer days are left (pve-manager, pveupdate). */
-    public static final int NODE_DAYS = 14;
-
-    /** pveupdate renews an ACME certificate when fewer days are left. */
-    public static final int ACME_DAYS = 30;
-
-    /**
-     * Proxmox VE does not sign node certificates with a CA that expires within this many days (pve-manager, pveupdate).
-     */
+    /** A release that cannot renew its CA signs nothing with one that expires within this many days (pve-cluster, Setup.pm). */
     private static final int AUTHORITY_DAYS = 14;
 
     /** Without quorum, the command waits 80 s before it fails. */
@@ -46,8 +36,8 @@ public final class Reissue {
             "the key of the cluster CA",
             "");
 
-    private static final String REPLACE_AUTHORITY = "without a backup, replace the CA as "
-            + Manual.page("reference/checks/certificate.expiry.md") + " describes";
+    /** Every CA that Proxmox VE creates has this in its subject. */
+    private static final String CLUSTER_CA = "O=PVE Cluster Manager CA";
 
     private static final Advice REVERT = Advice.onNode(
                     "or, unless the policy sets certificates.require_trusted, revert to the certificate from the cluster CA",
@@ -57,33 +47,41 @@ public final class Reissue {
     private Reissue() {}
 
     /** Returns the fix for the certificate that pveproxy should serve, if it or its key is unusable. */
-    static Remedy ofServed(Certificates certificates, CertificateKeys keys, Instant now) {
+    static Remedy ofServed(NodeCertificates disk) {
+        Certificates certificates = disk.files();
+        CertificateKeys keys = disk.keys();
         if (certificates.served().isKnown() && keys.custom().fault().isPresent()) {
             return customKeyRefused(certificates, keys);
         }
-        return of(List.of(certificates.servedFile()), certificates, keys, now);
+        return of(List.of(certificates.servedFile()), disk);
     }
 
     /**
      * Returns the refusal to sign with the cluster CA; empty if its key is intact. "pvecm updatecerts" replaces the CA
      * if the key is missing, and with --force it empties the node certificate if the key is wrong.
      */
-    public static Optional<Remedy> authorityKeyRefused(CertificateKeys keys) {
-        CertificateKeys.Key key = keys.authority();
+    public static Optional<Remedy> authorityKeyRefused(NodeCertificates disk) {
+        CertificateKeys.Key key = disk.keys().authority();
         if (key.fault().isEmpty()) {
             return key.unread().map(why -> Remedy.refused(why, "scan again"));
         }
-        return Optional.of(Remedy.refused(
+        return Optional.of(restoreOrReplaceAuthority(
                 key.fault().get()
                         + (key.is(State.MISSING)
                                 ? ", so the next start of pveproxy replaces the cluster CA"
                                 : ", so the cluster CA cannot sign, and a renewal would leave pve-ssl.pem empty"),
                 "restore /etc/pve/priv/pve-root-ca.key and /etc/pve/pve-root-ca.pem from the same backup, and scan again",
-                REPLACE_AUTHORITY));
+                disk));
+    }
+
+    private static Remedy restoreOrReplaceAuthority(String why, String restore, NodeCertificates disk) {
+        return Remedy.refused(why, restore, ClusterCaAdvice.withoutBackup(disk.rules()));
     }
 
     /** Returns the fix for the files that are unusable or expire soon. It renews either all of them or none. */
-    static Remedy of(List<String> files, Certificates certificates, CertificateKeys keys, Instant now) {
+    static Remedy of(List<String> files, NodeCertificates disk) {
+        Certificates certificates = disk.files();
+        CertificateKeys keys = disk.keys();
         Optional<String> node = certificates.nodeName();
         if (node.isEmpty()) {
             return Remedy.refused(
@@ -92,16 +90,13 @@ public final class Reissue {
                     "scan again");
         }
         if (!(certificates.authority() instanceof Reading.Known<Certificate>(var authority))) {
-            return Remedy.refused(
+            return restoreOrReplaceAuthority(
                     "the cluster CA cannot be read, and clients that trust it would reject a new one",
                     "restore /etc/pve/pve-root-ca.pem from a backup",
-                    REPLACE_AUTHORITY);
+                    disk);
         }
         if (files.contains("pve-root-ca.pem")) {
-            return Remedy.refused(
-                    "the cluster CA cannot be renewed and must be replaced manually: all node certificates and client trust depend on it",
-                    "plan to replace the CA in a maintenance window; 'pvecm updatecerts' creates a CA only if none exists",
-                    "then renew each member's certificate, and update the clients that trust the old CA");
+            return ClusterCaAdvice.renewal(disk.rules());
         }
         // An order also replaces the key.
         if (keys.custom().fault().isPresent() && !files.contains("pveproxy-ssl.pem")) {
@@ -111,8 +106,7 @@ public final class Reissue {
         List<Change> changes = new ArrayList<>();
         List<String> notes = new ArrayList<>();
         if (files.contains("pve-ssl.pem")) {
-            Optional<Remedy> refused =
-                    authorityKeyRefused(keys).or(() -> nodeRefused(certificates, keys, authority, now));
+            Optional<Remedy> refused = authorityKeyRefused(disk).or(() -> nodeRefused(disk, authority));
             if (refused.isPresent()) {
                 return refused.get();
             }
@@ -125,6 +119,10 @@ public final class Reissue {
                     "",
                     List.of(folder + "pve-ssl.pem", folder + "pve-ssl.key"),
                     UPDATECERTS));
+            if (alsoRenewsAuthority(disk, authority)) {
+                notes.add(
+                        "Proxmox VE also renews the cluster CA with its existing key, and an undo keeps the renewed CA");
+            }
             if (!certificates.standalone()) {
                 notes.add("without quorum, the renewal waits 80 seconds and changes nothing");
             }
@@ -134,15 +132,8 @@ public final class Reissue {
             if (refused.isPresent()) {
                 return refused.get();
             }
-            changes.add(new Change.Run(
-                            "pvenode acme cert renew --force 1",
-                            "order a new certificate from the node's ACME service",
-                            "",
-                            List.of(folder + "pveproxy-ssl.pem", folder + "pveproxy-ssl.key"),
-                            ORDER)
-                    .loading(Service.PVEPROXY.reload()));
-            notes.add(
-                    "Proxmox VE revokes the old certificate after the order, so undo restores a certificate that clients may reject");
+            changes.add(renewAcme(disk.rules().then(RenewalRules::acmeLead).orElse(Duration.ZERO)));
+            notes.add("Proxmox VE revokes the old ACME certificate, so an undo or a rollback keeps the new one");
         }
         changes.add(ApiEndpoint.RELOAD);
         notes.add(
@@ -154,27 +145,56 @@ public final class Reissue {
         return steps;
     }
 
+    /**
+     * The step names no files, because restoring them would bring back a revoked certificate. Without --force, the node
+     * orders only if the certificate is due. The test before it lets the step succeed if the timer was faster.
+     */
+    private static Change.Run renewAcme(Duration lead) {
+        String renew = "pvenode acme cert renew";
+        return new Change.Run(
+                        "openssl x509 -noout -checkend %d -in /etc/pve/local/pveproxy-ssl.pem >/dev/null || %s"
+                                .formatted(lead.toSeconds(), renew),
+                        "renew the ACME certificate, which revokes the old one",
+                        "",
+                        List.of(),
+                        ORDER)
+                .manual(renew)
+                .loading(Service.PVEPROXY.reload());
+    }
+
+    private static boolean alsoRenewsAuthority(NodeCertificates disk, Certificate authority) {
+        boolean isDue = disk.rules().toOptional().flatMap(rules -> rules.ofAuthority(authority)).stream()
+                .anyMatch(renewal -> renewal.matches(known -> known.isDue(disk.now())));
+        return disk.rules().matches(RenewalRules::renewsAuthority)
+                && (isDue || disk.files().authorityNote().isPresent());
+    }
+
     /** Proxmox VE keeps an existing key file, even if it cannot use it. */
     private static String issueCommand(CertificateKeys keys) {
         boolean needsNewKey = keys.node().is(State.INVALID) || keys.node().is(State.ENCRYPTED);
         return (needsNewKey ? "rm -f /etc/pve/local/pve-ssl.key && " : "") + "pvecm updatecerts --force";
     }
 
-    private static Optional<Remedy> nodeRefused(
-            Certificates certificates, CertificateKeys keys, Certificate authority, Instant now) {
-        if (authority.daysLeft(now) <= AUTHORITY_DAYS) {
-            return Optional.of(Remedy.refused(
+    private static Optional<Remedy> nodeRefused(NodeCertificates disk, Certificate authority) {
+        long daysLeft = authority.daysLeft(disk.now());
+        if (daysLeft <= AUTHORITY_DAYS && !disk.rules().matches(RenewalRules::renewsAuthority)) {
+            return Optional.of(new Remedy.Refused(
                     "the cluster CA expires in %s, and a certificate signed now would expire with it"
-                            .formatted(Plural.count(authority.daysLeft(now), "day")),
-                    "plan to replace the CA, and renew the node certificate at the same time"));
+                            .formatted(Plural.count(daysLeft, "day")),
+                    ClusterCaAdvice.renewal(disk.rules()).instead(),
+                    Optional.empty()));
         }
-        if (certificates.node() instanceof Reading.Known<Certificate>(var current)
-                && !current.issuer().equals(authority.subject())) {
+        // A member that was offline while the CA was replaced still has a certificate from the former one.
+        if (disk.files().node() instanceof Reading.Known<Certificate>(var current)
+                && !current.issuer().equals(authority.subject())
+                && !current.issuer().contains(CLUSTER_CA)) {
             return Optional.of(Remedy.refused(
                     "pve-ssl.pem was installed manually: its issuer is %s, not the cluster CA"
                             .formatted(current.issuer()),
                     "install a certificate from another CA as pveproxy-ssl.pem instead: pvenode cert set CERT.pem KEY.pem",
-                    Advice.onNode("then, on that node", "%s && systemctl reload pveproxy".formatted(issueCommand(keys)))
+                    Advice.onNode(
+                                    "then, on that node",
+                                    "%s && systemctl reload pveproxy".formatted(issueCommand(disk.keys())))
                             .loading(Service.PVEPROXY.reload())));
         }
         return Optional.empty();

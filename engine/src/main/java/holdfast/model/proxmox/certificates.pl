@@ -8,12 +8,9 @@ section("acme", "", $acme ? 0 : 1);
 contents("pve-ssl.pem", "/etc/pve/local/pve-ssl.pem", \&certificates);
 contents("pveproxy-ssl.pem", "/etc/pve/local/pveproxy-ssl.pem", \&certificates);
 contents("pve-root-ca.pem", "/etc/pve/pve-root-ca.pem", \&certificates);
-# With ACME: the renewal timer and the result of the last order. The task lists record a task's end only when the next
+# With ACME: the result of the last order. The task lists record a task's end only when the next
 # one starts; its log has it earlier (pve-common, PVE::UPID).
 if ($acme) {
-    local $time_limit = 3;
-    section("timer", show_units("LoadState,ActiveState,UnitFileState,NextElapseUSecRealtime", "pve-daily-update.timer"));
-    section("wanted", "", -l "/etc/systemd/system/timers.target.wants/pve-daily-update.timer" ? 0 : 1);
     # Without these, a renewal ends before it starts a task (pve-manager, PVE/NodeConfig.pm, get_acme_conf).
     my %plugins = map { $_ => 1 } "standalone", needed("/etc/pve/priv/acme/plugins.cfg") =~ /^[a-z]+:\s*(\S+)\s*$/mg;
     my $account = $config =~ /^acme:.*\baccount=([\w.-]+)/m ? $1 : "default";

@@ -47,6 +47,7 @@ final class ProbeSubjects {
             Map.entry("proxmox.api-endpoint", "the API port"),
             Map.entry("proxmox.web-login", "the login page"),
             Map.entry("proxmox.certificate-keys", "the keys of certificates"),
+            Map.entry("proxmox.certificate-renewal", "the renewal rules of certificates"),
             Map.entry("proxmox.certificates", "certificates"),
             Map.entry("proxmox.reverse-proxies", "the certificates of reverse proxies"),
             Map.entry("proxmox.services", "the state of Proxmox VE's services"),

@@ -71,6 +71,13 @@ final class HealthyNode {
                 .file("/etc/pve/local/pve-ssl.pem", certificate)
                 .file("/etc/pve/local/pve-ssl.key", CertificateAuthority.MATCHING_KEY)
                 .file("/etc/pve/priv/pve-root-ca.key", CertificateAuthority.MATCHING_KEY)
+                .file("/bin/pveupdate", """
+                        if (PVE::Certificate::check_expiry($cert, time() + 30 * 24 * 60 * 60)) {}
+                        if (PVE::Certificate::check_expiry($certpath, time() + 14 * 24 * 60 * 60)) {}
+                        """)
+                .file("/usr/share/perl5/PVE/Cluster/Setup.pm", "")
+                .file("/usr/share/perl5/PVE/CLI/pvecm.pm", "")
+                .file("/state/pve-daily-update.timer", "active")
                 .file("/state/served.pem", certificate)
                 .file("/state/http", "200 OK")
                 .file("/state/renewed.pem", authority.issue(name, Duration.ofDays(730)))

@@ -420,11 +420,19 @@ public final class Undoer {
                 .toList();
     }
 
-    /** Returns a note for each file that is not restored, because its previous version was withdrawn. */
+    /** Returns a note for each file that is not restored, because its previous version was withdrawn or revoked. */
     private static List<String> withdrawnFileNotes(Entry.Planned entry) {
         return entry.files().stream()
-                .flatMap(file -> withdrawn(file.before()).map(old -> notRestored(file, old)).stream())
+                .flatMap(file -> isRevoked(file)
+                        ? Stream.of("%s is not restored: the ACME renewal has revoked the previous certificate"
+                                .formatted(file.path()))
+                        : withdrawn(file.before()).map(old -> notRestored(file, old)).stream())
                 .toList();
+    }
+
+    /** The journals of earlier releases list the files of an ACME renewal. */
+    private static boolean isRevoked(Entry.FileChange file) {
+        return file.keptOnNode() && file.path().matches("/etc/pve/nodes/[^/]+/pveproxy-ssl\\.(?:pem|key)");
     }
 
     /** The name of the directory on the node with the target's rollback data. */
@@ -437,7 +445,7 @@ public final class Undoer {
             throws NodeException, PlanException {
         Map<String, String> backups = new HashMap<>();
         for (int i = 0; i < entry.files().size(); i++) {
-            if (entry.files().get(i).keptOnNode()) {
+            if (entry.files().get(i).keptOnNode() && !isRevoked(entry.files().get(i))) {
                 backups.put(entry.files().get(i).path(), backup(run, entry, i) + "/content");
             }
         }
@@ -671,11 +679,11 @@ public final class Undoer {
         return new String(Base64.getDecoder().decode(base64), UTF_8);
     }
 
-    private static List<PlannedCommand> commands(RecordedRun run, Entry.Planned entry) {
+    static List<PlannedCommand> commands(RecordedRun run, Entry.Planned entry) {
         List<PlannedCommand> commands = new ArrayList<>();
         for (int i = 0; i < entry.files().size(); i++) {
             Entry.FileChange file = entry.files().get(i);
-            if (file.keptOnNode()) {
+            if (file.keptOnNode() && !isRevoked(file)) {
                 String kept = backup(run, entry, i);
                 commands.add(new PlannedCommand(
                                 "COPY=" + Shell.quote(kept) + " FILE=" + Shell.quote(file.path()) + "\n"

@@ -85,6 +85,21 @@ final class UndoAfterEventsTest {
                 .requireNotRewritten("first", plan("pve1", edit("/etc/issue", "a", "b")), "elsewhere"::equals);
     }
 
+    private static Entry.FileChange keptOnNode(String name) {
+        Optional<String> none = Optional.empty();
+        return new Entry.FileChange("/etc/pve/nodes/pve1/" + name, none, none, true, true, none, none, false, true, "");
+    }
+
+    @Test
+    void undoOfAnEarlierReleaseDoesNotRestoreARevokedCertificate() {
+        Entry.Planned plan =
+                plan("pve1", keptOnNode("pve-ssl.pem"), keptOnNode("pveproxy-ssl.pem"), keptOnNode("pveproxy-ssl.key"));
+
+        assertThat(Undoer.commands(run("20270101-000000-abcd", Optional.empty(), plan), plan))
+                .flatMap(command -> command.touches())
+                .containsExactly("/etc/pve/nodes/pve1/pve-ssl.pem");
+    }
+
     @Test
     void runThatWasWrittenAgainIsRefusedUntilTheLaterOneIsUndone() {
         Entry.Planned same = plan("pve1", edit("/etc/issue", "a", "b"));

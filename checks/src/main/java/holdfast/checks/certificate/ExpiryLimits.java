@@ -1,0 +1,44 @@
+package holdfast.checks.certificate;
+
+import holdfast.model.policy.Policy;
+import holdfast.model.policy.PolicyKey;
+import holdfast.model.policy.PolicyKeys;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+
+/**
+ * The remaining times below which a certificate is reported.
+ *
+ * @param warn for low severity; at least {@code fail}
+ * @param fail for the check's full severity
+ */
+record ExpiryLimits(Duration warn, Duration fail) {
+
+    /** ACME clients renew with at least a third of the lifetime left, so a quarter gives them time for that. */
+    private static final int WARN_DIVISOR = 4;
+
+    private static final int FAIL_DIVISOR = 8;
+
+    ExpiryLimits {
+        warn = Collections.max(List.of(warn, fail));
+    }
+
+    static ExpiryLimits of(Policy policy) {
+        return new ExpiryLimits(
+                Duration.ofDays(policy.get(PolicyKeys.CERTIFICATES_WARN_DAYS)),
+                Duration.ofDays(policy.get(PolicyKeys.CERTIFICATES_FAIL_DAYS)));
+    }
+
+    /** Lowers the limits that come from the profile to a part of this lifetime. */
+    static ExpiryLimits scaled(Policy policy, Duration lifetime) {
+        return new ExpiryLimits(
+                limit(policy, PolicyKeys.CERTIFICATES_WARN_DAYS, lifetime.dividedBy(WARN_DIVISOR)),
+                limit(policy, PolicyKeys.CERTIFICATES_FAIL_DAYS, lifetime.dividedBy(FAIL_DIVISOR)));
+    }
+
+    private static Duration limit(Policy policy, PolicyKey<Integer> key, Duration highestDefault) {
+        Duration days = Duration.ofDays(policy.get(key));
+        return policy.pinned().contains(key) ? days : Collections.min(List.of(days, highestDefault));
+    }
+}
