@@ -351,7 +351,7 @@ public final class Expiry implements Check.OfNode<NodeCertificates> {
     }
 
     private static String left(CertificateLife life) {
-        return daysLeft(life) == 0 ? Plural.count(life.left().toHours(), "hour") : Plural.count(daysLeft(life), "day");
+        return daysLeft(life) == 0 ? RenewalTimerAdvice.describe(life.left()) : Plural.count(daysLeft(life), "day");
     }
 
     private static String day(Instant instant) {

@@ -83,7 +83,8 @@ final class AcmeScenarioTest extends Scenario {
         assertThat(rare.problems()).contains("can expire before the next run");
         cleanUp.restore(node, "systemctl daemon-reload", "/etc/systemd/system/pve-daily-update.timer.d");
         // The timer would otherwise catch up on a run of its new schedule.
-        node.sh("touch /var/lib/systemd/timers/stamp-pve-daily-update.timer");
+        cleanUp.run(node, "systemctl start pve-daily-update.timer");
+        node.sh("systemctl stop pve-daily-update.timer; touch /var/lib/systemd/timers/stamp-pve-daily-update.timer");
         commands(rare).forEach(node::sh);
         run(0, node, "scan", BOTH, "--format=json");
 

@@ -46,6 +46,8 @@ final class CertificateRulesScenarioTest extends Scenario {
         }
 
         node.sh("rm " + CUSTOM);
+        // pveupdate writes its proxy settings there.
+        cleanUp.restore(node, "", "/etc/apt/apt.conf.d");
         RenewalRules rules = rules(node);
         Duration authorityLead = rules.authorityLead().map(Reading::orThrow).orElse(Duration.ofDays(20));
         for (boolean isDue : List.of(false, true)) {

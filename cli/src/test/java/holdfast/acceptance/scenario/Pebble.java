@@ -14,11 +14,13 @@ record Pebble(Node node) {
     private static final String FILES = "/run/acceptance-pebble";
 
     /** Later versions of Pebble take the lifetime from a profile. */
-    private static final String CONFIGURATION = """
+    private static String configuration(Duration lifetime) {
+ return """
             {"pebble": {"listenAddress": "127.0.0.1:14000", "managementListenAddress": "127.0.0.1:15000",
               "certificate": "%1$s/tls.pem", "privateKey": "%1$s/tls.key", "httpPort": 80, "tlsPort": 5001,
               "certificateValidityPeriod": %2$d, "profiles": {"default": {"description": "test", "validityPeriod": %2$d}}}}
-            """;
+            """.formatted(FILES, lifetime.toSeconds());
+    }
 
     static Pebble start(Node node, CleanUp cleanUp, Duration lifetime) {
         assumeTrue(node.hasProgram("pebble"), "the last node lacks the Debian package pebble");
@@ -32,7 +34,7 @@ record Pebble(Node node) {
                 "/etc/ssl/certs/%s.0".formatted(node.sh("openssl x509 -noout -hash -in %s/tls.pem".formatted(FILES)));
         cleanUp.restore(node, "", bundle, hashed);
         node.sh("tee %s <%s/tls.pem >>%s".formatted(hashed, FILES, bundle));
-        node.write(FILES + "/pebble.json", CONFIGURATION.formatted(FILES, lifetime.toSeconds()));
+        node.write(FILES + "/pebble.json", configuration(lifetime));
         node.sh("systemd-run --collect --unit acceptance-pebble -E PEBBLE_VA_NOSLEEP=1 -E PEBBLE_WFE_NONCEREJECT=0"
                 + " pebble -config %s/pebble.json".formatted(FILES));
         node.await("Pebble responds", "curl -sf " + DIRECTORY);

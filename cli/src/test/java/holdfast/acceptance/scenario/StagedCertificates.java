@@ -24,12 +24,14 @@ record StagedCertificates(Node node) {
 
     /** Signs the node certificate again with other dates. */
     void own(Duration left) {
-        resign(OWN, 730, left, "-CA %s -CAkey %s -set_serial 1".formatted(AUTHORITY, AUTHORITY_KEY));
+        String request = "openssl x509 -x509toreq -copy_extensions copy -in %s -key /etc/pve/local/pve-ssl.key".formatted(OWN);
+        String signer = "-copy_extensions copy -CA %s -CAkey %s -set_serial 1".formatted(AUTHORITY, AUTHORITY_KEY);
+        replace(OWN, "%s | %s openssl x509 -req -days 730 %s".formatted(request, issuedFor(730, left), signer));
     }
 
     /** Signs the cluster CA again with other dates. */
     void authority(Duration left) {
-        resign(AUTHORITY, 3650, left, "-key " + AUTHORITY_KEY);
+        replace(AUTHORITY, "%s openssl x509 -days 3650 -in %s -key %s".formatted(issuedFor(3650, left), AUTHORITY, AUTHORITY_KEY));
     }
 
     String fingerprint(String file) {
@@ -41,9 +43,8 @@ record StagedCertificates(Node node) {
                 "openssl s_client -connect 127.0.0.1:8006 </dev/null 2>/dev/null | openssl x509 -noout -fingerprint -sha256");
     }
 
-    private void resign(String file, int days, Duration left, String signer) {
-        node.sh("signed=$(%s openssl x509 -in %s -days %d %s); echo \"$signed\" >%s"
-                .formatted(issuedFor(days, left), file, days, signer, file));
+    private void replace(String file, String command) {
+        node.sh("signed=$(%s); echo \"$signed\" >%s".formatted(command, file));
     }
 
     /** Proxmox VE depends on faketime. */
