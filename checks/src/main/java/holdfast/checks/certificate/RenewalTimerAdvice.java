@@ -23,8 +23,7 @@ final class RenewalTimerAdvice {
         List<CharSequence> steps = new ArrayList<>();
         long hours = Math.min(MAX_HOURS, renewal.window().dividedBy(RUNS).toHours());
         if (hours > 0) {
-            steps.add(
-                    Advice.onNode("run the timer every " + Plural.count(hours, "hour"), setInterval(hours)));
+            steps.add(Advice.onNode("run the timer every " + Plural.count(hours, "hour"), setInterval(hours)));
         }
         String longer = "configure the CA to issue certificates with a longer lifetime, and renew this one";
         steps.add(steps.isEmpty() ? longer : Advice.or(longer));

@@ -15,7 +15,7 @@ record Pebble(Node node) {
 
     /** Later versions of Pebble take the lifetime from a profile. */
     private static String configuration(Duration lifetime) {
- return """
+        return """
             {"pebble": {"listenAddress": "127.0.0.1:14000", "managementListenAddress": "127.0.0.1:15000",
               "certificate": "%1$s/tls.pem", "privateKey": "%1$s/tls.key", "httpPort": 80, "tlsPort": 5001,
               "certificateValidityPeriod": %2$d, "profiles": {"default": {"description": "test", "validityPeriod": %2$d}}}}

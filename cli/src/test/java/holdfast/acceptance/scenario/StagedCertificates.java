@@ -24,14 +24,17 @@ record StagedCertificates(Node node) {
 
     /** Signs the node certificate again with other dates. */
     void own(Duration left) {
-        String request = "openssl x509 -x509toreq -copy_extensions copy -in %s -key /etc/pve/local/pve-ssl.key".formatted(OWN);
+        String request =
+                "openssl x509 -x509toreq -copy_extensions copy -in %s -key /etc/pve/local/pve-ssl.key".formatted(OWN);
         String signer = "-copy_extensions copy -CA %s -CAkey %s -set_serial 1".formatted(AUTHORITY, AUTHORITY_KEY);
         replace(OWN, "%s | %s openssl x509 -req -days 730 %s".formatted(request, issuedFor(730, left), signer));
     }
 
     /** Signs the cluster CA again with other dates. */
     void authority(Duration left) {
-        replace(AUTHORITY, "%s openssl x509 -days 3650 -in %s -key %s".formatted(issuedFor(3650, left), AUTHORITY, AUTHORITY_KEY));
+        replace(
+                AUTHORITY,
+                "%s openssl x509 -days 3650 -in %s -key %s".formatted(issuedFor(3650, left), AUTHORITY, AUTHORITY_KEY));
     }
 
     String fingerprint(String file) {

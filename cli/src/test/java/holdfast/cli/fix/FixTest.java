@@ -157,6 +157,7 @@ final class FixTest extends OwnState {
         try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
             cluster.node(1)
                     .file("/etc/pve/local/config", "acmedomain0: pve1.example.com\n")
+                    .file("/var/log/pve/tasks/active", "")
                     .file("/state/pve-daily-update.timer", "inactive")
                     .file("/state/pve-daily-update.timer.file", "disabled");
             Invocation fixed = fix(cluster, "--checks", "certificate.renewal");

@@ -105,6 +105,7 @@ final class UndoTest extends OwnState {
                 "",
                 (c, node) -> node.file("/etc/pve/local/config", "acmedomain0: pve1.example.com\n")
                         .file("/etc/pve/priv/acme/default", "{}")
+                        .file("/var/log/pve/tasks/active", "")
                         .file("/etc/pve/local/pveproxy-ssl.pem", c.certificate(node.name(), Duration.ofDays(60)))
                         .file("/state/pve-daily-update.timer", "inactive")
                         .file("/state/pve-daily-update.timer.file", "disabled")),

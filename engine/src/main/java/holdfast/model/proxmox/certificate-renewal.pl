@@ -53,7 +53,7 @@ my ($update, $setup, $pvecm) = map { code_of($_) } @programs;
 section("timer", @timer);
 section("wanted", $is_wanted);
 acme_section($update, $has_acme);
-lead_section("node-lead", scalar product($update, qr/[(]PVE::Certificate::check_expiry[(]\$certpath, time[(][)] [+]/));
+lead_section("node-lead", scalar product($update, qr/[(][\w:]+check_expiry[(]\$certpath, time[(][)] [+]/));
 authority_section($update, $setup);
 section("ca-since", (sort { $b <=> $a } (stat $authority)[9] // 0, (stat $programs[0])[10])[0]);
 section("ca-renew", $setup =~ /^sub renew_pveca_cert\b/m ? 1 : 0);

@@ -17,6 +17,7 @@ if ($acme) {
     section("missing", join "", (map { "plugin $_\n" } grep { !$plugins{$_} } $config =~ /^acmedomain\d+:.*\bplugin=([\w.-]+)/mg),
         -e "/etc/pve/priv/acme/$account" ? () : "account $account\n");
     my ($started, $task, $ended, $unread) = ("", "", "");
+    $unread = "/var/log/pve/tasks does not exist" unless -d "/var/log/pve/tasks";
     for my $list (map { "/var/log/pve/tasks/$_" } "index.1", "index", "active") {
         next unless -e $list;
         my $text = slurp($list);

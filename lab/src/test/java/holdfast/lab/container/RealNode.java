@@ -479,7 +479,7 @@ public final class RealNode {
     /** Configures the node to order certificates for this domain from the simulated ACME service. */
     public void configureAcme(String domain) {
         writeFile("/etc/pve/nodes/" + name + "/config", "acme: domains=" + domain + ",account=default\n");
-        sh("mkdir -p /etc/pve/priv/acme && echo {} >/etc/pve/priv/acme/default");
+        sh("mkdir -p /etc/pve/priv/acme /var/log/pve/tasks && echo {} >/etc/pve/priv/acme/default");
     }
 
     /** Makes all ACME orders of this node fail. */
