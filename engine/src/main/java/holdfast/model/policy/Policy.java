@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * The desired state of one node: a profile with the policy files and the inventory's {@code holdfast:} maps merged over
  * it. Read a value with {@link #get} and a key of {@link PolicyKeys}.
  *
+ * @param pinned the keys whose default a check may scale, but whose value the user has set
  * @param heldAccounts the administrator accounts that this run must not change; no policy file sets them
  * @param heldKeys the fingerprints of the keys that this run must neither add nor remove; likewise
  * @param revokesInUse whether this run may remove tokens that an access list marks as in use; only {@code fix --revoke}
@@ -34,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Policy(
         Values values,
+        Set<PolicyKey<?>> pinned,
         Set<String> heldAccounts,
         Set<String> heldKeys,
         boolean revokesInUse,
@@ -59,6 +61,7 @@ public record Policy(
     }
 
     public Policy {
+        pinned = Set.copyOf(pinned);
         heldAccounts = Set.copyOf(heldAccounts);
         heldKeys = Set.copyOf(heldKeys);
     }
@@ -71,6 +74,7 @@ public record Policy(
         }
         return new Policy(
                 new Values(byKey),
+                Set.of(),
                 Set.of(),
                 Set.of(),
                 /* revokesInUse= */ false,
@@ -94,29 +98,33 @@ public record Policy(
         byKey.putAll(changed.byKey);
         return byKey.equals(values.byKey)
                 ? this
-                : new Policy(new Values(byKey), heldAccounts, heldKeys, revokesInUse, hasHistory, authorities);
+                : new Policy(new Values(byKey), pinned, heldAccounts, heldKeys, revokesInUse, hasHistory, authorities);
+    }
+
+    Policy pinning(Set<PolicyKey<?>> keys) {
+        return new Policy(values, keys, heldAccounts, heldKeys, revokesInUse, hasHistory, authorities);
     }
 
     /** Returns a copy with which a fix leaves these administrator accounts unchanged. */
     public Policy holding(Set<String> accounts) {
-        return new Policy(values, accounts, heldKeys, revokesInUse, hasHistory, authorities);
+        return new Policy(values, pinned, accounts, heldKeys, revokesInUse, hasHistory, authorities);
     }
 
     /** Returns a copy with which a fix also leaves these keys as they are. */
     public Policy holdingKeys(Collection<String> fingerprints) {
         Set<String> all = new HashSet<>(heldKeys);
         all.addAll(fingerprints);
-        return new Policy(values, heldAccounts, all, revokesInUse, hasHistory, authorities);
+        return new Policy(values, pinned, heldAccounts, all, revokesInUse, hasHistory, authorities);
     }
 
     /** Returns a copy that also allows this run to remove tokens that an access list marks as in use. */
     public Policy revokingInUse() {
-        return new Policy(values, heldAccounts, heldKeys, /* revokesInUse= */ true, hasHistory, authorities);
+        return new Policy(values, pinned, heldAccounts, heldKeys, /* revokesInUse= */ true, hasHistory, authorities);
     }
 
     /** Returns a copy for a scan whose data no later scan will have. */
     public Policy withoutHistory() {
-        return new Policy(values, heldAccounts, heldKeys, revokesInUse, /* hasHistory= */ false, authorities);
+        return new Policy(values, pinned, heldAccounts, heldKeys, revokesInUse, /* hasHistory= */ false, authorities);
     }
 
     public Policy withoutAdminNetwork(Cidr network) {
@@ -147,7 +155,13 @@ public record Policy(
     public Policy knowing(KnownAuthorities more) {
         return namesAuthority()
                 ? new Policy(
-                        values, heldAccounts, heldKeys, revokesInUse, hasHistory, authorities.plus(more.sightings()))
+                        values,
+                        pinned,
+                        heldAccounts,
+                        heldKeys,
+                        revokesInUse,
+                        hasHistory,
+                        authorities.plus(more.sightings()))
                 : this;
     }
 
