@@ -9,6 +9,7 @@ import holdfast.audit.check.Verdict;
 import holdfast.base.text.BackupTarget;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.base.text.Recipient;
 import holdfast.base.text.Shell;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEntry;
@@ -42,7 +43,8 @@ record ExposedBackups(List<Entry> files, List<Entry> unexamined) {
     static final String SCRIPT = FUNCTION + ScriptFile.beside(ExposedBackups.class, "exposed-backups.sh");
 
     static final String CREATE_KEY =
-            "to encrypt the backups, create a key on a computer that is not a node, and keep a copy of it: age-keygen -o ~/holdfast-backup.key";
+            "to encrypt the backups, create a key on a computer that is not a node, and keep a copy of it: "
+                    + Recipient.CREATE_AGE_KEY;
     static final Advice ADD_KEY = PolicyEntry.add(PolicyKeys.BACKUP_RECIPIENTS, PolicyEntry.Placeholder.PUBLIC_KEY)
             .step("add its public key to backup.recipients in the policy");
 

@@ -77,8 +77,7 @@ final class DestinationAccessTest {
             assertThat(planned(login + directory, RUNS_LOCALLY))
                     .isInstanceOfSatisfying(Remedy.Refused.class, refused -> {
                         assertThat(refused.why()).contains("other users could read", login + directory);
-                        assertThat(refused.advice().toString())
-                                .contains("age-keygen -o", "policy add backup.recipients");
+                        assertThat(refused.advice().toString()).contains("-pq=false", "policy add backup.recipients");
                     });
             assertThat(planned(login + directory, RUNS_LOCALLY, new Recipient(ExposedBackupsTest.KEY)))
                     .isInstanceOf(Remedy.Steps.class);

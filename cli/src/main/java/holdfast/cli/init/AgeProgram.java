@@ -39,7 +39,11 @@ final class AgeProgram {
             Files.createDirectories(
                     directory.normalize(),
                     PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-            run("", "age-keygen", "-o", file.toString());
+            if (knowsPostQuantumKeys()) {
+                run("", "age-keygen", "-pq=false", "-o", file.toString());
+            } else {
+                run("", "age-keygen", "-o", file.toString());
+            }
             for (Path written : List.of(file, directory)) {
                 try (FileChannel channel = FileChannel.open(written)) {
                     channel.force(true);
@@ -50,8 +54,17 @@ final class AgeProgram {
         }
     }
 
+    /** Such keys are the default since age 1.4, and the nodes cannot use them. */
+    private static boolean knowsPostQuantumKeys() {
+        return execute("", "age-keygen", "-pq=false", "--version").exitStatus() == 0;
+    }
+
     static Recipient publicKey(Path file) {
-        return Recipient.parse(run("", "age-keygen", "-y", file.toString()).strip())
+        String key = run("", "age-keygen", "-y", file.toString()).strip();
+        if (Recipient.isPostQuantum(key)) {
+            throw new UsageError(Recipient.POST_QUANTUM);
+        }
+        return Recipient.parse(key)
                 .orElseThrow(() -> new UsageError("%s does not contain exactly one age key".formatted(file)));
     }
 
@@ -65,17 +78,18 @@ final class AgeProgram {
     }
 
     private static String run(String input, String... command) {
+        Subprocess.Result result = execute(input, command);
+        if (result.exitStatus() != 0) {
+            String errors = new String(result.errors(), StandardCharsets.UTF_8);
+            throw new UsageError("%s failed: %s"
+                    .formatted(command[0], Clean.line(errors.lines().findFirst().orElse("no error message"), 300)));
+        }
+        return new String(result.output(), StandardCharsets.UTF_8);
+    }
+
+    private static Subprocess.Result execute(String input, String... command) {
         try {
-            Subprocess.Result result =
-                    Subprocess.run(new ProcessBuilder(command), input, LIMIT, MAX_OUTPUT, MAX_OUTPUT);
-            if (result.exitStatus() != 0) {
-                String errors = new String(result.errors(), StandardCharsets.UTF_8);
-                throw new UsageError("%s failed: %s"
-                        .formatted(
-                                command[0],
-                                Clean.line(errors.lines().findFirst().orElse("no error message"), 300)));
-            }
-            return new String(result.output(), StandardCharsets.UTF_8);
+            return Subprocess.run(new ProcessBuilder(command), input, LIMIT, MAX_OUTPUT, MAX_OUTPUT);
         } catch (IOException e) {
             throw new UsageError("cannot run %s: %s".formatted(command[0], Reasons.of(e)));
         } catch (TimeoutException e) {

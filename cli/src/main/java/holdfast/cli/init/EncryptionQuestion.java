@@ -75,7 +75,7 @@ record EncryptionQuestion(Prompts prompts, Optional<Path> keyFile) {
 
     private Optional<Recipient> keyElsewhere() {
         say("The private key must not be stored on a node. Create it on your own computer, and keep a copy of it:");
-        command("age-keygen -o " + OWN_KEY);
+        command(Recipient.CREATE_AGE_KEY);
         return prompts.optional("Public key that encrypts the backups (age1…)", Optional.empty(), Challenge::of)
                 .filter(this::isAnswered)
                 .map(Challenge::key);
@@ -84,6 +84,10 @@ record EncryptionQuestion(Prompts prompts, Optional<Path> keyFile) {
     /** A test file that only the holder of the private key can read. */
     private record Challenge(Recipient key, String code, String file) {
         static Challenge of(String answer) {
+            if (Recipient.isPostQuantum(answer)) {
+                throw new UsageError(Recipient.POST_QUANTUM + "; move that key away, and create a classic one: "
+                        + Recipient.CREATE_AGE_KEY);
+            }
             // The error does not repeat the answer, which may be the private key.
             Recipient key = Recipient.parse(answer)
                     .filter(Recipient::isAgeKey)

@@ -20,6 +20,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("age")
 final class EncryptionQuestionTest {
@@ -93,5 +95,24 @@ final class EncryptionQuestionTest {
         assertThat(decide(Optional.empty(), "AGE-SECRET-KEY-1ABC", mistyped, own.text(), CODE))
                 .contains(own);
         assertThat(shown()).doesNotContain("AGE-SECRET-KEY");
+    }
+
+    /** The stand-in for age-keygen has the options of age 1.2, or those of 1.4. */
+    @ParameterizedTest
+    @CsvSource({"[-o OUTPUT], -o", "[-pq=false] [-o OUTPUT], -pq=false -o"})
+    void printedCommandRequestsAClassicKeyWhereThatIsAnOption(String usage, String arguments) throws Exception {
+        String standIn =
+                "age-keygen() { if [ $1 = -h ]; then echo '%s' >&2; else echo \"$*\"; fi; }; ".formatted(usage);
+        Process shell = new ProcessBuilder("bash", "-c", standIn + Recipient.CREATE_AGE_KEY).start();
+
+        assertThat(shell.inputReader().readLine()).startsWith(arguments + " /");
+        assertThat(shell.waitFor()).isZero();
+    }
+
+    @Test
+    void postQuantumKeyIsRefusedWithTheReason() {
+        assertThat(decide(Optional.empty(), "age1pq1" + "q".repeat(1952), "none"))
+                .isEmpty();
+        assertThat(shown()).contains("needs age 1.3", "-pq=false");
     }
 }

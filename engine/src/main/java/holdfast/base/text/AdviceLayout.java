@@ -91,7 +91,8 @@ public record AdviceLayout(String instruction, String command) {
             if (quote == 0 && c == ',' && text.startsWith(", ", i)) {
                 return List.of();
             }
-            if (quote == 0 && ";&|\n".indexOf(c) >= 0) {
+            boolean isRedirection = text.startsWith(">&", i - 1);
+            if (quote == 0 && ";&|\n".indexOf(c) >= 0 && !isRedirection) {
                 parts.add(part.toString());
                 part.setLength(0);
                 continue;

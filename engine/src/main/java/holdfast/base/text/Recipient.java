@@ -10,7 +10,15 @@ import java.util.regex.Pattern;
  */
 public record Recipient(String text) implements Printable {
 
-    private static final Pattern VALID = Pattern.compile("age1[a-z0-9]{20,200}|[0-9A-F]{40}");
+    private static final Pattern VALID = Pattern.compile("(?!age1(?:tag)?pq1)age1[a-z0-9]{20,200}|[0-9A-F]{40}");
+
+    /** Creates a key that the nodes can use. age 1.4 needs the option for that, and versions before 1.3 reject it. */
+    public static final String CREATE_AGE_KEY =
+            "age-keygen $(age-keygen -h 2>&1 | grep -q -e -pq && echo -pq=false) -o ~/holdfast-backup.key";
+
+    /** Why a {@linkplain #isPostQuantum post-quantum key} is refused. */
+    public static final String POST_QUANTUM =
+            "this is a post-quantum key, which needs age 1.3, and Proxmox VE 8 and 9 have an older version";
 
     /**
      * Validates the text.
@@ -26,6 +34,11 @@ public record Recipient(String text) implements Printable {
 
     public static Optional<Recipient> parse(String text) {
         return VALID.matcher(text).matches() ? Optional.of(new Recipient(text)) : Optional.empty();
+    }
+
+    /** Whether the text is a post-quantum public key of age, which the nodes cannot use. */
+    public static boolean isPostQuantum(String text) {
+        return text.startsWith("age1pq1") || text.startsWith("age1tagpq1");
     }
 
     /** Whether this is an age key rather than a GPG key. */

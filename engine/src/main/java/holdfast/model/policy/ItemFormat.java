@@ -144,6 +144,9 @@ public enum ItemFormat {
             return Optional.of(
                     "this is a private key, which decrypts all backups and must not be in a policy; get the public key with age-keygen -y");
         }
+        if (this == RECIPIENT && Recipient.isPostQuantum(text)) {
+            return Optional.of(Recipient.POST_QUANTUM + "; create a classic key: " + Recipient.CREATE_AGE_KEY);
+        }
         if (this == PUBLIC_KEY) {
             // Do not repeat the value, which could be a private key.
             return Optional.of("this item is not " + singular

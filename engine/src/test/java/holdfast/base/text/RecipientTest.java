@@ -32,4 +32,10 @@ final class RecipientTest {
     void privateKeysAndAmbiguousIdsAreRejected(String text) {
         assertThat(Recipient.parse(text)).isEmpty();
     }
+
+    @Test
+    void commandForANewKeyIsShownOnItsOwnLine() {
+        assertThat(AdviceLayout.of("create a key: " + Recipient.CREATE_AGE_KEY).command())
+                .isEqualTo(Recipient.CREATE_AGE_KEY);
+    }
 }

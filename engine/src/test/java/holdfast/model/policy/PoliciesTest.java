@@ -7,6 +7,7 @@ import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
 import holdfast.base.problem.Problem;
 import holdfast.base.problem.Problems;
+import holdfast.base.text.Recipient;
 import holdfast.base.yaml.Value;
 import holdfast.base.yaml.Yaml;
 import holdfast.testkit.Pem;
@@ -225,6 +226,8 @@ final class PoliciesTest {
                 "`host: {admin_keys: [ssh-ed25519 AAAA]}` | `p:1:21: host.admin_keys: this item is not an SSH public key, such as the line in ~/.ssh/id_ed25519.pub`",
                 "`cluster: {min_links: 9}` | `p:1:22: cluster.min_links must be an integer from 1 to 8, not \"9\"`",
                 "`backup: {to: '/mnt/my nas'}` | `p:1:14: backup.to must be a directory such as /mnt/pve/nas/holdfast or root@backup.example.com:/srv/pve, or an empty string, not \"/mnt/my nas\"`",
+                "`backup: {recipients: [age1pq1qqqqqqqqqqqqqqqqqqqqqqqq]}` | `p:1:23: backup.recipients: this is a post-quantum key, which needs age 1.3, and Proxmox VE 8 and 9 have an older version; create a classic key: "
+                        + Recipient.CREATE_AGE_KEY + "`",
                 "`backup: {recipients: [AGE-SECRET-KEY-1QQ]}` | `p:1:23: backup.recipients: this is a private key, which decrypts all backups and must not be in a policy; get the public key with age-keygen -y`",
                 "`waivers: [{check: a.b}]` | `p:1:11: waivers: this waiver is missing nodes, reason, owner, expires; all of check, nodes, reason, owner, expires are required`",
                 "`waivers: [{check: a.b, nodes: [x], reason: r, owner: o, expires: 2027-02-30}]` | `p:1:66: waivers.expires: invalid date 2027-02-30`",
