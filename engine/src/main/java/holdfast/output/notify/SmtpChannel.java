@@ -140,8 +140,9 @@ public final class SmtpChannel implements Channel {
                 case SocketTimeoutException timeout -> {
                     return "the server did not respond in time; check the port";
                 }
-                case SSLException untrusted -> {
-                    return TlsTrust.explain(untrusted);
+                case SSLException failed -> {
+                    return TlsTrust.explain(
+                            failed, "use smtp:// for STARTTLS, or the port for implicit TLS, which is usually 465");
                 }
                 case UnknownHostException unknown -> {
                     return "the server's host name cannot be resolved";

@@ -8,12 +8,16 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.NoSuchAlgorithmException;
+import java.security.cert.CertPathBuilderException;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
+import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateFactory;
+import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
 import java.util.List;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.TrustManager;
@@ -23,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The certificates that are trusted for notification servers. */
 public final class TlsTrust {
+
+    private static final Pattern WRONG_NAME = Pattern.compile("No (?:subject alternative|name matching)");
+    private static final Pattern PLAIN_TEXT = Pattern.compile("(?i)unrecognized (?:SSL message|record version)");
 
     private TlsTrust() {}
 
@@ -63,13 +70,43 @@ public final class TlsTrust {
         }
     }
 
-    /** Explains why a server is not trusted and what to do. */
-    static String explain(SSLException problem) {
-        return "the server's certificate is not trusted (%s); specify the CA with --notify-ca FILE"
-                .formatted(Clean.line(String.valueOf(problem.getMessage()), 200)
-                        .replace(
-                                "PKIX path building failed: sun.security.provider.certpath.SunCertPathBuilderException: unable to find valid certification path to requested target",
-                                "not signed by a trusted CA"));
+    /**
+     * Explains why a TLS connection failed and what to do.
+     *
+     * @param withoutTls the advice for a port that does not begin with TLS
+     */
+    static String explain(SSLException problem, String withoutTls) {
+        String reason = Clean.line(String.valueOf(problem.getMessage()), 200);
+        if (isCausedBy(problem, CertificateExpiredException.class)
+                || isCausedBy(problem, CertificateNotYetValidException.class)) {
+            return "the server's certificate has expired or is not valid yet; renew it, or correct this machine's clock";
+        }
+        if (isCausedBy(problem, CertPathBuilderException.class)) {
+            return "the server's certificate is not trusted (not signed by a trusted CA); specify the CA with --notify-ca FILE";
+        }
+        // Java has no exception types of their own for a wrong name and for plain text.
+        if (WRONG_NAME.matcher(reason).find()) {
+            return "the server's certificate is for another host name (%s); use the certificate's name in the URL"
+                    .formatted(reason);
+        }
+        if (isCausedBy(problem, CertificateException.class)) {
+            return "the server's certificate is not trusted (%s); correct it, or specify the CA with --notify-ca FILE"
+                    .formatted(reason);
+        }
+        if (PLAIN_TEXT.matcher(reason).find()) {
+            return "the server does not begin with TLS on this port; " + withoutTls;
+        }
+        return "the TLS connection failed (%s); check the port, and that the server supports TLS 1.2 or later"
+                .formatted(reason);
+    }
+
+    private static boolean isCausedBy(Throwable problem, Class<? extends Exception> kind) {
+        for (Throwable cause = problem; cause != null; cause = cause.getCause()) {
+            if (kind.isInstance(cause)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static X509Certificate[] defaultAuthorities() throws GeneralSecurityException {

@@ -299,8 +299,8 @@ public final class WebhookChannel implements Channel {
         if (problem instanceof HttpTimeoutException) {
             return Attempt.failed(true, "the server did not respond in time");
         }
-        if (problem instanceof SSLException untrusted) {
-            return Attempt.failed(false, TlsTrust.explain(untrusted));
+        if (problem instanceof SSLException failed) {
+            return Attempt.failed(false, TlsTrust.explain(failed, "use its HTTPS port in the URL"));
         }
         return Attempt.failed(
                 true,

@@ -128,9 +128,22 @@ final class SmtpChannelTest {
         }
     }
 
+    @Test
+    void implicitTlsToAStarttlsPortNamesThePort() throws Exception {
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            Thread.ofVirtual().start(() -> acceptOneMail(socket));
+            SmtpChannel channel =
+                    channel("smtps://127.0.0.1:" + socket.getLocalPort(), "", "b@example.com", Optional.empty());
+
+            assertThatThrownBy(channel::checkConnection)
+                    .hasMessageContainingAll("on this port", "smtp://", "465")
+                    .hasMessageNotContaining("--notify-ca");
+        }
+    }
+
     /** The certificate is trusted, but names only 127.0.0.1. */
     @ParameterizedTest
-    @CsvSource({"127.0.0.1, does not offer a login", "127.0.0.2, certificate is not trusted"})
+    @CsvSource({"127.0.0.1, does not offer a login", "127.0.0.2, certificate is for another host name"})
     void passwordNeedsTheRightHostAndALogin(String address, String error, @TempDir Path directory) throws Exception {
         SSLContext tls = context(ChannelsTest.keys(directory.resolve("server.p12"), "RSA"));
         try (ServerSocket socket =
