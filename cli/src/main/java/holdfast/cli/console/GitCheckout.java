@@ -1,5 +1,6 @@
 package holdfast.cli.console;
 
+import holdfast.base.process.Subprocess;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -7,13 +8,24 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeoutException;
 
-/** A Git work tree. Its files are read directly, so Git need not be installed, and nothing in its configuration runs. */
+/**
+ * A Git work tree. Its files are read directly where possible, so Git need not be installed. Nothing in its configuration
+ * runs.
+ */
 public record GitCheckout(Path root) {
 
     private static final String LINK = "gitdir: ";
     private static final String SYMBOLIC = "ref: ";
+    /** The branch in the file HEAD of a repository whose references are not files, as with reftable. */
+    private static final String STORED_ELSEWHERE = "refs/heads/.invalid";
+
+    private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final int MAX_LINE = 4096;
     private static final long MAX_PACKED_REFS = 32 << 20;
 
@@ -40,6 +52,9 @@ public record GitCheckout(Path root) {
                 return head;
             }
             String branch = head.get().substring(SYMBOLIC.length());
+            if (branch.equals(STORED_ELSEWHERE)) {
+                return headFromGit();
+            }
             if (!branch.startsWith("refs/") || branch.contains("..")) {
                 return Optional.empty();
             }
@@ -50,6 +65,33 @@ public record GitCheckout(Path root) {
         } catch (IOException | InvalidPathException e) {
             // A label must not stop a run.
             return Optional.empty();
+        }
+    }
+
+    private Optional<String> headFromGit() throws IOException {
+        Subprocess.Result result = git("", List.of("rev-parse", "--verify", "--quiet", "HEAD"), MAX_LINE);
+        return result.exitStatus() == 0
+                ? new String(result.output(), StandardCharsets.UTF_8).lines().findFirst()
+                : Optional.empty();
+    }
+
+    /** Runs a command of Git that only reads this checkout. */
+    public Subprocess.Result git(String input, List<String> arguments, int maxOutput) throws IOException {
+        List<String> command = new ArrayList<>(
+                List.of("git", "-C", root.toString(), "-c", "core.fsmonitor=false", "--literal-pathspecs"));
+        command.addAll(arguments);
+        ProcessBuilder git = new ProcessBuilder(command);
+        // A hook of another repository can have set these.
+        git.environment().keySet().removeAll(List.of("GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE"));
+        // Otherwise a partial clone would connect to its remote.
+        git.environment().put("GIT_ALLOW_PROTOCOL", "none");
+        try {
+            return Subprocess.run(git, input, LIMIT, maxOutput, maxOutput);
+        } catch (TimeoutException e) {
+            throw new IOException("git %s timed out".formatted(arguments.getFirst()), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted", e);
         }
     }
 

@@ -4,16 +4,15 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import holdfast.base.process.Subprocess;
+import holdfast.cli.console.GitCheckout;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeoutException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -24,7 +23,6 @@ import java.util.regex.Pattern;
  */
 record GitHistory(Path root, List<String> paths) {
 
-    private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final int MAX_OUTPUT = 64 << 20;
     private static final Pattern COMMIT = Pattern.compile("(?<time>\\d{1,11}) (?<id>[0-9a-f]+)");
     private static final Pattern FILE = Pattern.compile("(?s)100\\d{3} blob (?<id>[0-9a-f]+)\t(?<path>.+)");
@@ -111,21 +109,6 @@ record GitHistory(Path root, List<String> paths) {
     }
 
     private Subprocess.Result run(String input, List<String> arguments) throws IOException {
-        List<String> command = new ArrayList<>(
-                List.of("git", "-C", root.toString(), "-c", "core.fsmonitor=false", "--literal-pathspecs"));
-        command.addAll(arguments);
-        ProcessBuilder git = new ProcessBuilder(command);
-        // A hook of another repository can have set these.
-        git.environment().keySet().removeAll(List.of("GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE"));
-        // Otherwise a partial clone would connect to its remote.
-        git.environment().put("GIT_ALLOW_PROTOCOL", "none");
-        try {
-            return Subprocess.run(git, input, LIMIT, MAX_OUTPUT, MAX_OUTPUT);
-        } catch (TimeoutException e) {
-            throw new IOException("git %s timed out".formatted(arguments.getFirst()), e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted", e);
-        }
+        return new GitCheckout(root).git(input, arguments, MAX_OUTPUT);
     }
 }

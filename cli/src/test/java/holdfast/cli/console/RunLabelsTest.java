@@ -1,6 +1,8 @@
 package holdfast.cli.console;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import holdfast.base.text.Attribution;
 import java.io.IOException;
@@ -9,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -95,5 +98,32 @@ class RunLabelsTest {
         write("token", ONE);
 
         assertThat(labels(Map.of()).commit()).isEmpty();
+    }
+
+    @Test
+    @Tag("integration")
+    void commitOfAReftableRepositoryComesFromGit() throws IOException {
+        GitCheckout checkout = new GitCheckout(Files.createDirectories(directory.resolve("work")));
+        assumeTrue(
+                checkout.git("", List.of("init", "--ref-format=reftable"), 4096).exitStatus() == 0,
+                "reftable needs Git 2.45");
+        assertThat(labels(Map.of()).commit()).isEmpty();
+
+        checkout.git(
+                "",
+                List.of(
+                        "-c",
+                        "user.name=ann",
+                        "-c",
+                        "user.email=ann@example.com",
+                        "commit",
+                        "--allow-empty",
+                        "-m",
+                        "First"),
+                4096);
+        String commit =
+                new String(checkout.git("", List.of("log", "--format=%H"), 4096).output(), UTF_8).strip();
+
+        assertThat(labels(Map.of()).commit()).contains(commit);
     }
 }
