@@ -62,6 +62,8 @@ jobs:
     concurrency:
       group: fleet
       cancel-in-progress: false
+      # Otherwise a later job would cancel one that is waiting.
+      queue: max
     permissions:
       actions: read
       contents: read

@@ -195,4 +195,11 @@ final class PipelineFilesTest {
         assertThat(run(Map.of(), steps.at("/3/run").asString())).startsWith("0");
         assertThat(checkout.toFile().list()).containsExactlyInAnyOrder(".git", "site", "plan.json");
     }
+
+    @Test
+    void githubCancelsNoWaitingJob() throws IOException {
+        JsonNode concurrency = read("github/holdfast.yml").at("/jobs/fleet/concurrency");
+        assertThat(concurrency.path("queue").asString("")).isEqualTo("max");
+        assertThat(concurrency.path("cancel-in-progress").asBoolean(true)).isFalse();
+    }
 }
