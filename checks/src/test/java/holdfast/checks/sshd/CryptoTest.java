@@ -65,6 +65,9 @@ final class CryptoTest {
                 List.of(
                         "ssh-mldsa44-ed25519@openssh.com",
                         "ssh-mldsa44-ed25519-cert-v01@openssh.com",
+                        "ssh-mldsa87-p384",
+                        "ssh-mldsa87-p384-cert",
+                        "sk-ecdsa-sha2-nistp384@openssh.com",
                         "webauthn-sk-ecdsa-sha2-nistp256@openssh.com",
                         "webauthn-sk-ecdsa-sha2-nistp256-cert-v01@openssh.com"),
                 List.of("aes256-ctr"),
