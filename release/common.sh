@@ -16,6 +16,15 @@ require() {
     command -v "$1" >/dev/null || fail "$1 is not installed. On Debian, run: apt install $2"
 }
 
+# The packages bundle the JDK that builds them. Before 25.0.4, a virtual thread can hang (JDK-8373120), and with it a scan.
+require_current_java() {
+    oldest=25.0.4
+    jdk=$(.mvn/find-jdk) || exit 1
+    java=$(sed -n 's/^JAVA_VERSION="\(.*\)"/\1/p' "$jdk/release")
+    printf '%s\n' "$oldest" "$java" | sort -C -V ||
+        fail "cannot bundle Java $java from $jdk: scans can hang before Java $oldest. Install the latest update, and set JAVA_HOME to it."
+}
+
 # Lists the recorded probe output that the current script did not print on Proxmox VE, as "PROBE in RECORDING: MARK".
 marked_output() {
     marks='carried over|container lab'

@@ -168,4 +168,19 @@ final class ReleaseTest {
     void shellcheckHasNoWarning() throws IOException, InterruptedException {
         succeed("shellcheck -x release/build release/check release/common.sh release/publish release/sign");
     }
+
+    @ParameterizedTest
+    @CsvSource({"25, true", "25.0.3, true", "25.0.4, false", "25.0.10, false", "26, false"})
+    void runtimeInWhichScansCanHangIsNotReleased(String version, boolean isRefused)
+            throws IOException, InterruptedException {
+        Result build = run("""
+                mkdir jdk
+                echo 'JAVA_VERSION="%s"' >jdk/release
+                printf '#!/bin/sh\\necho "$PWD/jdk"\\n' >.mvn/find-jdk
+                printf '#!/bin/sh\\necho building; exit 1\\n' >bin/mkdocs
+                chmod +x .mvn/find-jdk bin/mkdocs
+                release/build
+                """.formatted(version));
+        assertThat(build.output()).contains(isRefused ? "cannot bundle Java " + version : "building");
+    }
 }
