@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.stream.Stream;
 
 /** Checks that Proxmox VE's own notifications, such as that of a failed backup, can be delivered. */
@@ -42,7 +43,8 @@ public final class Delivery implements Check.OfNode<Delivery.Facts> {
     /**
      * The configuration and the mail queue.
      *
-     * @param worker the state of {@code pve-notify-worker.service}, or {@code absent}
+     * @param worker the state of {@code pve-notify-worker.service}, or {@code absent} in a release without it
+     * @param waiting the number of notifications that have waited for the worker for an hour; empty without its queue
      * @param mailer {@code present}, {@code stopped} or {@code missing}
      * @param stuck the number of messages that are older than an hour
      * @param complete false if the queue is too long to be read completely
@@ -53,6 +55,7 @@ public final class Delivery implements Check.OfNode<Delivery.Facts> {
             List<Entry> entries,
             List<Route> routes,
             String worker,
+            OptionalInt waiting,
             String mailer,
             int stuck,
             boolean complete,
@@ -62,7 +65,7 @@ public final class Delivery implements Check.OfNode<Delivery.Facts> {
     /**
      * A target whose latest delivery failed.
      *
-     * @param status the status code of a bounce, or {@code error} if a backup task could not reach the target
+     * @param status the status code of a bounce, or {@code error} if Proxmox VE could not reach the target
      */
     record Undelivered(String target, String status) {
 
@@ -74,17 +77,22 @@ public final class Delivery implements Check.OfNode<Delivery.Facts> {
             String name = target.equals(MAILTO) ? "a backup job" : "the target " + target;
             return hasBounced()
                     ? "the latest mail to a recipient of %s bounced with status %s".formatted(name, status)
-                    : "the latest backup task could not notify " + name;
+                    : "the latest notification of %s could not be sent".formatted(name);
         }
 
         List<String> advice() {
             String test = target.equals(MAILTO)
                     ? "echo 'Subject: test' | sendmail ADDRESS"
                     : "pvesh create " + Shell.word("/cluster/notifications/targets/%s/test".formatted(target));
+            if (!hasBounced() && target.equals(MAILTO)) {
+                return List.of(
+                        "show the reason: journalctl -u " + WORKER,
+                        "correct the job's address or the node's mail server, and run the backup job");
+            }
             if (!hasBounced()) {
                 return List.of(
                         "show the reason: " + test,
-                        "correct the target under Datacenter > Notifications, or repair its server and run a backup");
+                        "correct the target under Datacenter > Notifications, or repair its server and test the target again");
             }
             return List.of(
                     "show the reason: journalctl --facility mail --grep 'status=(bounced|deferred)' -n 5",
@@ -114,7 +122,11 @@ public final class Delivery implements Check.OfNode<Delivery.Facts> {
         }
 
         boolean bypassesMatchers() {
-            return targets.contains(MAILTO) || targets.contains(NO_MAILTO);
+            return targets.contains(MAILTO) || targets.contains(NO_MAILTO) || isSilenced();
+        }
+
+        boolean isSilenced() {
+            return targets.contains(NONE);
         }
     }
 
@@ -122,6 +134,12 @@ public final class Delivery implements Check.OfNode<Delivery.Facts> {
     private static final String MAILTO = "(mailto)";
 
     private static final String NO_MAILTO = "(no-mailto)";
+
+    /** The target of a backup job whose {@code notification-mode} is {@code none}. */
+    private static final String NONE = "(none)";
+
+    private static final String WORKER = "pve-notify-worker.service";
+    private static final String QUEUE = "/var/lib/pve-manager/notifications/queue";
 
     private static final List<String> TYPES = List.of("fencing", "replication", "vzdump");
 
@@ -146,7 +164,9 @@ public final class Delivery implements Check.OfNode<Delivery.Facts> {
                     "rejected",
                     "(priv/)?notifications[.]cfg(:\\d+)?",
                     "worker",
-                    "active|inactive|failed|activating|deactivating",
+                    "active|inactive|failed|activating|deactivating|reloading|not-found",
+                    "waiting",
+                    "\\d{1,9}",
                     "mailer",
                     "present|stopped|missing",
                     "undelivered",
@@ -168,6 +188,7 @@ public final class Delivery implements Check.OfNode<Delivery.Facts> {
                                         sections.section("worker").isEmpty()
                                                 ? "absent"
                                                 : sections.required("worker").strip(),
+                                        waiting(sections),
                                         mailer,
                                         Integer.parseInt(queue.substring(0, queue.indexOf(' '))),
                                         queue.endsWith(" complete"),
@@ -175,6 +196,12 @@ public final class Delivery implements Check.OfNode<Delivery.Facts> {
                                                 .map(present -> sections.required("rejected")
                                                         .strip()),
                                         undelivered(sections)))));
+    }
+
+    private static OptionalInt waiting(Sections sections) {
+        return sections.section("waiting").isEmpty()
+                ? OptionalInt.empty()
+                : OptionalInt.of(Integer.parseInt(sections.required("waiting").strip()));
     }
 
     private static List<Undelivered> undelivered(Sections sections) {
@@ -214,11 +241,38 @@ public final class Delivery implements Check.OfNode<Delivery.Facts> {
                             "start the service: systemctl enable --now pve-notify-worker.service");
             return FaultId.withFurther(stopped, delivery);
         }
-        return delivery instanceof Verdict.Pass && !facts.worker().matches("absent|active")
-                ? unknown(
-                        "the state of pve-notify-worker.service is %s: journalctl -u pve-notify-worker.service",
-                        facts.worker().isEmpty() ? "unknown" : facts.worker())
-                : delivery;
+        int waiting = facts.waiting().orElse(0);
+        // A rejected file is the better explanation, because the worker then keeps all notifications.
+        if (waiting > 0 && facts.rejected().isEmpty()) {
+            Verdict stuck = fail(
+                            "%s waited for %s for more than an hour",
+                            Plural.count(waiting, "notification has", "notifications have"), WORKER)
+                    .comparedOn("stuck-notifications")
+                    .expected("no notification older than an hour in " + QUEUE)
+                    .actual(Plural.count(waiting, "notification"))
+                    .advice("show the reason: journalctl -u " + WORKER);
+            return FaultId.withFurther(stuck, delivery);
+        }
+        return delivery instanceof Verdict.Pass ? unknownWorker(facts).orElse(delivery) : delivery;
+    }
+
+    private static Optional<Verdict> unknownWorker(Facts facts) {
+        String reinstall = "install it again: apt install --reinstall pve-notify-worker";
+        return switch (facts.worker()) {
+            case "absent" -> Optional.empty();
+            case "active", "reloading" ->
+                facts.waiting().isPresent()
+                        ? Optional.empty()
+                        : Optional.of(
+                                unknown("the notification worker's queue %s could not be read; %s", QUEUE, reinstall));
+            case "not-found" ->
+                Optional.of(unknown(
+                        "this release sends notifications through %s, which is missing; %s", WORKER, reinstall));
+            default ->
+                Optional.of(unknown(
+                        "the state of %s is %s: journalctl -u %s",
+                        WORKER, facts.worker().isEmpty() ? "unknown" : facts.worker(), WORKER));
+        };
     }
 
     /** Only the targets that receive errors count. */
@@ -355,6 +409,9 @@ public final class Delivery implements Check.OfNode<Delivery.Facts> {
     }
 
     private static String describe(Facts facts, Route route) {
+        if (route.isSilenced()) {
+            return route.errors() + " are not sent, because notification-mode is none";
+        }
         if (route.bypassesMatchers()) {
             return "%s bypass the matchers, and the legacy mail %s"
                     .formatted(

@@ -2,6 +2,14 @@
 # counts old mail in the queue of Postfix. Requires sections.pl and units.pl. Addresses, URLs, headers, rules, comments and the contents of mail stay on the node.
 -l "/etc/pve/local" or give_up("/etc/pve is not mounted");
 my $node = readlink("/etc/pve/local") =~ s{.*/}{}r;
+# Returns the source of a module that every node has.
+sub module_source {
+    my ($name) = @_;
+    return slurp("/usr/share/perl5/$name") // give_up("/usr/share/perl5/$name could not be read: $!; reinstall the package that provides it");
+}
+# This module sends all notifications. It names the parser, and uses a queue if the release has a worker.
+my $sender = module_source("PVE/Notify.pm");
+my $has_worker = $sender =~ /::enqueue[(]/;
 my %address = map { $_->[1] => $_->[6] } grep { ($_->[6] // "") =~ /\S/ && $_->[6] !~ /[.]invalid$/ }
     map { [split /:/] } needed("/etc/pve/user.cfg") =~ /^(user:[^:\n]+.*)/mg;
 
@@ -114,7 +122,7 @@ sub configure {
 # An expression overrides the other rules of its matcher.
 sub apply_expressions {
     # A member that has not been upgraded rejects the entire file. Its API does not have the parameter.
-    my $api = needed("/usr/share/perl5/PVE/API2/Cluster/Notifications.pm");
+    my $api = module_source("PVE/API2/Cluster/Notifications.pm");
     give_up("notifications.cfg has a matcher expression, which this version of Proxmox VE cannot read: upgrade the node")
         if $api =~ /match-severity/ && $api !~ /expression/;
     while (my ($name, $text) = each %expressions) {
@@ -128,11 +136,13 @@ my $private = needed("/etc/pve/priv/notifications.cfg");
 # Returns where Proxmox VE's own parser rejects the files. Its message can quote a secret, and is never printed.
 sub rejection {
     my $public = needed("/etc/pve/notifications.cfg");
-    my ($module) = grep { -e } map { "$_/Proxmox/RS/Notify.pm" } "/usr/share/perl5", @INC;
-    return if !$module || "$public$private" eq "";
+    my ($parser) = $sender =~ /([\w:]+)->parse_config\b/ or give_up("PVE/Notify.pm names no notification parser that holdfast knows: update holdfast");
+    my ($module) = grep { -e } map { "$_/" . $parser =~ s{::}{/}gr . ".pm" } "/usr/share/perl5", @INC;
+    give_up("Proxmox VE's notification parser $parser is not installed: try pvesh get /cluster/notifications/matchers") if !$module;
+    return if "$public$private" eq "";
     my ($text) = output(sub {
         # Severities and schedules are parsed only when the matchers are loaded.
-        my $load = sub { my @files = @_; eval { require $module; Proxmox::RS::Notify->parse_config(@files)->get_matchers(); 1 } or return; return 1 };
+        my $load = sub { my @files = @_; eval { require $module; $parser->parse_config(@files)->get_matchers(); 1 } or return; return 1 };
         $load->("", "") or return;
         my $file = !$load->($public, "") ? "notifications.cfg" : !$load->($public, $private) ? "priv/notifications.cfg" : "";
         syswrite STDOUT, "\nrejected=$file" . ($@ =~ /failed: line (\d+) - / ? ":$1" : "") . "\n";
@@ -182,10 +192,22 @@ sub jobs {
 }
 # A backup job with the legacy mode, or with an address and no mode, bypasses the matchers.
 my %default = needed("/etc/vzdump.conf") =~ /^([\w-]+):[ \t]*(.*?)[ \t]*$/mg;
+# Proxmox VE ignores a mode that its release does not have, such as one that a newer member has written.
+sub is_valid_mode {
+    my ($mode) = @_;
+    return 1 if $mode =~ /^(?:auto|legacy-sendmail|notification-system)$/;
+    my ($modes) = module_source("PVE/VZDump/Common.pm") =~ /'notification-mode' => [{].*?enum => \[(.*?)\]/s;
+    return !defined $modes || $modes =~ /'\Q$mode\E'/;
+}
 sub backup {
     my ($own) = @_;
     my %job = (%default, %{$own});
-    my ($mode, $mails) = ($job{"notification-mode"} // "auto", ($job{mailto} // "") =~ /\S/);
+    my ($mode) = grep { is_valid_mode($_) } map { tr/'"//dr } map { $_->{"notification-mode"} // () } $own, \%default;
+    $mode //= "auto";
+    return join " ", "vzdump", $job{id} // "-", "(none)" if $mode eq "none";
+    give_up("a backup job has a notification-mode that holdfast does not know: update holdfast")
+        if $mode !~ /^(?:auto|legacy-sendmail|notification-system)$/;
+    my $mails = ($job{mailto} // "") =~ /[^\s,;'"]/;
     return routes("vzdump", $job{id}) if $mode ne "legacy-sendmail" && !($mode eq "auto" && $mails);
     push @{$recipients{"(mailto)"}}, addresses("mailto", ($job{mailto} // "") =~ tr/'"//dr);
     return join " ", "vzdump", $job{id} // "-", $mails ? "(mailto)" : "(no-mailto)";
@@ -199,7 +221,18 @@ sub or_any { my @jobs = @_; return @jobs ? @jobs : {} }
 section("routes", join "\n", routes("fencing"), (map { routes("replication", $_->{id}) } or_any(jobs("/etc/pve/replication.cfg", "local"))),
     map { backup($_) } or_any(jobs("/etc/pve/jobs.cfg", "vzdump"), cron_jobs()));
 
-section("worker", show_units("ActiveState", "--value", "pve-notify-worker.service")) if -e "/usr/libexec/proxmox/pve-notify-worker";
+# Prints the worker's state, and how many notifications have waited for it for more than an hour.
+sub worker {
+    return if !$has_worker;
+    my ($text, $failed) = show_units("LoadState,ActiveState", "pve-notify-worker.service");
+    return section("worker", $text, $failed) if $failed;
+    my ($unit) = unit_properties($text);
+    section("worker", ($unit->{LoadState} // "") eq "not-found" ? "not-found" : $unit->{ActiveState});
+    my $queue = "/var/lib/pve-manager/notifications/queue";
+    opendir(my $all, $queue) or return;
+    return section("waiting", scalar grep { /^notification-/ && !/[.]broken$/ && time - ((stat "$queue/$_")[9] // time) > 3600 } readdir $all);
+}
+worker();
 
 my $spool = "/var/spool/postfix";
 my ($master) = needed("$spool/pid/master.pid") =~ /(\d+)/;
@@ -243,7 +276,7 @@ sub latest_deliveries {
 }
 sub bounces {
     my @mailed = grep { @{$recipients{$_}} && ($_ eq "(mailto)" || $entry{$_}[0] eq "sendmail") } keys %recipients;
-    return if !@mailed || !$postfix || !installed("journalctl");
+    return if !@mailed || !$postfix;
     my %latest = latest_deliveries();
     my @rows;
     for my $name (sort @mailed) {
@@ -252,13 +285,50 @@ sub bounces {
     }
     return @rows;
 }
-# The targets that the latest backup task could not notify, unless the targets have been edited since.
-sub failed_targets {
+# Without a worker, a task sends its notification itself. Returns when the latest backup task failed to notify each target.
+sub task_failures {
     my ($task, $ended) = (needed("/var/log/pve/tasks/index") =~ m{^(UPID:[^\s/]+:vzdump:[^\s/]*) ([0-9A-F]{8}) }mg)[-2, -1];
-    return if !defined $task || grep { ((stat)[9] // 0) > hex $ended } "/etc/pve/notifications.cfg", "/etc/pve/priv/notifications.cfg";
+    return if !defined $task;
     my $folder = substr((split /:/, $task)[4], -1);
-    my %failed = map { $_ => 1 } needed("/var/log/pve/tasks/$folder/$task") =~ /^(?:ERROR: )?could not notify via target `([\w.-]+)`/mg;
-    return map { "$_ error" } grep { $entry{$_} && $entry{$_}[0] ne "sendmail" } sort keys %failed;
+    my @failed = needed("/var/log/pve/tasks/$folder/$task") =~ /^(?:ERROR: )?could not notify via target `([\w.-]+)`/mg;
+    return map { $_ => hex $ended } grep { $entry{$_} && $entry{$_}[0] ne "sendmail" } @failed;
+}
+# Returns the deliveries that the journal has since then, the newest first, and journalctl's status if it failed.
+sub logged_deliveries {
+    my ($since, @matches) = @_;
+    my ($log, $failed) = output(qw(journalctl -q -a -r --no-pager -o short-unix -n 1000 --grep), "notif(y|ied) via", "--since=\@$since", @matches);
+    my @deliveries;
+    for my $line (split /\n/, $log) {
+        my ($time, $result, $rest) = $line =~ /^(\d+)[.]\d+ .*?\b(could not notify|notified) via (.*)/ or next;
+        my ($target, $addresses, $reason) = $rest =~ /^(?:target `([\w.-]+)`|`([^`]+)`)(.*)/ or next;
+        my %is_addressed = map { $_ => 1 } addresses("mailto", $addresses // "");
+        next if !defined $target && !grep { $is_addressed{$_} } @{$recipients{"(mailto)"} // []};
+        # The present configuration shows whether a target has recipients.
+        next if $reason =~ /no recipients|one recipient/;
+        push @deliveries, {time => $time, target => $target // "(mailto)", has_failed => $result ne "notified"};
+    }
+    return (\@deliveries, $failed == 1 && $log eq "" ? 0 : $failed);
+}
+# Returns when each target was last reached since then. That includes tests, which the API sends without the worker.
+sub reached_since {
+    my ($since) = @_;
+    # The search can be long. Without its result, the failures still count.
+    local $time_limit = 3;
+    my ($deliveries) = logged_deliveries($since, "_UID=0", "_TRANSPORT=journal");
+    return map { $_->{target} => $_->{time} } grep { !$_->{has_failed} } reverse @{$deliveries};
+}
+# The targets whose latest delivery failed, unless the targets have been edited since.
+sub failed_targets {
+    my ($edited) = sort { $b <=> $a } map { (stat)[9] // 0 } "/etc/pve/notifications.cfg", "/etc/pve/priv/notifications.cfg";
+    my %failed_at = task_failures();
+    if ($has_worker) {
+        my ($deliveries, $failed) = logged_deliveries($edited, "--unit=pve-notify-worker.service");
+        give_up("the log of pve-notify-worker.service could not be read: journalctl ended with status $failed") if $failed;
+        $failed_at{$_->{target}} = $_->{has_failed} ? $_->{time} : undef for reverse @{$deliveries};
+    }
+    my @failed = grep { defined $failed_at{$_} && $failed_at{$_} >= $edited } sort keys %failed_at or return;
+    my %reached_at = reached_since((sort { $a <=> $b } @failed_at{@failed})[0]);
+    return map { "$_ error" } grep { ($reached_at{$_} // 0) <= $failed_at{$_} } @failed;
 }
 my @undelivered = (bounces(), failed_targets());
 section("undelivered", join "\n", @undelivered) if @undelivered;

@@ -8,6 +8,7 @@ import holdfast.testkit.ScriptNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -19,6 +20,9 @@ final class DeliveryTest {
 
     private static final String CONFIG = "/etc/pve/notifications.cfg";
     private static final String PRIVATE = "/etc/pve/priv/notifications.cfg";
+    private static final String SENDER = "/usr/share/perl5/PVE/Notify.pm";
+    private static final String API = "/usr/share/perl5/PVE/API2/Cluster/Notifications.pm";
+    private static final String QUEUE = "/var/lib/pve-manager/notifications/queue/";
 
     @TempDir
     @SuppressWarnings("NullAway.Init")
@@ -38,6 +42,30 @@ final class DeliveryTest {
                 .file("/proc/77/comm", "master\n")
                 .file("/etc/pve/user.cfg", "user:root@pam:1:0:::SECRET@example.com:::\n");
         Files.createSymbolicLink(root.resolve("etc/pve/local"), Path.of("nodes/pve1"));
+        installRelease("Proxmox::RS::Notify", "$config->send();");
+        node.file(API, "'match-severity' => {},\nexpression => {},\n");
+    }
+
+    /** Installs the module that sends notifications, and a parser that accepts every file. */
+    private void installRelease(String parser, String sending) {
+        node.file(SENDER, "%s->parse_config($config, $priv_config);\n%s\n".formatted(parser, sending))
+                .file(
+                        moduleFile(parser),
+                        "package %s; sub parse_config { bless [] } sub get_matchers { [] } 1;".formatted(parser));
+    }
+
+    private static String moduleFile(String module) {
+        return "/usr/share/perl5/%s.pm".formatted(module.replace("::", "/"));
+    }
+
+    private void installWorker() {
+        installRelease("PVE::RS::Notify", "PVE::RS::Notify::enqueue($severity);");
+        node.file(QUEUE + ".lock", "");
+        workerIs("loaded", "active");
+    }
+
+    private void workerIs(String load, String state) {
+        node.program("systemctl", "echo LoadState=%s; echo ActiveState=%s".formatted(load, state));
     }
 
     private CheckBench bench() {
@@ -206,24 +234,26 @@ final class DeliveryTest {
 
     @Test
     void expressionOnAnOlderNodeIsUnknown() {
-        String api = "/usr/share/perl5/PVE/API2/Cluster/Notifications.pm";
-        node.file(api, "'match-severity' => {},\n");
+        node.file(API, "'match-severity' => {},\n");
         bench().passes();
         node.file(CONFIG, "matcher: other\n\texpression {\"constant\":true}\n");
         bench().isUnknown("upgrade the node");
-        node.file(api, "'match-severity' => {},\nexpression => {},\n");
+        node.file(API, "'match-severity' => {},\nexpression => {},\n");
         bench().passes();
     }
 
     @Test
     void installedWorkerMustRun() {
-        node.program("systemctl", "echo inactive");
+        workerIs("not-found", "inactive");
         bench().passes();
-        node.file("/usr/libexec/proxmox/pve-notify-worker", "");
+        installWorker();
+        workerIs("not-found", "inactive");
+        bench().isUnknown("pve-notify-worker.service, which is missing");
+        workerIs("loaded", "inactive");
         bench().fails("pve-notify-worker.service is not running").advising("systemctl enable --now");
-        node.program("systemctl", "echo active");
+        workerIs("loaded", "active");
         bench().passes();
-        node.program("systemctl", "echo activating");
+        workerIs("loaded", "activating");
         bench().isUnknown("is activating: journalctl");
         node.program("systemctl", "echo Failed to connect to bus; exit 1");
         bench().isUnknown("Failed to connect to bus");
@@ -288,20 +318,21 @@ final class DeliveryTest {
 
     @Test
     void stoppedWorkerDoesNotHideMissingRecipient() {
-        node.program("systemctl", "echo inactive")
-                .file("/usr/libexec/proxmox/pve-notify-worker", "")
-                .file("/etc/pve/user.cfg", "user:root@pam:1:0::::::\n");
+        installWorker();
+        workerIs("loaded", "inactive");
+        node.file("/etc/pve/user.cfg", "user:root@pam:1:0::::::\n");
         bench().fails("pve-notify-worker.service is not running")
                 .showing("further fault")
                 .showing("has no recipient");
     }
 
     /** The stand-in has the messages of proxmox-notify. */
-    @Test
-    void fileThatProxmoxRejectsFails() throws IOException {
-        String module = "/usr/share/perl5/Proxmox/RS/Notify.pm";
-        node.file(module, """
-                package Proxmox::RS::Notify;
+    @ParameterizedTest
+    @CsvSource({"Proxmox::RS::Notify", "PVE::RS::Notify"})
+    void fileThatProxmoxRejectsFails(String parser) throws IOException {
+        String module = moduleFile(parser);
+        installRelease(parser, "");
+        node.file(module, "package " + parser + ";" + """
                 sub parse_config { die qq(parsing "SECRET" failed: line 1 - syntax error) if grep { /^#/ } @_; bless [$_[1]] }
                 sub get_matchers { die {message => "invalid severity SECRET"} if $_[0][0] =~ /critical/; [] }
                 1;
@@ -372,10 +403,106 @@ final class DeliveryTest {
                         "/var/log/pve/tasks/C/" + task,
                         "ERROR: could not notify via target `phone`: SECRET: status code 401\n")
                 .file("/var/log/pve/tasks/index", "%s %08X OK\n".formatted(task, now + 600));
-        bench().fails("the latest backup task could not notify the target phone");
+        bench().fails("the latest notification of the target phone could not be sent");
         assertThat(root.resolve("out")).content().doesNotContain("SECRET");
 
         node.file("/var/log/pve/tasks/index", "%s %08X OK\n".formatted(task, now - 600));
+        bench().passes();
+    }
+
+    @ParameterizedTest
+    @CsvSource({SENDER, API, "/usr/share/perl5/Proxmox/RS/Notify.pm"})
+    void missingModuleIsUnknown(String module) throws IOException {
+        matcher("expression {\"constant\":true}");
+        bench().passes();
+        Files.delete(Path.of(root + module));
+        bench().isUnknown(module.contains("/RS/") ? "is not installed" : "could not be read");
+    }
+
+    private void offerModes(String modes) {
+        node.file(
+                "/usr/share/perl5/PVE/VZDump/Common.pm",
+                "'notification-mode' => {\n enum => ['auto', %s],\n},".formatted(modes));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '>', textBlock = """
+            /etc/pve/jobs.cfg    > vzdump: nightly; notification-mode none; mailto a@example.com
+            /etc/pve/vzdump.cron > 0 1 * * * root vzdump --all 1 --notification-mode none
+            /etc/vzdump.conf     > notification-mode: none
+            """)
+    void backupThatSendsNothingFailsWhereTheReleaseHasThatMode(String file, String text) {
+        node.file(file, text.replace(';', '\n') + "\n");
+        offerModes("'none'");
+        bench().fails("are not sent, because notification-mode is none").advising("notification-system");
+        offerModes("'legacy-sendmail'");
+        bench().passes();
+    }
+
+    @Test
+    void modeOfALaterReleaseIsUnknown() {
+        offerModes("'digest'");
+        node.file("/etc/pve/jobs.cfg", "vzdump: nightly\n\tnotification-mode digest\n");
+        bench().isUnknown("notification-mode that holdfast does not know");
+    }
+
+    @Test
+    void onlyOldNotificationsAreStuck() throws IOException {
+        installWorker();
+        node.file(QUEUE + "notification-1.attempt-0", "").file(QUEUE + "notification-2.broken", "");
+        FileTime old = FileTime.from(Instant.now().minusSeconds(4000));
+        Files.setLastModifiedTime(Path.of(root + QUEUE, "notification-2.broken"), old);
+        bench().passes();
+        Files.setLastModifiedTime(Path.of(root + QUEUE, "notification-1.attempt-0"), old);
+        bench().fails("1 notification has waited");
+        Files.move(Path.of(root + QUEUE), root.resolve("moved"));
+        bench().isUnknown("notifications/queue could not be read");
+    }
+
+    /** Sets the journal of the worker, and that of root's other programs. Each has the newest line first. */
+    private void journal(String worker, String others) {
+        node.file("/worker.log", worker)
+                .file("/others.log", others)
+                .program(
+                        "journalctl",
+                        "case $* in *--unit=*) cat @ROOT@/worker.log ;; *_TRANSPORT*) cat @ROOT@/others.log ;; esac");
+    }
+
+    private static String line(int inSeconds, String message) {
+        return "%d.123456 pve1 pve-notify-worker[7]: %s\n"
+                .formatted(Instant.now().getEpochSecond() + inSeconds, message);
+    }
+
+    @Test
+    void targetThatFailsInTheWorkerFailsUntilItIsReachedOrEdited() {
+        installWorker();
+        node.file(CONFIG, "smtp: relay\n\tmailto a@example.com\n\nmatcher: all\n\ttarget relay\n")
+                .file(PRIVATE, "smtp: relay\n");
+        String error = "could not notify via target `relay`: SECRET notified via target `relay`";
+        String failed = line(60, error);
+        String reached = line(90, "notified via target `relay`");
+
+        journal(line(90, "notified via target `mail-to-root`") + failed + line(30, "notified via target `relay`"), "");
+        bench().fails("the latest notification of the target relay could not be sent")
+                .advising("targets/relay/test");
+        assertThat(root.resolve("out")).content().doesNotContain("SECRET");
+        journal(reached + failed, "");
+        bench().passes();
+        journal(failed, reached);
+        bench().passes();
+        journal(line(-60, error), "");
+        bench().passes();
+        node.program("journalctl", "case $* in *--unit=*) echo Failed to open files; exit 1 ;; esac");
+        bench().isUnknown("the log of pve-notify-worker.service could not be read");
+    }
+
+    @Test
+    void legacyMailThatFailsInTheWorkerCountsWhileAJobHasItsAddress() {
+        installWorker();
+        journal(line(60, "could not notify via `a@example.com, b@example.com`: sendmail failed"), "");
+        node.file("/etc/pve/jobs.cfg", "vzdump: nightly\n\tmailto b@example.com\n");
+        bench().fails("the latest notification of a backup job could not be sent");
+        node.file("/etc/pve/jobs.cfg", "vzdump: nightly\n\tmailto c@example.com\n");
         bench().passes();
     }
 }

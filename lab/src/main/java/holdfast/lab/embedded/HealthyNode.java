@@ -170,6 +170,13 @@ final class HealthyNode {
                 "/etc/pve/notifications.cfg",
                 "smtp: operators\n\tmailto ops@example.com\n\tserver mail.example.com\n\nmatcher: default-matcher\n\ttarget operators\n");
         node.file("/etc/pve/priv/notifications.cfg", "smtp: operators\n");
+        node.file("/usr/share/perl5/PVE/Notify.pm", """
+                package PVE::Notify;
+                sub read_config { PVE::Notify->parse_config }
+                sub parse_config { bless {} }
+                sub get_matchers { [] }
+                1;
+                """);
         node.file("/run/pve-cluster.pid", "900\n").openFile(900, 5, "config.db-wal");
         if (size == 1) {
             node.file("/etc/pve/.members", "{\n\"nodename\": \"" + name + "\",\n\"version\": 0\n}\n");
