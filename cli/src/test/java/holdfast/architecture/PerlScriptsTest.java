@@ -61,9 +61,9 @@ final class PerlScriptsTest {
             "model/proxmox/peer-states.pl",
             "remote/session/scripts.pl");
 
-    /** The first four scripts use Proxmox VE's own modules, and the others compute digests or decode JSON. */
+    /** The first five scripts use Proxmox VE's own modules, and the others compute digests or decode JSON. */
     private static final Pattern NEEDS_MODULES = Pattern.compile(
-            "/(api-login|pveproxy-trial|guest-start|machine-versions|config-(files|cluster|logins|packages|runs)|corosync-start|readers/interfaces)\\.pl:.*ProhibitEvilModules");
+            "/(api-login|pveproxy-trial|guest-start|machine-versions|older-members|config-(files|cluster|logins|packages|runs)|corosync-start|readers/interfaces)\\.pl:.*ProhibitEvilModules");
 
     @TempDir
     private Path directory;

@@ -147,7 +147,9 @@ final class MaintainView {
         String startup = move.startup().text().isEmpty() || move.isMovedByHa()
                 ? ""
                 : " (startup: %s)".formatted(move.startup().text());
-        String stays = "STAY there, because its failback is disabled";
+        String stays = move.back() == GuestMove.Return.NO_FAILBACK
+                ? "STAY there, because its failback is disabled"
+                : "STAY there, because this node's version is too old";
         return switch (move.action()) {
             case MIGRATE ->
                 "migrate to %s, and %s%s"

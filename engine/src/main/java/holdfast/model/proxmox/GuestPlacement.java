@@ -54,8 +54,8 @@ public record GuestPlacement(
             "watchdog", "open|armed");
 
     /** Storage types that are shared implicitly in either release (pve-storage, Storage/Plugin.pm). */
-    private static final Set<String> SHARED =
-            Set.of("cephfs", "cifs", "drbd", "glusterfs", "iscsi", "iscsidirect", "nfs", "pbs", "rbd", "zfs");
+    public static final Set<String> SHARED =
+            Set.of("cephfs", "cifs", "drbd", "glusterfs", "iscsi", "iscsidirect", "nfs", "nvmeof", "pbs", "rbd", "zfs");
 
     /**
      * A storage.

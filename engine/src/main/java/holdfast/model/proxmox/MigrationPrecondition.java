@@ -56,10 +56,26 @@ public record MigrationPrecondition(Optional<String> obstacle, Map<String, Strin
                 disks.add(new Disk(volume, 0, 0, !hasSnapshot && !volume.matches(".*base-\\d+-.*/.*")));
             }
         }
+        return new MigrationPrecondition(
+                local.stream()
+                        .sorted()
+                        .reduce((one, other) -> one + ", " + other)
+                        .map("Proxmox VE does not migrate a running VM with %s"::formatted),
+                lacking(result.path("not_allowed_nodes")),
+                disks);
+    }
+
+    /** Reads the result for a container, which has only the members that cannot take it (pve-container, API2/LXC.pm). */
+    public static MigrationPrecondition ofContainer(JsonNode result) {
+        return result.path("not-allowed-nodes").isObject()
+                ? new MigrationPrecondition(Optional.empty(), lacking(result.path("not-allowed-nodes")), List.of())
+                : failed("an unrecognized result of its migration check");
+    }
+
+    private static Map<String, String> lacking(JsonNode notAllowed) {
         Map<String, String> lacking = new TreeMap<>();
         // Members without an obstacle are listed too, with an empty object.
-        for (Map.Entry<String, JsonNode> member :
-                result.path("not_allowed_nodes").properties()) {
+        for (Map.Entry<String, JsonNode> member : notAllowed.properties()) {
             // HA's causes apply to a requested migration. Its maintenance mode follows other rules, and ignores stopped
             // resources.
             member.getValue().properties().stream()
@@ -67,19 +83,16 @@ public record MigrationPrecondition(Optional<String> obstacle, Map<String, Strin
                     .findFirst()
                     .ifPresent(cause -> lacking.put(member.getKey(), lack(cause.getKey(), cause.getValue())));
         }
-        return new MigrationPrecondition(
-                local.stream()
-                        .sorted()
-                        .reduce((one, other) -> one + ", " + other)
-                        .map("Proxmox VE does not migrate a running VM with %s"::formatted),
-                lacking,
-                disks);
+        return lacking;
     }
 
     private static String lack(String cause, JsonNode names) {
         return switch (cause) {
             case "unavailable_storages" -> "the storage " + names.path(0).asString("");
             case "unavailable-resources" -> "the mapping for " + names.path(0).asString("");
+            case "guest-identity-unsupported" ->
+                "Proxmox VE %s or later"
+                        .formatted(names.path("required-version").asString(""));
             default -> "a requirement of Proxmox VE (%s)".formatted(cause);
         };
     }

@@ -108,6 +108,7 @@ final class Packing {
         Optional<TargetMember> target = members.stream()
                 .filter(member -> !lacking.containsKey(member) && member.free >= guest.memory())
                 .min(Comparator.comparing((TargetMember member) -> member.mayNotStart(guest))
+                        .thenComparing(TargetMember::preventsReturn)
                         .thenComparing(preference));
         if (target.isPresent()) {
             return put(guest, target.get());

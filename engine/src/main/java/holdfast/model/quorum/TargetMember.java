@@ -55,6 +55,10 @@ final class TargetMember {
         return migration.map(known -> known.copied(guest, name, placement)).orElse(List.of());
     }
 
+    boolean preventsReturn() {
+        return migration.filter(known -> known.withoutReturn().contains(name)).isPresent();
+    }
+
     /** Whether anything that the guest needs may be missing here. */
     boolean mayNotStart(GuestConfig guest) {
         return !starts.of(guest.id(), StartObstacle.Mode.MIGRATION).isEmpty();

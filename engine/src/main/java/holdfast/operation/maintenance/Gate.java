@@ -46,7 +46,7 @@ public record Gate(Operations operations, MaintenanceRequest request) {
                 simulation = operations.simulate(node.name(), true);
             }
             progress.accept("check the node and its services");
-            NodePlan plan = plan(node, simulation, readiness(node), progress);
+            NodePlan plan = plan(node, simulation, readiness(node), progress, /* isPreview= */ true);
             if (!plan.hasWork()) {
                 return plan;
             }
@@ -106,6 +106,17 @@ public record Gate(Operations operations, MaintenanceRequest request) {
     public NodePlan plan(
             MaintainedNode node, Simulation simulation, List<OpenFinding> scanned, Consumer<String> progress)
             throws NodeException, InterruptedException {
+        return plan(node, simulation, scanned, progress, /* isPreview= */ false);
+    }
+
+    /** Except in a preview, the warnings become part of the run's summary. */
+    private NodePlan plan(
+            MaintainedNode node,
+            Simulation simulation,
+            List<OpenFinding> scanned,
+            Consumer<String> progress,
+            boolean isPreview)
+            throws NodeException, InterruptedException {
         NodeStatus status = operations.status(node.name());
         List<OpenFinding> findings =
                 scanned.stream().filter(finding -> decidesPlan(finding.check())).toList();
@@ -154,6 +165,11 @@ public record Gate(Operations operations, MaintenanceRequest request) {
         StartForecast starts =
                 new StartForecast(node, request, guests.moves(), guests.starts(), guests.startsElsewhere());
         MountPlan mounts = request.mayReboot() ? MountPlan.read(operations, node, guests) : MountPlan.NONE;
+        ReturnForecast returns = ReturnForecast.of(operations, node, request, simulation, guests);
+        warnings.addAll(returns.warnings);
+        if (isPreview) {
+            warnings.addAll(returns.untilUpgraded);
+        }
         warnings.addAll(starts.warnings);
         warnings.addAll(qemu.warnings);
         warnings.addAll(mounts.warnings(request));
@@ -178,13 +194,14 @@ public record Gate(Operations operations, MaintenanceRequest request) {
                 .all());
         refusals.addAll(starts.refusals);
         refusals.addAll(qemu.refusals);
+        refusals.addAll(returns.refusals);
         refusals.addAll(mounts.refusals(request));
         if (request.inPlace()) {
             refusals.addAll(NetworkPackages.refusal(operations, node, simulation));
         }
         return new NodePlan(
                 node,
-                guests.moves(),
+                returns.moves,
                 simulation.changes(),
                 simulation.refusals().isEmpty() ? simulation.removals(request) : List.of(),
                 reboot,

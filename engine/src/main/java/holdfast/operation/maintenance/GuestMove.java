@@ -29,9 +29,17 @@ public record GuestMove(String guest, boolean managed, StartupOrder startup, Cou
      * It moves to a member.
      *
      * @param disks the bytes that each migration copies, by local storage
-     * @param returns false for an HA guest whose failback is disabled
      */
-    public record Moves(String member, Map<String, Long> disks, boolean returns) implements Course {}
+    public record Moves(String member, Map<String, Long> disks, Return back) implements Course {}
+
+    /** Whether a guest that moves comes back. */
+    public enum Return {
+        RETURNS,
+        /** HA's failback is disabled for it. */
+        NO_FAILBACK,
+        /** Its node remains an {@link OlderMember}. */
+        NODE_TOO_OLD
+    }
 
     /** It cannot move, and is shut down. */
     public record Stays(MoveObstacle obstacle) implements Course {}
@@ -51,18 +59,26 @@ public record GuestMove(String guest, boolean managed, StartupOrder startup, Cou
     }
 
     public GuestMove to(String member, Map<String, Long> copied) {
-        return new GuestMove(guest, managed, startup, new Moves(member, copied, true));
+        return new GuestMove(guest, managed, startup, new Moves(member, copied, Return.RETURNS));
     }
 
     public GuestMove stayingAway() {
+        return stayingAway(Return.NO_FAILBACK);
+    }
+
+    GuestMove stayingAway(Return reason) {
         return course instanceof Moves moves
-                ? new GuestMove(guest, managed, startup, new Moves(moves.member(), moves.disks(), false))
+                ? new GuestMove(guest, managed, startup, new Moves(moves.member(), moves.disks(), reason))
                 : this;
     }
 
     /** Whether the guest is to run on its node again after the maintenance. */
     public boolean returns() {
-        return !(course instanceof Moves moves) || moves.returns();
+        return back() == Return.RETURNS;
+    }
+
+    public Return back() {
+        return course instanceof Moves moves ? moves.back() : Return.RETURNS;
     }
 
     GuestMove staying(MoveObstacle obstacle) {
@@ -186,8 +202,10 @@ public record GuestMove(String guest, boolean managed, StartupOrder startup, Cou
 
     @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
     static GuestMove of(Stored stored) {
+        // Only a plan shows why a guest stays away, so a journal does not have the reason.
+        Return staying = stored.managed() ? Return.NO_FAILBACK : Return.NODE_TOO_OLD;
         Course course = stored.target().isPresent()
-                ? new Moves(stored.target().get(), stored.disks(), stored.returns())
+                ? new Moves(stored.target().get(), stored.disks(), stored.returns() ? Return.RETURNS : staying)
                 : new Stays(new MoveObstacle.Stated(stored.obstacle().orElseThrow()));
         return new GuestMove(stored.guest(), stored.managed(), stored.startup(), course);
     }

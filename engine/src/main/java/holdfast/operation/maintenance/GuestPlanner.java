@@ -24,6 +24,7 @@ import holdfast.remote.session.RootSession;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -59,17 +60,25 @@ public record GuestPlanner(ClusterQueries clusters, NodeShell shell) {
         GuestStarts starts = starts(node.name(), running);
         Map<String, GuestStarts> elsewhere = new TreeMap<>();
         if (!node.peers().isEmpty() && !moves.isEmpty()) {
-            // Proxmox VE does not evaluate a locked VM. A task ends its lock, and the gate refuses any other.
-            List<String> vms = running.stream()
-                    .filter(guest -> guest.startsWith("vm:") && !locks.containsKey(guest))
+            // For a container, Proxmox VE checks only the members' versions, and older releases lack that call.
+            boolean hasOlderMembers = running.stream().anyMatch(guest -> guest.startsWith("ct:"))
+                    && !clusters.read(node.name(), OlderMember.PROBE).isEmpty();
+            // Proxmox VE does not evaluate a locked guest. A task ends its lock, and the gate refuses any other.
+            List<String> checked = running.stream()
+                    .filter(guest -> (guest.startsWith("vm:") || hasOlderMembers) && !locks.containsKey(guest))
                     .toList();
-            Map<String, MigrationPrecondition> preconditions = preconditions(node.name(), vms, request.localDisks());
+            Map<String, MigrationPrecondition> preconditions =
+                    preconditions(node.name(), checked, request.localDisks());
             QuorumPoll.Polled cluster = clusters.complete(node);
             Set<Integer> lost = Set.of(cluster.state().idOf(node.member()).orElse(-1));
             clusters.startPoll(node)
                     .onOthers(cluster, lost, running, starts.machines())
                     .forEach((member, found) -> elsewhere.put(member, found.assuming(request::assumesStart)));
-            Migration migration = new Migration(preconditions, storagesByMember(node, cluster), request.localDisks());
+            Migration migration = new Migration(
+                    preconditions,
+                    storagesByMember(node, cluster),
+                    request.localDisks(),
+                    request.upgrade() ? Set.of() : withoutReturn(node));
             moves = place(
                     node, load, moves, migration, QuorumRun.headroom(cluster, lost, Optional.of(migration), elsewhere));
         }
@@ -87,6 +96,21 @@ public record GuestPlanner(ClusterQueries clusters, NodeShell shell) {
                 starts,
                 elsewhere,
                 ClusterQueries.known(node.name(), load.placement()));
+    }
+
+    /** Returns the members from which no guest can return. {@link ReturnForecast} reports those that cannot be read. */
+    private Set<String> withoutReturn(MaintainedNode node) {
+        Set<String> members = new HashSet<>();
+        for (String peer : node.peers()) {
+            try {
+                clusters.read(peer, OlderMember.PROBE).stream()
+                        .filter(older -> older.member().equals(node.member()))
+                        .forEach(older -> members.add(older.source()));
+            } catch (NodeException e) {
+                // The member remains a target like any other.
+            }
+        }
+        return members;
     }
 
     GuestStarts starts(String host, List<String> guests) throws NodeException {
@@ -188,9 +212,9 @@ public record GuestPlanner(ClusterQueries clusters, NodeShell shell) {
         return storages;
     }
 
-    private Map<String, MigrationPrecondition> preconditions(String host, List<String> vms, boolean sized)
+    private Map<String, MigrationPrecondition> preconditions(String host, List<String> guests, boolean sized)
             throws NodeException, InterruptedException {
-        Map<String, MigrationPrecondition> preconditions = each(vms, vm -> precondition(host, vm));
+        Map<String, MigrationPrecondition> preconditions = each(guests, guest -> precondition(host, guest));
         if (sized) {
             Map<String, JsonNode> volumes = new HashMap<>();
             Set<String> storages = preconditions.values().stream()
@@ -201,21 +225,24 @@ public record GuestPlanner(ClusterQueries clusters, NodeShell shell) {
                 shell.list(host, "/nodes/localhost/storage/%s/content".formatted(storage), "--content images")
                         .forEach(volume -> volumes.put(volume.path("volid").asString(""), volume));
             }
-            preconditions.replaceAll((vm, precondition) -> precondition.sized(volumes));
+            preconditions.replaceAll((guest, precondition) -> precondition.sized(volumes));
         }
         return preconditions;
     }
 
-    /** A timeout says nothing about the VM, so it must not lead to a shutdown. */
-    private MigrationPrecondition precondition(String host, String vm) throws NodeException {
+    /** A timeout says nothing about the guest, so it must not lead to a shutdown. */
+    private MigrationPrecondition precondition(String host, String guest) throws NodeException {
+        boolean isVm = guest.startsWith("vm:");
         RootSession.ScriptResult result = shell.execute(
                 host,
                 NodeShell.LIMIT,
-                "api " + Shell.quote("/nodes/localhost/qemu/%s/migrate".formatted(vm.substring("vm:".length()))));
-        return result.ok() || result.exit() == TIMED_OUT
-                ? MigrationPrecondition.of(NodeShell.json(host, NodeShell.output(host, result)))
-                : MigrationPrecondition.failed(
-                        result.output().strip().lines().reduce("no result", (earlier, last) -> last));
+                "api " + Shell.quote("/nodes/localhost/%s/%d/migrate".formatted(isVm ? "qemu" : "lxc", Job.id(guest))));
+        if (!result.ok() && result.exit() != TIMED_OUT) {
+            return MigrationPrecondition.failed(
+                    result.output().strip().lines().reduce("no result", (earlier, last) -> last));
+        }
+        JsonNode json = NodeShell.json(host, NodeShell.output(host, result));
+        return isVm ? MigrationPrecondition.of(json) : MigrationPrecondition.ofContainer(json);
     }
 
     private interface Query<T> {

@@ -1,5 +1,6 @@
 package holdfast.operation.maintenance;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -61,6 +62,30 @@ public record NodePlan(
                 osds,
                 Stream.concat(more.stream(), refusals.stream()).distinct().toList(),
                 remarks,
+                servesQuorum,
+                hasWork,
+                needs,
+                mounts);
+    }
+
+    NodePlan warning(List<String> more) {
+        if (more.isEmpty()) {
+            return this;
+        }
+        Map<Remark, List<String>> extended = new HashMap<>(remarks);
+        extended.merge(
+                Remark.WARNINGS,
+                more,
+                (old, added) -> Stream.concat(old.stream(), added.stream()).toList());
+        return new NodePlan(
+                node,
+                guests,
+                packages,
+                removals,
+                rebootReason,
+                osds,
+                refusals,
+                extended,
                 servesQuorum,
                 hasWork,
                 needs,

@@ -58,6 +58,9 @@ public interface Operations {
     /** Returns the machine versions of the node's VMs. */
     List<MachineVersion> machineVersions(String node) throws NodeException;
 
+    /** Returns the members to which the node refuses to migrate guests, because their version is too old. */
+    List<OlderMember> olderMembers(String node) throws NodeException;
+
     /** Returns the numbers of the node's guests that cannot migrate now, usually because a replication has their lock. */
     Set<Long> migrationLocks(String node) throws NodeException;
 

@@ -194,6 +194,11 @@ public final class SshOperations implements Operations {
     }
 
     @Override
+    public List<OlderMember> olderMembers(String node) throws NodeException {
+        return clusters.read(node, OlderMember.PROBE);
+    }
+
+    @Override
     public Set<Long> migrationLocks(String node) throws NodeException {
         return shell.call(node, "migration_locks")
                 .lines()

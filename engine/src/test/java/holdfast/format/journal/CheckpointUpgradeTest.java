@@ -95,7 +95,7 @@ final class CheckpointUpgradeTest {
                                 "ct:200",
                                 false,
                                 StartupOrder.parse("order=1,up=5"),
-                                new GuestMove.Moves("pve2", Map.of("local-lvm", 100L), false)));
+                                new GuestMove.Moves("pve2", Map.of("local-lvm", 100L), GuestMove.Return.NODE_TOO_OLD)));
         assertThat(node.get(CheckpointKey.GUEST_NEEDS))
                 .isEqualTo(Map.of("vm:100", List.of("nas"), "ct:200", List.of("local-lvm", "vmbr0")));
         assertThat(node.get(CheckpointKey.WORKING))

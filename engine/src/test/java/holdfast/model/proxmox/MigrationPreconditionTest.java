@@ -81,4 +81,14 @@ class MigrationPreconditionTest {
                 .extracting(Disk::bytes)
                 .containsExactly(4096L);
     }
+
+    @Test
+    void containerNeedsTheVersionThatKeepsItsIdentity() {
+        JsonNode result = JsonMapper.shared().readTree("""
+                {"not-allowed-nodes": {"pve2": {"guest-identity-unsupported": {"required-version": "9.2.33", "version": "9.2.20"}}}}""");
+        assertThat(MigrationPrecondition.ofContainer(result).lacking())
+                .isEqualTo(Map.of("pve2", "Proxmox VE 9.2.33 or later"));
+        assertThat(MigrationPrecondition.ofContainer(result.path("missing")).obstacle())
+                .isPresent();
+    }
 }

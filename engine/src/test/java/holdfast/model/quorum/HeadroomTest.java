@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -361,7 +362,8 @@ final class HeadroomTest {
     /** Prepares a migration in which each member has 100 GiB to spare in each storage. */
     private void migrate(boolean copiesDisks, Map<String, MigrationPrecondition> preconditions) {
         Map<String, Long> storages = Map.of("nas", 0L, "local-lvm", 100L << 30, "tank", 100L << 30);
-        migration = Optional.of(new Migration(preconditions, Map.of("pve1", storages, "pve3", storages), copiesDisks));
+        migration = Optional.of(
+                new Migration(preconditions, Map.of("pve1", storages, "pve3", storages), copiesDisks, Set.of()));
     }
 
     private static MigrationPrecondition disk(String volume, long gibibytes, boolean copyable) {
@@ -547,5 +549,15 @@ final class HeadroomTest {
 
     private static MoveObstacle obstacle(Headroom headroom, String guest) {
         return Objects.requireNonNull(headroom.stranded().get(guest), guest);
+    }
+
+    @Test
+    void memberWithoutReturnIsTheLastChoice() {
+        Map<String, Map<String, Long>> storages = Map.of("pve1", Map.of("nas", 0L), "pve3", Map.of("nas", 0L));
+        migration = Optional.of(new Migration(Map.of(), storages, false, Set.of("pve3")));
+        other("pve1", 10240);
+        other("pve3", 65536);
+        String large = "memory: 8192\n" + NFS;
+        assertThat(without("vm:1", large, "vm:2", large).targets()).isEqualTo(Map.of("vm:1", "pve1", "vm:2", "pve3"));
     }
 }

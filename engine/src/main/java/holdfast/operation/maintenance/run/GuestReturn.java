@@ -19,6 +19,8 @@ final class GuestReturn {
 
     static final String ADVICE = "--resume and --abort try again, or with --accept-changes leave %s there";
 
+    private static final Duration VERSION_DELAY = Duration.ofSeconds(30);
+
     private final MaintainedNode node;
     private final MaintenanceRequest request;
     private final Operations operations;
@@ -26,6 +28,7 @@ final class GuestReturn {
     private final JobRunner jobs;
     private final HaMaintenance ha;
     private final MountComparison mounts;
+    private RefusedReturns refused = RefusedReturns.NONE;
 
     GuestReturn(MaintainedNode node, MaintenanceRequest request, Operations operations, NodeTracker tracker) {
         this.node = node;
@@ -40,7 +43,32 @@ final class GuestReturn {
     private List<GuestMove> moves() {
         return tracker.state().guests().stream()
                 .filter(move -> !tracker.state().get(CheckpointKey.IGNORED).contains(move.guest()))
+                .filter(move -> !refused.contains(move))
                 .toList();
+    }
+
+    /** From now on, passes over the guests whose return Proxmox VE refuses because of the node's version. */
+    private void findRefused() throws StopException, InterruptedException {
+        refused = tracker.retry(() -> RefusedReturns.read(node, tracker.state().guests(), operations));
+        boolean mayHaveNewVersion =
+                tracker.state().has(CheckpointKey.PACKAGES) || request.command().isPresent();
+        if (mayHaveNewVersion && !refused.limits().isEmpty()) {
+            // The other members learn a new version from the node's pvestatd.
+            tracker.unmet(VERSION_DELAY, () -> {
+                refused = RefusedReturns.read(node, tracker.state().guests(), operations);
+                return refused.limits().isEmpty()
+                        ? List.of()
+                        : List.of("the other members do not see a newer version of this node");
+            });
+        }
+    }
+
+    /** Returns why HA's maintenance mode must remain until the node is upgraded. */
+    List<String> obstaclesForHa() throws StopException, InterruptedException {
+        findRefused();
+        return refused.limits().isEmpty() || !ha.isOwn()
+                ? List.of()
+                : refused.repeatedByHa(tracker.retry(() -> operations.placement(node.name())));
     }
 
     /** HA begins to return its guests as soon as its maintenance mode ends, so their disks must fit before that. */
@@ -89,6 +117,8 @@ final class GuestReturn {
 
     /** Returns the guests. An abort starts no further node, so it only reports a guest that has stopped. */
     void moveBack(boolean isAbort) throws StopException, InterruptedException, NodeException {
+        findRefused();
+        tracker.add(CheckpointKey.WARNINGS, refused.describe());
         // A guest that waits for a mount must not keep the guest that serves it from starting.
         List<GuestMove> moves = moves().stream()
                 .sorted(Comparator.comparing(this::waitsForMount))
@@ -176,7 +206,11 @@ final class GuestReturn {
         try {
             if (!move.disks().isEmpty()) {
                 StopException.throwIfAny(tracker.retry(() -> new DiskSpace(node, operations)
-                        .lacking(moves().stream().filter(GuestMove::returns).toList(), node.member())));
+                        .lacking(
+                                moves().stream()
+                                        .filter(other -> other.returns() || other.equals(move))
+                                        .toList(),
+                                node.member())));
                 requireWritablePools(List.of(move));
             }
             tracker.announce("%s %s back from %s"

@@ -15,6 +15,7 @@ import holdfast.operation.maintenance.OperatorCommand;
 import holdfast.operation.maintenance.Pacing;
 import holdfast.operation.maintenance.PackageChange;
 import holdfast.operation.maintenance.Remark;
+import holdfast.operation.maintenance.ReturnForecast;
 import holdfast.operation.maintenance.Step;
 import holdfast.operation.maintenance.UnwritableException;
 import holdfast.remote.node.NodeException;
@@ -83,11 +84,12 @@ public final class Maintenance {
             throws InterruptedException {
         Gate gate = new Gate(operations, request);
         // Planning a node queries all members of its cluster, so only a few are planned at once.
-        return Parallel.map(8, nodes, node -> {
+        List<NodePlan> plans = Parallel.map(8, nodes, node -> {
             NodePlan plan = gate.preview(node, activity -> progress.accept(node.name(), activity));
             progress.accept(node.name(), "");
             return plan;
         });
+        return ReturnForecast.withOrder(plans, possible(plans));
     }
 
     /** Returns the plans of the clusters in which no node is refused. A node with an unfinished upgrade comes first. */

@@ -198,7 +198,9 @@ final class NodeAbort {
                         request.acceptChanges() ? request.briefly() : request.waitLimit(),
                         () -> operations.cluster(present).ceph().unavailable()));
         GuestReturn guests = new GuestReturn(present, request, operations, tracker);
-        boolean endsHaMaintenance = ha.isOwn();
+        List<String> obstaclesForHa = guests.obstaclesForHa();
+        reasons.addAll(obstaclesForHa);
+        boolean endsHaMaintenance = ha.isOwn() && obstaclesForHa.isEmpty();
         if (request.acceptChanges()) {
             endsHaMaintenance &= leaveStranded();
         }

@@ -128,6 +128,7 @@ final class NodeMaintenance {
                 }
                 case CLEAR -> {
                     ceph.clearNoout();
+                    requireVersionForHa();
                     guests.requireSpaceForHa(request.waitLimit());
                     guests.awaitReplications(request.waitLimit());
                     ha.disable(true);
@@ -147,6 +148,13 @@ final class NodeMaintenance {
                 case DONE -> throw new IllegalStateException();
             }
             tracker.save(tracker.state().at(step.next(request.inPlace())));
+        }
+    }
+
+    private void requireVersionForHa() throws StopException, InterruptedException {
+        List<String> obstacles = guests.obstaclesForHa();
+        if (!obstacles.isEmpty()) {
+            throw new StopException(String.join("\n", obstacles), "upgrade the node, and resume the run");
         }
     }
 

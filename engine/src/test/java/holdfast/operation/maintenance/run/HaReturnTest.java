@@ -85,8 +85,11 @@ final class HaReturnTest extends SimulatedRuns {
 
     @Test
     void journalKeepsThatGuestStaysAway() {
-        GuestMove move =
-                new GuestMove("vm:100", true, StartupOrder.parse("order=1"), new GuestMove.Moves("a2", Map.of(), true));
+        GuestMove move = new GuestMove(
+                "vm:100",
+                true,
+                StartupOrder.parse("order=1"),
+                new GuestMove.Moves("a2", Map.of(), GuestMove.Return.RETURNS));
         Checkpoint saved = Checkpoint.EMPTY.with(CheckpointKey.GUESTS, List.of(move, move.stayingAway()));
         assertThat(Checkpoint.of(saved.entry(Instant.EPOCH, "a1")).guests()).containsExactly(move, move.stayingAway());
     }

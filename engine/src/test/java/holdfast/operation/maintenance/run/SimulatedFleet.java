@@ -24,6 +24,7 @@ import holdfast.operation.maintenance.MaintainedNode;
 import holdfast.operation.maintenance.MaintenanceRequest;
 import holdfast.operation.maintenance.Mount;
 import holdfast.operation.maintenance.NodeStatus;
+import holdfast.operation.maintenance.OlderMember;
 import holdfast.operation.maintenance.OpenFinding;
 import holdfast.operation.maintenance.Operations;
 import holdfast.operation.maintenance.Pacing;
@@ -87,6 +88,9 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
         int boots;
         String system = "running";
         boolean upgraded;
+        /** Whether it refuses to migrate guests to members without this property. */
+        boolean keepsIdentities;
+
         List<String> bootMessages = List.of();
         boolean haMaintenance;
         String agentMode = "active";
@@ -298,7 +302,7 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
             guest.moving = false;
             if (guest.haLockFailures > 0 && target.name.equals(guest.home)) {
                 guest.haLockFailures--;
-            } else if (target.rejectsGuests) {
+            } else if (target.rejectsGuests || isTooOld(target, nodes.get(guest.node))) {
                 guest.haFailedAt = now;
             } else {
                 move(guest, target.name);
@@ -488,6 +492,18 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
     @Override
     public List<MachineVersion> machineVersions(String node) throws NodeException {
         return operation(() -> List.copyOf(reach(node).machines));
+    }
+
+    private static boolean isTooOld(Node target, Node source) {
+        return source.keepsIdentities && !target.keepsIdentities;
+    }
+
+    @Override
+    public List<OlderMember> olderMembers(String node) throws NodeException {
+        return operation(() -> peers(reach(node))
+                .filter(peer -> isTooOld(peer, nodes.get(node)))
+                .map(peer -> new OlderMember(node, peer.name, "9.2.20", "9.2.33"))
+                .toList());
     }
 
     @Override
@@ -859,6 +875,7 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
                 }
                 if (!guest.node.equals(node.name)
                         || nodes.get(migrate.member()).rejectsGuests
+                        || isTooOld(nodes.get(migrate.member()), node)
                         || !nodes.get(migrate.member()).system.equals("running")) {
                     return false;
                 }
