@@ -295,12 +295,19 @@ final class NodeMaintenance {
         });
     }
 
+    /** A member can fail while the run waits for its lock, so the cluster is examined again after such a wait. */
+    private void announceWhenSafe(String action) throws StopException, InterruptedException, NodeException {
+        do {
+            awaitSafe();
+        } while (tracker.awaitLock());
+        tracker.report(action);
+    }
+
     private void runCommand() throws StopException, InterruptedException, NodeException {
         if (request.command().isEmpty()) {
             return;
         }
-        awaitSafe();
-        tracker.announce("run " + request.command().get());
+        announceWhenSafe("run " + request.command().get());
         int exit = operations.runCommand(node, request.command().get(), tracker.pacing());
         if (exit != 0) {
             throw new StopException("the command exited with status %d; a resumed run starts it again".formatted(exit));
@@ -332,8 +339,7 @@ final class NodeMaintenance {
         tracker.save(tracker.state()
                 .with(CheckpointKey.BOOT_ID, Optional.of(status.bootId()))
                 .with(CheckpointKey.KERNEL, kernels.next()));
-        awaitSafe();
-        tracker.announce("reboot" + reason.map(" (%s)"::formatted).orElse(""));
+        announceWhenSafe("reboot" + reason.map(" (%s)"::formatted).orElse(""));
         operations.reboot(node.name(), status.bootId());
         awaitNewBoot(status.bootId(), kernels);
     }

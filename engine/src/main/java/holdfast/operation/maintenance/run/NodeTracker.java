@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** Records one node's progress in the journal, reports it, and waits for conditions. */
 final class NodeTracker {
@@ -123,11 +124,19 @@ final class NodeTracker {
 
     /** Records and reports an action that is about to start, if the run still has its lock. */
     void announce(String action) throws StopException, InterruptedException {
+        awaitLock();
+        report(action);
+    }
+
+    /** Verifies that the run still has its lock. Returns whether the query had to be repeated, which takes time. */
+    boolean awaitLock() throws StopException, InterruptedException {
+        AtomicInteger attempts = new AtomicInteger();
         await(LOCK_QUERY, () -> {
+            attempts.incrementAndGet();
             lock.require(node);
             return List.of();
         });
-        report(action);
+        return attempts.get() > 1;
     }
 
     /** Records and shows a line of progress. */
