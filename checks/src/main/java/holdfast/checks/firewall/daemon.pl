@@ -49,13 +49,14 @@ sub rejection {
     return "" if !$at && abs(time - last_edit()) > 6;
     return next_update($at // time - 60) // (defined handles() ? $error : "") // "";
 }
-# Why the kernel rejects the present rules of pve-firewall, or "". That daemon tries every ten seconds, and logs only the
-# last line of the error. A test that loads nothing shows the rest, but it does not find every error.
+# Why the kernel rejects the present rules of pve-firewall, or "". That daemon tries every ten seconds. Before version 6.0.6
+# it logs only the last line of the error. A test that loads nothing shows the rest, but it does not find every error.
 sub load_error {
     my $restore = qr/(?:ip6?tables|ipset)_restore_cmdlist/;
-    my $pattern = qr/status update error: ($restore.*)/;
+    # The name of the function is on the last line, and the journal indents all lines but the first.
+    my $pattern = qr/status update error: ((?:.*\n\h+)*?$restore.*)/;
     my ($at, $error) = logged("pve-firewall", time - 25, $pattern) or return "";
-    if (my ($program) = $error =~ /^(ip6?tables)/) {
+    if (my ($program) = $error =~ /(ip6?tables)_restore_cmdlist/) {
         my $rules = 'package PVE::Firewall; PVE::Cluster::cfs_update(1); @r = compile(); '
             . ($program eq "iptables" ? 'print scalar get_ruleset_cmdlist($r[0]{filter})' : 'print scalar get_ruleset_cmdlist($r[2]{filter}, "ip6tables")');
         my ($text, $status) = output("sh", "-c", 'perl -mPVE::Firewall -e "$1" | "$0" --test --noflush', "$program-restore", $rules);
@@ -65,7 +66,7 @@ sub load_error {
     while (time < $at + 13) {
         sleep 1;
         my (undef, $repeated) = logged("pve-firewall", $at, $pattern);
-        return $repeated if defined $repeated;
+        return $repeated =~ s/\n.*//sr if defined $repeated;
     }
     return "";
 }

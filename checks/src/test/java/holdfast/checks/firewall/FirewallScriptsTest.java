@@ -90,6 +90,23 @@ final class FirewallScriptsTest {
         assertThat(run(loadError).stdout()).isEqualTo("ipset_restore_cmdlist: Hash is full");
     }
 
+    /** The message of pve-firewall 6.0.9. */
+    @Test
+    void errorOfPveFirewallCanHaveSeveralLines() {
+        node.file("/message", """
+                        pve1 pve-firewall[7]: status update error: iptables-restore v1.8.11 (legacy): Couldn't load target `standard'
+                                   Error occurred at line: 18
+                                   iptables_restore_cmdlist: Try `iptables-restore -h' or 'iptables-restore --help' for more information.
+                        """)
+                .program("iptables-restore", "true")
+                .program(
+                        "journalctl",
+                        "echo >>@ROOT@/queries; printf '%s.0 ' $(($(date +%s) + $(wc -l <@ROOT@/queries))); cat @ROOT@/message");
+
+        assertThat(run(Perl.command(Enabled.DAEMON + "print load_error()")).stdout())
+                .isEqualTo("iptables-restore v1.8.11 (legacy): Couldn't load target `standard'");
+    }
+
     @Test
     void unreadableJournalIsAnError() {
         node.program("journalctl", "exit 1");
