@@ -315,13 +315,12 @@ record ReachModel(
         };
     }
 
-    /** The macros GRE and OSPF have the names of their protocols. */
     private static Fit other(Rule rule, String protocol, int port) {
-        String named =
-                rule.macro().or(() -> rule.parameter("proto")).orElse(protocol).toLowerCase(Locale.ROOT);
-        return PrivateService.canonical(
-                                named.replaceFirst("^ipsec(nat)?$", "esp").replace("ipsecah", "ah"))
-                        .equals(protocol)
+        if (rule.macro().isPresent()) {
+            return Macros.protocols(rule.macro().get()).contains(protocol) ? Fit.FULLY : Fit.NOT;
+        }
+        String named = rule.parameter("proto").orElse(protocol).toLowerCase(Locale.ROOT);
+        return PrivateService.canonical(named).equals(protocol)
                 ? rule.parameter("dport").map(ports -> ports(ports, port)).orElse(Fit.FULLY)
                 : Fit.NOT;
     }
@@ -336,7 +335,7 @@ record ReachModel(
 
     private static Fit udp(Rule rule, int port) {
         if (rule.macro().isPresent()) {
-            return Macros.udp(rule.macro().get(), port) ? Fit.FULLY : Fit.NOT;
+            return Macros.udp(rule.macro().get()).stream().anyMatch(span -> span.contains(port)) ? Fit.FULLY : Fit.NOT;
         }
         Fit fit = rule.parameter("dport").map(ports -> ports(ports, port)).orElse(Fit.FULLY);
         return switch (rule.parameter("proto").orElse("")) {
@@ -475,7 +474,11 @@ record ReachModel(
     /** Whether a rule opens only TCP ports that the set 'management' also opens. */
     boolean opensOnlyManagedPorts(Rule rule) {
         boolean named = rule.macro().isPresent() || rule.parameter("dport").isPresent();
-        if (!named || rule.macro().filter(Macros::hasUdp).isPresent()) {
+        boolean opensMoreThanTcp = rule.macro()
+                .filter(macro ->
+                        !Macros.udp(macro).isEmpty() || !Macros.protocols(macro).isEmpty())
+                .isPresent();
+        if (!named || opensMoreThanTcp) {
             return false;
         }
         // The result can change only at the boundaries of the rule's port ranges and of the set's.
@@ -489,7 +492,9 @@ record ReachModel(
         IntStream ends = NUMBER.matcher(rule.parameter("dport").orElse(""))
                 .results()
                 .mapToInt(end -> Integer.parseInt(end.group()));
-        IntStream spans = rule.macro().flatMap(Macros::tcp).orElse(List.of()).stream()
+        IntStream spans = rule.macro().stream()
+                .flatMap(macro ->
+                        Stream.concat(Macros.tcp(macro).orElse(List.of()).stream(), Macros.udp(macro).stream()))
                 .flatMapToInt(ports -> IntStream.of(ports.first(), ports.last()));
         return IntStream.concat(
                 IntStream.concat(ends, spans), MANAGED_ENDS.stream().mapToInt(end -> end));

@@ -19,14 +19,17 @@ final class ReachModelTest {
     private boolean nftables;
     private InputPolicy policy = InputPolicy.DROP;
 
-    private Decision from(String source, int port) {
+    private ReachModel reach() {
         return new ReachModel(
-                        FirewallFile.parse(Kind.CLUSTER, cluster),
-                        FirewallFile.parse(Kind.HOST, host),
-                        nftables ? Optional.empty() : Cidr.parse("10.1.0.0/24"),
-                        nftables,
-                        policy)
-                .tcp(Cidr.parse(source).orElseThrow(), port);
+                FirewallFile.parse(Kind.CLUSTER, cluster),
+                FirewallFile.parse(Kind.HOST, host),
+                nftables ? Optional.empty() : Cidr.parse("10.1.0.0/24"),
+                nftables,
+                policy);
+    }
+
+    private Decision from(String source, int port) {
+        return reach().tcp(Cidr.parse(source).orElseThrow(), port);
     }
 
     private void allows(String source, int port) {
@@ -261,5 +264,15 @@ final class ReachModelTest {
         cluster = "[IPSET management]\n10.9.0.0/16\n";
         allows("10.9.0.1", 8006);
         ignores("10.9.0.1", 60_000);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MDNS, udp, 5353", "L2TP, udp, 1701", "SMB, udp, 138", "PPtP, 47, 0", "IPsecnat, 50, 0", "OSPF, 89, 0"})
+    void macroAllowsMoreThanTcp(String macro, String protocol, int port) {
+        cluster = "[RULES]\nIN %s(ACCEPT)\n".formatted(macro);
+        Cidr source = Cidr.parse("203.0.113.7").orElseThrow();
+
+        assertThat(reach().decide(protocol, source, port)).isEqualTo(new Decision.Allowed());
+        assertThat(reach().decide("udp", source, 53)).isEqualTo(new Decision.NoMatch());
     }
 }
