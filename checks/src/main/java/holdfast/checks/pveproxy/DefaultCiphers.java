@@ -14,19 +14,23 @@ import java.util.stream.Stream;
  *
  * @param kept the part of the default list that remains; empty for all of it
  */
-record DefaultCiphers(List<String> kept) implements Edit {
+public record DefaultCiphers(List<String> kept) implements Edit {
 
-    private static final List<String> DEFAULTS = Stream.of(
+    /** pveproxy has no query for this list, so the acceptance suite compares it. */
+    public static final List<String> DEFAULTS = Stream.of(
                     "AES256-GCM-SHA384", "CHACHA20-POLY1305", "AES128-GCM-SHA256", "AES256-SHA384", "AES128-SHA256")
             .flatMap(suite -> Stream.of("ECDHE-ECDSA-" + suite, "ECDHE-RSA-" + suite))
             .toList();
 
-    /** Returns the edit that enables no suite besides these, if one of them is in the default list. */
-    static DefaultCiphers within(List<String> enabled) {
-        return new DefaultCiphers(
-                enabled.containsAll(DEFAULTS)
-                        ? List.of()
-                        : enabled.stream().filter(DEFAULTS::contains).toList());
+    static final DefaultCiphers ALL = new DefaultCiphers(List.of());
+
+    /** Returns the edit that enables no suite besides these; empty if none of them is in the default list. */
+    static Optional<DefaultCiphers> within(List<String> enabled) {
+        if (enabled.containsAll(DEFAULTS)) {
+            return Optional.of(ALL);
+        }
+        List<String> common = enabled.stream().filter(DEFAULTS::contains).toList();
+        return common.isEmpty() ? Optional.empty() : Optional.of(new DefaultCiphers(common));
     }
 
     private static final Pattern CIPHERS = Pattern.compile("\\s*(?:export\\s+)?CIPHERS=.*");

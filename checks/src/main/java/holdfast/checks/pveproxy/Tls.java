@@ -8,6 +8,7 @@ import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
+import holdfast.base.text.Clean;
 import holdfast.model.netfilter.ProxyAccess;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyKeys;
@@ -15,6 +16,8 @@ import holdfast.model.proxmox.ApiEndpoint;
 import holdfast.model.proxmox.Certificates;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
 import holdfast.remote.remedy.Service;
@@ -42,10 +45,13 @@ public final class Tls implements Check.OfNode<Tls.Facts> {
 
     private static final String FILE = "/etc/default/pveproxy";
 
-    /** Proxmox VE also reads the file with bash. OpenSSL expands names such as HIGH, and prints nothing for an invalid list. */
-    private static final String ENABLED_SUITES =
-            "bash -c '. \"$0\" >/dev/null && openssl ciphers -- \"$CIPHERS\"' '%s' 2>/dev/null | tr : '\\n'"
-                    .formatted(FILE);
+    private static final String ENABLED_SUITES = ScriptFile.beside(Tls.class, "enabled-suites.sh");
+
+    private static final Advice LIST_MANUALLY = Advice.onNode(
+                    "remove CIPHERS from %s, or list only suites that begin with ECDHE, and then reload pveproxy"
+                            .formatted(FILE),
+                    "systemctl reload pveproxy")
+            .loading(Service.PVEPROXY.reload());
 
     /** An invalid value takes the API down at the next reload, although the reload exits with 0. */
     static final Change.Validate ACCEPTED = new Change.Validate(
@@ -127,7 +133,7 @@ public final class Tls implements Check.OfNode<Tls.Facts> {
                     "a reload would replace the certificate being served with a different one, so the certificate must be fixed first",
                     "see certificate.served");
         }
-        Remedy.Steps typical = steps(endpoint, new DefaultCiphers(List.of()));
+        Remedy.Steps typical = steps(endpoint, DefaultCiphers.ALL);
         return ciphers(endpoint).isEmpty()
                 ? typical
                 : typical.given(Change.Precondition.keeps(
@@ -139,8 +145,26 @@ public final class Tls implements Check.OfNode<Tls.Facts> {
     /** A record, so that equal facts give equal remedies. */
     private record WithinEnabled(ApiEndpoint endpoint) implements Function<List<String>, Remedy> {
         @Override
-        public Remedy apply(List<String> suites) {
-            return steps(endpoint, DefaultCiphers.within(suites));
+        public Remedy apply(List<String> output) {
+            List<String> details = output.stream().skip(1).toList();
+            return switch (output.isEmpty() ? "" : output.getFirst()) {
+                case "unset", "invalid" -> steps(endpoint, DefaultCiphers.ALL);
+                case "enabled" -> within(details);
+                default ->
+                    Remedy.refused(
+                            "the cipher suites that %s enables could not be listed, so the fix could enable further ones: %s"
+                                    .formatted(FILE, Clean.line(String.join(" ", details), 200)),
+                            LIST_MANUALLY);
+            };
+        }
+
+        private Remedy within(List<String> enabled) {
+            return DefaultCiphers.within(enabled)
+                    .<Remedy>map(edit -> steps(endpoint, edit))
+                    .orElseGet(() -> Remedy.refused(
+                            "CIPHERS in %s enables none of Proxmox VE's default suites, so the fix would enable suites that it excludes"
+                                    .formatted(FILE),
+                            LIST_MANUALLY));
         }
     }
 

@@ -148,13 +148,42 @@ final class TlsTest {
         assertThat(planned("CIPHERS=HIGH", root)).isEqualTo("#CIPHERS=HIGH\n");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"CIPHERS=NO-SUCH-SUITE", "CIPHERS="})
+    void invalidOrEmptyListIsReplacedWithTheDefaults(String line, @TempDir Path root) throws EditException {
+        assertThat(planned(line, root)).isEqualTo("#" + line + "\n");
+    }
+
+    @Test
+    void listWithoutADefaultSuiteRefusesTheFix(@TempDir Path root) {
+        assertThat(refusal("CIPHERS=AES256-GCM-SHA384:DHE-RSA-AES256-GCM-SHA384", root))
+                .contains("none of Proxmox VE's default suites");
+    }
+
+    @Test
+    void failedQueryRefusesTheFix(@TempDir Path root) {
+        assertThat(refusal("CIPHERS=HIGH\nexit", root)).contains("bash cannot read the file");
+        new ScriptNode(root).program("openssl", "echo 'cannot load libssl' >&2; exit 127");
+        assertThat(refusal("CIPHERS=HIGH", root)).contains("could not be listed", "cannot load libssl");
+        new ScriptNode(root).program("openssl", "true");
+        assertThat(replanned("CIPHERS=HIGH", root)).isInstanceOf(Remedy.Refused.class);
+    }
+
+    private static String refusal(String line, Path root) {
+        return ((Remedy.Refused) replanned(line, root)).why();
+    }
+
     /** Returns the file as the plan edits it. */
     private static String planned(String line, Path root) throws EditException {
+        Remedy.Steps steps = (Remedy.Steps) replanned(line, root);
+        return ((Change.EditFile) steps.changes().getFirst()).edit().apply(Optional.of(line + "\n"));
+    }
+
+    private static Remedy replanned(String line, Path root) {
         new ScriptNode(root).file("/etc/default/pveproxy", line + "\n");
         Remedy.Steps typical =
                 (Remedy.Steps) on(api().staticKey(STATIC).settings(line)).remedy();
         Change.Precondition query = Queries.query(typical, "further cipher suites");
-        Remedy.Steps steps = (Remedy.Steps) query.keeping().orElseThrow().apply(Queries.run(query.command(), root));
-        return ((Change.EditFile) steps.changes().getFirst()).edit().apply(Optional.of(line + "\n"));
+        return query.keeping().orElseThrow().apply(Queries.run(query.command(), root));
     }
 }
