@@ -31,7 +31,7 @@ import java.util.regex.Pattern;
  */
 record WebLogin(
         Reading<Optional<String>> pageFault,
-        List<String> lostScripts,
+        Reading<List<String>> lostScripts,
         Reading<Optional<String>> futureKeyDate,
         boolean isClockSynchronized,
         String lastError) {
@@ -57,11 +57,7 @@ record WebLogin(
     private static WebLogin parse(Sections sections) {
         return new WebLogin(
                 sections.text("page").then(WebLogin::pageFault),
-                sections.text("lost-scripts")
-                        .orElse("")
-                        .lines()
-                        .map(file -> Clean.line(file, 200))
-                        .toList(),
+                lostScripts(sections),
                 sections.text("ticket-key").then(WebLogin::futureKeyDate),
                 sections.text("synchronized").isKnown(),
                 Clean.line(sections.text("last-error").orElse(""), 300));
@@ -84,6 +80,14 @@ record WebLogin(
                 hasScript
                         ? Optional.empty()
                         : Optional.of("the login page does not load pvemanagerlib.js, and therefore stays blank"));
+    }
+
+    private static Reading<List<String>> lostScripts(Sections sections) {
+        if (sections.section("lost-scripts").isEmpty()) {
+            return Reading.known(List.of());
+        }
+        return sections.text("lost-scripts")
+                .map(text -> text.lines().map(file -> Clean.line(file, 200)).toList());
     }
 
     private static Reading<Optional<String>> futureKeyDate(String state) {
@@ -133,9 +137,10 @@ record WebLogin(
             faults.add(FaultId.of("login-page"));
             advice.addAll(restorePage());
         });
-        if (!lostScripts.isEmpty()) {
-            messages.add("the web interface stays blank, because a script is missing or empty: "
-                    + Plural.list(lostScripts, 2));
+        List<String> lost = lostScripts.orElse(List.of());
+        if (!lost.isEmpty()) {
+            messages.add(
+                    "the web interface stays blank, because a script is missing or empty: " + Plural.list(lost, 2));
             faults.add(FaultId.of("lost-script"));
             advice.add(
                     Advice.onNode("restore the scripts", "apt install --reinstall pve-manager proxmox-widget-toolkit")
@@ -157,6 +162,9 @@ record WebLogin(
         }
         if (pageFault instanceof Reading.Unknown<Optional<String>>(var why)) {
             return Verdict.unknown("the login page could not be tested: %s", why);
+        }
+        if (lostScripts instanceof Reading.Unknown<List<String>>(var why)) {
+            return Verdict.unknown("the scripts of the web interface could not be checked: %s", why);
         }
         if (futureKeyDate instanceof Reading.Unknown<Optional<String>>(var why)) {
             return Verdict.unknown("the date of %s could not be read: %s", KEY, why);

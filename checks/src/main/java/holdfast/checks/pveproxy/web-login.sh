@@ -14,6 +14,10 @@ page() {
 # Prints each script of the web interface that its package has installed, but that is now missing or empty.
 lost_scripts() {
     sums=/var/lib/dpkg/info
+    if [ -d /usr/share/pve-manager ] && [ ! -s $sums/pve-manager.md5sums ]; then
+        echo "$sums/pve-manager.md5sums is missing; reinstall the package pve-manager"
+        return 1
+    fi
     grep -hsE ' usr/share/.*/(pvemanagerlib|proxmoxlib)[.]js$' $sums/pve-manager.md5sums $sums/proxmox-widget-toolkit.md5sums |
         while read -r digest file; do
             [ -s "/$file" ] || [ "$digest" = d41d8cd98f00b204e9800998ecf8427e ] || echo "/$file"
@@ -46,8 +50,7 @@ response='no response'
 [ -z "$listeners" ] || response=$(page)
 section page printf '%s' "$response"
 [ "$response" != 'no response' ] || section last-error last_error
-lost=$(lost_scripts)
-[ -z "$lost" ] || section lost-scripts printf '%s' "$lost"
+[ -z "$(lost_scripts)" ] || section lost-scripts lost_scripts
 key=$(ticket_key 2>&1)
 section ticket-key printf '%s' "$key"
 case $key in ahead*) section synchronized is_synchronized ;; esac

@@ -7,7 +7,12 @@ import static holdfast.testkit.SectionOutput.section;
 import holdfast.model.proxmox.Pmxcfs;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.FakeSource;
+import holdfast.testkit.ScriptNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -80,6 +85,17 @@ final class FileSystemTest {
                 .notAdvising("do not delay")
                 .advising("systemctl stop pve-ha-lrm")
                 .advising("systemctl start pve-ha-crm pve-ha-lrm");
+    }
+
+    @Test
+    void missingToolOfCorosyncIsUnknown(@TempDir Path root) throws IOException {
+        ScriptNode member = new ScriptNode(root)
+                .file("/etc/pve/.members", "{\"nodename\": \"pve1\", \"cluster\": {}, \"pve1\": { \"id\": 1 }}")
+                .program("corosync-cpgtool", "exit 127");
+        Files.createSymbolicLink(root.resolve("etc/pve/local"), Path.of("."));
+
+        bench(new FileSystem(), member.read(Pmxcfs.PROBE).unavailable("proxmox.services", "not read"))
+                .isUnknown("corosync-cpgtool is missing");
     }
 
     @Test

@@ -431,6 +431,12 @@ final class ListeningTest {
     }
 
     @Test
+    void uncheckedScriptsAreUnknown() {
+        withLogin(api(), PAGE, "current", section("lost-scripts", "pve-manager.md5sums is missing", 1))
+                .isUnknown("pve-manager.md5sums is missing");
+    }
+
+    @Test
     void missingTicketKeyPassesAndAnUnreadOneIsUnknown() {
         withLogin(api(), PAGE, "missing", "").passes();
         withLogin(api(), PAGE, "find: Input/output error", "").isUnknown("/etc/pve/authkey.pub could not be read");

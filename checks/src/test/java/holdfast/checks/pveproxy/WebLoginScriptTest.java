@@ -33,6 +33,7 @@ final class WebLoginScriptTest {
                         "printf '%s\\n' 'unable to open log file' 'login of anna@pve failed' 'Use of uninitialized value at /usr/share/perl5/A.pm line 1'");
         String script = ScriptFile.beside(WebLogin.class, "web-login.sh")
                 .replace("/etc/pve", root.toString())
+                .replace("/usr/share/pve-manager", root + "/web")
                 .replace("/var/lib/dpkg/info", root.toString())
                 .replace("-s \"/$file", "-s \"" + root + "/$file");
         String given = "PORT=8006 address=127.0.0.1 listeners=pveproxy bind=\n";
@@ -54,6 +55,13 @@ final class WebLoginScriptTest {
     @Test
     void onlyAnErrorOfTheProgramIsQuotedIfNothingResponds() {
         assertThat(run("").required("last-error")).isEqualTo("unable to open log file");
+    }
+
+    @Test
+    void missingListOfTheScriptsIsAnError() {
+        new ScriptNode(root).file("/web/index.html.tpl", "");
+
+        assertThat(run("HTTP/1.1 200 OK\n").text("lost-scripts").isKnown()).isFalse();
     }
 
     @Test

@@ -35,7 +35,8 @@ sub member_state {
     my ($members) = @_;
     my ($name) = $members =~ /"nodename": *"([^"]+)"/ or return "unconnected";
     my ($id) = $members =~ /"\Q$name\E": *\{ *"id": *(\d+)/ or return "unconnected";
-    my ($groups) = output("corosync-cpgtool");
+    my ($groups, $status) = output("corosync-cpgtool");
+    give_up("corosync-cpgtool is missing, so writes to /etc/pve cannot be tested; reinstall the package corosync") if $status == 127;
     my %has_joined = map { $_ => scalar $groups =~ /^pve_${_}_v1.*\n(?:\t.*\n)*?\s+\d+\s+$id\s/m } "dcdb", "kvstore";
     return $has_joined{dcdb} ? "works" : $has_joined{kvstore} ? "refuses it no longer synchronizes with the cluster" : "unconnected";
 }

@@ -37,6 +37,7 @@ final class NodeDirectory {
             "corosync",
             "corosync-cfgtool",
             "corosync-cmapctl",
+            "corosync-cpgtool",
             "corosync-qdevice-tool",
             "corosync-quorumtool",
             "date",

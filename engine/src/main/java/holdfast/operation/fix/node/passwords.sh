@@ -3,9 +3,11 @@
 
 discover_passwords() {
     command -v unshare >/dev/null || return 0
-    if perl -MAuthen::PAM -e 1 2>/dev/null; then printf '@password %s\n' sshd login; fi
+    # Proxmox VE's API has the modules of these tests. If one is missing, its test fails, and is reported as skipped.
+    has_api() { [ -d /usr/share/perl5/PVE/API2 ]; }
+    if has_api || perl -MAuthen::PAM -e 1 2>/dev/null; then printf '@password %s\n' sshd login; fi
     if command -v sudo >/dev/null; then echo '@password sudo'; fi
-    if [ -e /usr/share/perl5/PVE/HTTPServer.pm ]; then echo '@password api'; fi
+    if has_api; then echo '@password api'; fi
 }
 
 test_password() { # SERVICE
