@@ -5,9 +5,9 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /** Predicts sshd's settings without one of holdfast's drop-ins, as a new node has them. */
-final class WithoutDropIn {
+public final class WithoutDropIn {
     /** The keywords of the drop-ins, with their defaults in sshd_config(5). */
-    private static final Map<String, String> DEFAULTS = Map.of(
+    public static final Map<String, String> DEFAULTS = Map.of(
             "maxauthtries", "6",
             "permitrootlogin", "prohibit-password",
             "passwordauthentication", "yes",
