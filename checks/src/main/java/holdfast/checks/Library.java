@@ -36,6 +36,9 @@ public final class Library {
                     Stream.of("cis-debian12", "cis-debian13", "hse-pve8", "hse-pve9"), MAPPINGS.stream())
             .toList();
 
+    /** The files in {@code library/former}: each is an earlier edition of a framework, which stored runs can have. */
+    private static final List<String> FORMER_EDITIONS = List.of("hse-pve9-0.9.1");
+
     /** The check files of each family. */
     private static final Map<String, List<String>> FILES = Map.of(
             "cis", List.of("accounts", "controls", "kernel", "logging", "logins", "pam", "services", "system"),
@@ -87,15 +90,27 @@ public final class Library {
      * @throws holdfast.base.problem.ProblemsException if a selected file is invalid
      */
     public static Library read(Collection<String> names, CheckRegistry registry, List<FrameworkFile.Source> own) {
+        return read(names, Map.of(), registry, own);
+    }
+
+    /**
+     * Reads the frameworks of a stored run. A framework whose edition is not available is left out.
+     *
+     * @param editions the editions that the run recorded, by name
+     */
+    public static Library read(
+            Collection<String> names,
+            Map<String, String> editions,
+            CheckRegistry registry,
+            List<FrameworkFile.Source> own) {
         Predicate<String> isSelected = name -> names.contains(name) || names.contains(Framework.familyOf(name));
         Library library = new Library();
         Stream.concat(
                         FRAMEWORKS.stream()
                                 .filter(isSelected)
-                                .map(name -> "frameworks/" + name + ".yml")
-                                .map(file ->
-                                        FrameworkFile.find(file, text(file)).orElseThrow()),
+                                .map(name -> builtIn(name, editions.getOrDefault(name, ""))),
                         own.stream().filter(source -> isSelected.test(source.name())))
+                .filter(source -> source.edition().equals(editions.getOrDefault(source.name(), source.edition())))
                 .forEach(source -> library.frameworks.add(FrameworkFile.parse(
                         source,
                         id -> library.find(id)
@@ -108,6 +123,13 @@ public final class Library {
         library.defined.keySet().retainAll(used);
         library.checks.addAll(library.defined.values());
         return library;
+    }
+
+    /** Returns the file of an earlier edition if there is one, and otherwise the current file. */
+    private static FrameworkFile.Source builtIn(String name, String edition) {
+        String former = name + "-" + edition;
+        String file = (FORMER_EDITIONS.contains(former) ? "former/" + former : "frameworks/" + name) + ".yml";
+        return FrameworkFile.find(file, text(file)).orElseThrow();
     }
 
     /** Reads the files of a check's family on first use. */

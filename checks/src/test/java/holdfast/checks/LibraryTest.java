@@ -36,6 +36,14 @@ final class LibraryTest {
     }
 
     @Test
+    void guideForProxmoxVe9ListsEveryControlOfItsEdition() {
+        Framework guide = framework("hse-pve9");
+        assertThat(guide.edition()).isEqualTo("0.10.1");
+        assertThat(guide.controls()).hasSize(99);
+        assertThat(guide.checks()).contains("updates.possible").doesNotContain("hse.subscription");
+    }
+
+    @Test
     void noCheckPassesOnANodeWhoseFactsCannotBeRead() {
         assertThat(ALL.checks()).hasSizeGreaterThan(200).allSatisfy(check -> {
             FakeSource node = new FakeSource();

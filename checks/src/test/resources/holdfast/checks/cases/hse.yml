@@ -60,9 +60,10 @@ hse.osd-encryption:
   - {then: skip, given: [{file: /var/lib/ceph/osd/ceph-*/whoami, exists: false}, {command: 'lsblk -ndo TYPE /var/lib/ceph/osd/ceph-*/block', exit_code: 32}]}
 
 hse.backup-encryption:
-  - {then: pass, given: [{command: 'grep -qs "^recipients [^ ]" /var/lib/holdfast-backup/last', exit_code: 0}, {command: 'grep -qs "^[^#]*--keyfile" /etc/systemd/system/pbc-host-backup.service', exit_code: 2}]}
-  - {then: pass, given: [{command: 'grep -qs "^recipients [^ ]" /var/lib/holdfast-backup/last', exit_code: 2}, {command: 'grep -qs "^[^#]*--keyfile" /etc/systemd/system/pbc-host-backup.service', exit_code: 0}]}
-  - {then: fail, given: [{command: 'grep -qs "^recipients [^ ]" /var/lib/holdfast-backup/last', exit_code: 1}, {command: 'grep -qs "^[^#]*--keyfile" /etc/systemd/system/pbc-host-backup.service', exit_code: 2}]}
+  - {then: pass, given: [{command: 'grep -qs "^recipients [^ ]" /var/lib/holdfast-backup/last', exit_code: 0}, {command: 'grep -qs "^[^#]*--keyfile" /etc/systemd/system/pbc-host-backup.service', exit_code: 2}, {command: 'grep -qs "^[^#]*--keyfile" /usr/local/sbin/pbs-host-backup', exit_code: 2}]}
+  - {then: pass, given: [{command: 'grep -qs "^recipients [^ ]" /var/lib/holdfast-backup/last', exit_code: 2}, {command: 'grep -qs "^[^#]*--keyfile" /etc/systemd/system/pbc-host-backup.service', exit_code: 0}, {command: 'grep -qs "^[^#]*--keyfile" /usr/local/sbin/pbs-host-backup', exit_code: 2}]}
+  - {then: pass, given: [{command: 'grep -qs "^recipients [^ ]" /var/lib/holdfast-backup/last', exit_code: 1}, {command: 'grep -qs "^[^#]*--keyfile" /etc/systemd/system/pbc-host-backup.service', exit_code: 2}, {command: 'grep -qs "^[^#]*--keyfile" /usr/local/sbin/pbs-host-backup', exit_code: 0}]}
+  - {then: fail, given: [{command: 'grep -qs "^recipients [^ ]" /var/lib/holdfast-backup/last', exit_code: 1}, {command: 'grep -qs "^[^#]*--keyfile" /etc/systemd/system/pbc-host-backup.service', exit_code: 2}, {command: 'grep -qs "^[^#]*--keyfile" /usr/local/sbin/pbs-host-backup', exit_code: 2}]}
 
 hse.audit-rules:
   - {then: pass, given: [{unit: auditd.service, active: true, enabled: true}, {command: auditctl -l, output: -w /etc/pve -p wa -k pve}, {file: /etc/audit/audit.rules, content: "-D\n-w /etc/pve -p wa -k pve\n"}]}

@@ -3,6 +3,7 @@ package holdfast.cli.options;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.checkfile.DataCheck;
+import holdfast.audit.framework.Framework;
 import holdfast.audit.framework.FrameworkFile;
 import holdfast.audit.result.Run;
 import holdfast.base.problem.Problems;
@@ -27,6 +28,7 @@ import holdfast.cli.settings.Settings;
 import holdfast.inventory.Host;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyKeys;
+import holdfast.model.policy.PolicySummary;
 import holdfast.model.vulnerability.Advisory;
 import holdfast.model.vulnerability.VulnerabilityData;
 import holdfast.output.download.FeedDirectory;
@@ -158,8 +160,12 @@ public final class CheckSources implements SettingsAware {
         return frameworks;
     }
 
-    /** Adds the frameworks that a stored run names. One whose file is missing or invalid is left out. */
-    public CheckRegistry withFrameworksOfRun(CheckRegistry registry, List<String> names, Consumer<String> notices) {
+    /** Adds the frameworks of a stored run, in the editions that it had. One whose file is missing or invalid is left out. */
+    public CheckRegistry withFrameworksOfRun(CheckRegistry registry, PolicySummary policy, Consumer<String> notices) {
+        List<String> names = policy.frameworks();
+        if (names.isEmpty()) {
+            return registry;
+        }
         List<String> known = Library.names(frameworks);
         names.stream()
                 .filter(name -> !known.contains(name))
@@ -168,14 +174,22 @@ public final class CheckSources implements SettingsAware {
                         "the framework %s is not loaded, so its controls are omitted; to load it, use --checks-dir"
                                 .formatted(Clean.line(name, 80))));
         try {
-            return names.isEmpty()
-                    ? registry
-                    : Library.read(names, registry.with(customs(registry)), frameworks)
-                            .addTo(registry, names);
+            CheckRegistry ofRun = Library.read(names, policy.editions(), registry.with(customs(registry)), frameworks)
+                    .addTo(registry, names);
+            List<String> found =
+                    ofRun.frameworks().stream().map(Framework::name).toList();
+            policy.editions().forEach((name, edition) -> {
+                if (known.contains(name) && !found.contains(name)) {
+                    notices.accept(
+                            "the run used edition %s of the framework %s, which is not loaded, so its controls are omitted; use the holdfast version and the framework files of that run"
+                                    .formatted(Clean.line(edition, 40), name));
+                }
+            });
+            return ofRun;
         } catch (ProblemsException e) {
             notices.accept(
                     "a framework file is invalid, so its controls are omitted; for the errors, use 'checks test'");
-            return FrameworkOption.including(registry, names);
+            return Library.read(names, policy.editions(), registry, List.of()).addTo(registry, names);
         }
     }
 
@@ -218,7 +232,8 @@ public final class CheckSources implements SettingsAware {
         if (hasOwnFramework) {
             loadOrBuiltIn(notices);
         }
-        CheckRegistry builtIn = withFrameworksOfRun(environment.builtInChecks().get(), names, notices);
+        CheckRegistry builtIn = withFrameworksOfRun(
+                environment.builtInChecks().get(), run.context().policy(), notices);
         if (run.checks().stream().allMatch(builtIn::isBuiltIn)) {
             return builtIn;
         }

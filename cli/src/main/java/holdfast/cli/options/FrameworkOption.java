@@ -100,7 +100,7 @@ public final class FrameworkOption {
         return library.addTo(registry, everywhere);
     }
 
-    /** Adds the frameworks with these names, as a stored run has them. Names of other versions are ignored. */
+    /** Adds the frameworks with these names. Unknown names are ignored. */
     public static CheckRegistry including(CheckRegistry registry, Collection<String> names) {
         return names.isEmpty() ? registry : Library.read(names, registry).addTo(registry, names);
     }

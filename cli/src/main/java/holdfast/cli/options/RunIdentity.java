@@ -23,6 +23,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** What identifies a run in the history: its ID, its series and its context. */
@@ -54,9 +55,14 @@ public final class RunIdentity {
                         series)
                 .with(inventory.attribution())
                 .with(PolicySummary.of(Inventory.policies(hosts))
-                        .withFrameworks(registry.frameworks().stream()
-                                .map(Framework::name)
-                                .toList()));
+                        .withFrameworks(
+                                registry.frameworks().stream()
+                                        .map(Framework::name)
+                                        .toList(),
+                                registry.frameworks().stream()
+                                        .filter(framework ->
+                                                !framework.edition().isEmpty())
+                                        .collect(Collectors.toMap(Framework::name, Framework::edition))));
     }
 
     /** Returns who runs this command. The commit is that of the inventory's project, or else of the inventory. */

@@ -20,6 +20,7 @@ import holdfast.cli.options.ResultOptions;
 import holdfast.cli.options.ScreenOptions;
 import holdfast.cli.scan.ConsoleView;
 import holdfast.cli.scan.ShardOptions;
+import holdfast.model.policy.PolicySummary;
 import holdfast.output.report.ReportFormat;
 import holdfast.output.report.ReportModel;
 import holdfast.output.report.json.JsonReader;
@@ -115,9 +116,9 @@ final class ReportMergeCommand implements Callable<Integer> {
         });
         CheckRegistry registry = sources.withFrameworksOfRun(
                 sources.loadOrBuiltIn(new Notices(environment, view.quiet)),
-                parts.values().stream()
-                        .flatMap(part -> part.context().policy().frameworks().stream())
-                        .toList(),
+                PolicySummary.merged(parts.values().stream()
+                        .map(part -> part.context().policy())
+                        .toList()),
                 new Notices(environment, view.quiet));
         ShardMerge merge = ShardMerge.of(List.copyOf(parts.values()), ShardOptions.checks(registry));
         Duration span = Duration.between(merge.run().startedAt(), merge.run().finishedAt());

@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
  * One version of a benchmark, guide or standard.
  *
  * @param name its family, optionally with a release, such as {@code cis-debian13}
+ * @param edition the edition of its source, which a run records; empty if the file names none
  * @param debian the Debian release that it applies to; empty for all
  * @param notice the attribution and disclaimer that reports show
  * @param sections the section titles by number, in order
@@ -21,6 +22,7 @@ import java.util.stream.Collectors;
 public record Framework(
         String name,
         String title,
+        String edition,
         String debian,
         String notice,
         Map<String, String> sections,

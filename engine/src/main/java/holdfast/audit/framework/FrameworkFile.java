@@ -23,7 +23,7 @@ public final class FrameworkFile {
     public static final String NAME = "[a-z][a-z0-9-]{0,39}";
 
     private static final List<String> KEYS =
-            List.of("name", "title", "kind", "debian", "notice", "sections", "controls");
+            List.of("name", "title", "edition", "kind", "debian", "notice", "sections", "controls");
     private static final List<String> CONTROL_KEYS = List.of("status", "title", "reason", "checks");
     private static final List<String> STATUSES =
             Stream.of(Control.Coverage.values()).map(Control.Coverage::label).toList();
@@ -34,6 +34,11 @@ public final class FrameworkFile {
 
     /** A framework file whose controls have not been read, because that may load the checks of other frameworks. */
     public record Source(String name, Mapping file) {
+
+        /** Empty if the file names no edition. */
+        public String edition() {
+            return file.get("edition").orElse(null) instanceof Scalar edition ? edition.text() : "";
+        }
 
         public SourceLocation where() {
             return file.get("name").orElse(file).where();
@@ -79,6 +84,7 @@ public final class FrameworkFile {
         Framework framework = new Framework(
                 text(required(file, "name")),
                 text(required(file, "title")),
+                file.get("edition").map(this::text).orElse(""),
                 file.get("debian").map(this::text).orElse(""),
                 file.get("notice").map(this::text).orElse(""),
                 sections,

@@ -15,5 +15,18 @@ public final class HeaderUpgrade {
         if (report.get("run") instanceof ObjectNode run && !run.hasNonNull("series")) {
             run.put("series", "");
         }
+        if (report.get("run") instanceof ObjectNode run && !run.hasNonNull("frameworkEditions")) {
+            addFirstEdition(run);
+        }
+    }
+
+    /** All versions that recorded no edition had the same one of this framework. */
+    private static void addFirstEdition(ObjectNode run) {
+        boolean hasFramework = run.path("frameworks")
+                .valueStream()
+                .anyMatch(name -> name.isString() && name.asString().equals("hse-pve9"));
+        if (hasFramework) {
+            run.putObject("frameworkEditions").put("hse-pve9", "0.9.1");
+        }
     }
 }

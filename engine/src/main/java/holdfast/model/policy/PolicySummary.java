@@ -18,10 +18,15 @@ import java.util.stream.Stream;
  * @param profiles the names of the profiles; see {@link #isRecorded}
  * @param exemptions each setting that exempts something from a check, as {@code key: values}
  * @param frameworks the names of the frameworks that were selected for any node
+ * @param editions the edition of each of those frameworks that has one, by name
  * @param requirements a digest of each distinct policy without its waivers; see {@link #hasRequirements}
  */
 public record PolicySummary(
-        List<String> profiles, List<String> exemptions, List<String> frameworks, List<String> requirements) {
+        List<String> profiles,
+        List<String> exemptions,
+        List<String> frameworks,
+        Map<String, String> editions,
+        List<String> requirements) {
 
     public static final PolicySummary NOT_RECORDED = new PolicySummary(List.of(), List.of());
 
@@ -30,10 +35,11 @@ public record PolicySummary(
         exemptions = exemptions.stream().distinct().sorted().toList();
         requirements = requirements.stream().distinct().sorted().toList();
         frameworks = frameworks.stream().distinct().sorted().toList();
+        editions = Collections.unmodifiableMap(new TreeMap<>(editions));
     }
 
     public PolicySummary(List<String> profiles, List<String> exemptions) {
-        this(profiles, exemptions, List.of(), List.of());
+        this(profiles, exemptions, List.of(), Map.of(), List.of());
     }
 
     /** Whether the run recorded its profiles and exemptions. */
@@ -46,8 +52,8 @@ public record PolicySummary(
         return !requirements.isEmpty();
     }
 
-    public PolicySummary withFrameworks(List<String> names) {
-        return new PolicySummary(profiles, exemptions, names, requirements);
+    public PolicySummary withFrameworks(List<String> names, Map<String, String> theirEditions) {
+        return new PolicySummary(profiles, exemptions, names, theirEditions, requirements);
     }
 
     /** Summarizes the policies by node name. An exemption that applies to only some nodes names them. */
@@ -68,15 +74,19 @@ public record PolicySummary(
                                 : "%s (on %s)".formatted(entry.getKey(), Plural.list(entry.getValue(), 10)))
                         .toList(),
                 List.of(),
+                Map.of(),
                 distinct.stream().map(Policies::requirementsDigest).toList());
     }
 
     /** Combines the summaries of several shards. */
     public static PolicySummary merged(List<PolicySummary> parts) {
+        Map<String, String> editions = new TreeMap<>();
+        parts.forEach(part -> editions.putAll(part.editions));
         return new PolicySummary(
                 parts.stream().flatMap(part -> part.profiles.stream()).toList(),
                 parts.stream().flatMap(part -> part.exemptions.stream()).toList(),
                 parts.stream().flatMap(part -> part.frameworks.stream()).toList(),
+                editions,
                 parts.stream().flatMap(part -> part.requirements.stream()).toList());
     }
 

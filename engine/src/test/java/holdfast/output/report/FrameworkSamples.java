@@ -27,6 +27,7 @@ public final class FrameworkSamples {
         return new Framework(
                 name,
                 "Example Benchmark for Debian " + debian,
+                "",
                 debian,
                 NOTICE,
                 Map.of("1", "System"),

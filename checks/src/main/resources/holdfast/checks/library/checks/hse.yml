@@ -146,7 +146,8 @@
     - any:
         - {command: 'grep -qs "^recipients [^ ]" /var/lib/holdfast-backup/last', exit_code: 0}
         - {command: 'grep -qs "^[^#]*--keyfile" /etc/systemd/system/pbc-host-backup.service', exit_code: 0}
-      failure: neither holdfast's backup nor pbc-host-backup.service encrypts the configuration
+        - {command: 'grep -qs "^[^#]*--keyfile" /usr/local/sbin/pbs-host-backup', exit_code: 0}
+      failure: none of holdfast's backup, pbs-host-backup and pbc-host-backup.service encrypts the configuration
   advice: "set backup.to and backup.recipients in the policy, then run: holdfast fix --checks backup.cluster-config"
 
 - id: hse.audit-rules

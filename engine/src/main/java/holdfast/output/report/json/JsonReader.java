@@ -264,6 +264,7 @@ public final class JsonReader {
                                                 run.texts("profiles"),
                                                 run.texts("exemptions"),
                                                 optionalTexts(run, "frameworks"),
+                                                editions(run),
                                                 optionalTexts(run, "requirementDigests"))
                                         : PolicySummary.NOT_RECORDED),
                         run.at("selection").texts("checks"),
@@ -274,6 +275,16 @@ public final class JsonReader {
                 .map(JsonReader::discovery)
                 .map(read::withDiscovery)
                 .orElse(read);
+    }
+
+    private static Map<String, String> editions(Value run) {
+        Map<String, String> editions = new HashMap<>();
+        for (String framework : optionalTexts(run, "frameworks")) {
+            run.optional("frameworkEditions")
+                    .flatMap(all -> all.optional(framework))
+                    .ifPresent(edition -> editions.put(framework, edition.text()));
+        }
+        return editions;
     }
 
     static NodeResult node(Value node) {

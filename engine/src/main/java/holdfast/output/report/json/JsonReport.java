@@ -150,6 +150,10 @@ public final class JsonReport {
         if (!run.context().policy().frameworks().isEmpty()) {
             strings(json.putArray("frameworks"), run.context().policy().frameworks());
         }
+        if (!run.context().policy().editions().isEmpty()) {
+            JsonObject editions = json.putObject("frameworkEditions");
+            run.context().policy().editions().forEach(editions::put);
+        }
         json.put("series", run.context().series().text());
         JsonObject selection = json.putObject("selection");
         selection.put("limit", run.context().limit());
