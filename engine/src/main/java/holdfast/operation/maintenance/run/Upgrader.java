@@ -84,17 +84,21 @@ final class Upgrader {
         Simulation simulation = request.inPlace() && !isOutdated() ? latest : simulate();
         while (true) {
             StopException.throwIfAny(refusals(simulation));
+            // Saving may have to wait for the lock, so it comes before the last look at the cluster.
+            tracker.save(CheckpointKey.KEPT_BACK, simulation.keptBack());
             safe.await();
             if (!isOutdated() || simulation.equals(simulate())) {
                 break;
             }
             simulation = latest;
         }
-        tracker.save(CheckpointKey.KEPT_BACK, simulation.keptBack());
         if (request.inPlace()) {
             prepareInPlace(simulation);
         }
-        tracker.announce(
+        while (tracker.awaitLock()) {
+            safe.await();
+        }
+        tracker.report(
                 simulation.changes().isEmpty()
                         ? "no package is left to upgrade"
                         : "upgrade " + Plural.count(simulation.changes().size(), "package"));
