@@ -60,6 +60,15 @@ final class ChangeTriage {
         this.work = new AcceptedWork(expected);
     }
 
+    /** Whether the CA certificate can be read, and has another key than the approved one. */
+    boolean hasOtherCa() {
+        return approved.changedIdentity()
+                .filter(identity -> identity.hasOtherCa()
+                        && !identity.hasLostItsCa()
+                        && !approved.items().isEmpty())
+                .isPresent();
+    }
+
     /** Compares the items for which {@code wasRead} holds. */
     void compare(Predicate<ConfigItem> wasRead, OwnRuns runs) {
         if (acceptsRoutine) {

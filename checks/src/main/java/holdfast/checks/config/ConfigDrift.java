@@ -14,9 +14,11 @@ import holdfast.model.policy.PolicyKeys;
 import holdfast.model.policy.RoutineChangeRule;
 import holdfast.model.proxmox.AuthorityCertificate;
 import holdfast.model.proxmox.ConfigFiles;
+import holdfast.model.proxmox.RenewalRules;
 import holdfast.remote.cached.AccessEvent;
 import holdfast.remote.cached.ConfigSnapshot;
 import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Source;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
@@ -43,7 +45,8 @@ public final class ConfigDrift implements Check.OfConfig<ConfigDrift.Facts> {
             List<ApiChange> calls,
             OwnRuns.Records records,
             Optional<ConfigSnapshot.Approved> approved,
-            NodeAccess access) {}
+            NodeAccess access,
+            Reading<RenewalRules> renewal) {}
 
     private static final int SHOWN = 4;
 
@@ -64,12 +67,16 @@ public final class ConfigDrift implements Check.OfConfig<ConfigDrift.Facts> {
     public Probe<Facts> probe(Policy policy) {
         return Probe.both(
                 Probe.both(CONFIG, OwnRuns.PROBE, Map::entry),
-                Probe.both(APPROVED, NodeAccess.probe(policy), Map::entry),
+                Probe.both(
+                        Probe.both(APPROVED, NodeAccess.probe(policy), Map::entry),
+                        Probe.attempt(RenewalRules.PROBE),
+                        Map::entry),
                 (read, more) -> new Facts(
                         read.getKey().getKey(),
                         read.getKey().getValue(),
                         read.getValue(),
-                        more.getKey(),
+                        more.getKey().getKey(),
+                        more.getKey().getValue(),
                         more.getValue()));
     }
 
@@ -103,7 +110,12 @@ public final class ConfigDrift implements Check.OfConfig<ConfigDrift.Facts> {
                     .flatMap(facts -> facts.access().recorded().stream())
                     .toList();
             RunAuthors authors = new RunAuthors(approved, ownRuns(read), events);
-            return new DriftFailure(comparison, authors, callsSince(approved, read)).verdict(preceding);
+            return new DriftFailure(
+                            comparison,
+                            authors,
+                            callsSince(approved, read),
+                            read.getFirst().renewal())
+                    .verdict(preceding);
         }
         List<String> unapproved =
                 unapproved(read, approved).stream().map(ConfigFiles::node).toList();

@@ -11,10 +11,13 @@ import holdfast.audit.check.Verdict;
 import holdfast.base.text.Digests;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
+import holdfast.model.proxmox.ClusterCaAdvice;
 import holdfast.model.proxmox.ConfigOrigins;
+import holdfast.model.proxmox.RenewalRules;
 import holdfast.remote.cached.ConfigChange;
 import holdfast.remote.cached.ConfigItem;
 import holdfast.remote.cached.ConfigSnapshot;
+import holdfast.remote.probe.Reading;
 import holdfast.remote.remedy.Advice;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -29,8 +32,9 @@ import org.jspecify.annotations.Nullable;
  * Words the open differences, with their possible authors.
  *
  * @param calls since the approved run, the latest first
+ * @param renewal shows how this release replaces its CA
  */
-record DriftFailure(ChangeTriage comparison, RunAuthors runs, List<ApiChange> calls) {
+record DriftFailure(ChangeTriage comparison, RunAuthors runs, List<ApiChange> calls, Reading<RenewalRules> renewal) {
 
     private static final int SHOWN_CALLS = 3;
 
@@ -62,19 +66,27 @@ record DriftFailure(ChangeTriage comparison, RunAuthors runs, List<ApiChange> ca
                 .expected("the configuration of " + comparison.approved.name() + comparison.expected.exception())
                 .actual(Plural.count(changes.size(), "difference"))
                 .evidence(evidence(changes, byItem))
-                .advice(
-                        Advice.holdfast("show the diff", "scan --checks config.drift -v"),
-                        Advice.holdfast("revert the changes; or, to accept them, first repeat your usual scan", "scan"),
-                        Advice.holdfast(
-                                comparison.approved.isFile()
-                                        ? "then write that scan to the baseline file, which you commit"
-                                        : "then approve that scan",
-                                "approve last --why 'changes reviewed'"));
+                .advice(advice());
         for (FaultId detail :
                 new ConfigNotes(comparison.listedChanges(), comparison.lacking(), changes).details(preceding)) {
             fail = detail.recordIn(fail);
         }
         return fail;
+    }
+
+    private List<Advice> advice() {
+        List<Advice> steps = new ArrayList<>();
+        steps.add(Advice.holdfast("show the diff", "scan --checks config.drift -v"));
+        if (comparison.hasOtherCa()) {
+            steps.addAll(ClusterCaAdvice.replacement(renewal, "if no administrator has installed this CA"));
+        }
+        steps.add(Advice.holdfast("revert the changes; or, to accept them, first repeat your usual scan", "scan"));
+        steps.add(Advice.holdfast(
+                comparison.approved.isFile()
+                        ? "then write that scan to the baseline file, which you commit"
+                        : "then approve that scan",
+                "approve last --why 'changes reviewed'"));
+        return steps;
     }
 
     private static <K> Map<K, List<ItemDifference>> grouped(List<ItemDifference> all, Function<ItemDifference, K> key) {

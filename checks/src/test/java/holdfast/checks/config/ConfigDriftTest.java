@@ -7,6 +7,7 @@ import holdfast.audit.check.Member;
 import holdfast.audit.check.Verdict;
 import holdfast.model.policy.Policies;
 import holdfast.model.proxmox.ConfigFiles;
+import holdfast.model.proxmox.RenewalRules;
 import holdfast.remote.cached.AccessLedger;
 import holdfast.remote.cached.ConfigChange;
 import holdfast.remote.cached.ConfigSnapshot;
@@ -14,6 +15,7 @@ import holdfast.remote.cached.Review;
 import holdfast.remote.probe.Reading;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.FakeSource;
+import holdfast.testkit.KeyOutput;
 import holdfast.testkit.RecordedMember;
 import holdfast.testkit.Transcripts;
 import java.time.Instant;
@@ -56,7 +58,8 @@ final class ConfigDriftTest {
                                                         List.of(),
                                                         AccessLedger.EMPTY,
                                                         FakeSource.NOW,
-                                                        Policies.builtIn().base())))))
+                                                        Policies.builtIn().base()),
+                                                Reading.unknown("not read")))))
                                 .toList(),
                         Policies.builtIn().base());
     }
@@ -99,6 +102,8 @@ final class ConfigDriftTest {
                 .outputs("config.files", Transcripts.read("guests-pve9/config.txt"))
                 .outputs("guest.settings", Transcripts.read("guests-pve9/guests.txt"))
                 .outputs("config.runs", section("runs", ""))
+                .unavailable(KeyOutput.PROBE, "only a renewed CA needs it")
+                .unavailable(RenewalRules.PROBE_NAME, "only the advice needs it")
                 .outputs("config.calls", section("position", "1 0") + section("calls", ""));
         ConfigSnapshot stored =
                 ConfigFiles.snapshot(List.of(ConfigFiles.PROBE.read(node).orThrow()));

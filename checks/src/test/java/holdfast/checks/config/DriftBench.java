@@ -61,7 +61,8 @@ final class DriftBench {
                 List.of(),
                 new OwnRuns.Records(runs, writes),
                 Optional.of(new ConfigSnapshot.Approved("first", FakeSource.NOW, approved, changes, changedIdentity)),
-                new NodeAccess(keys, recorded, ledger, FakeSource.NOW, policy(mode)));
+                new NodeAccess(keys, recorded, ledger, FakeSource.NOW, policy(mode)),
+                Reading.unknown("not read"));
         return List.of(new Member<>("pve1", Reading.known(facts)));
     }
 

@@ -245,6 +245,7 @@ final class RenewedCaTest {
         cluster.share(USERS, backup);
         Invocation replaced = storedScan();
         assertThat(result(replaced, "config.drift")).contains(TOKEN + " is back", "the Proxmox VE CA changed");
+        assertThat(replaced.out()).contains("if no administrator has installed this CA, replace the CA on one member");
         assertThat(result(replaced, LIST)).startsWith("unknown");
         assertThat(run("fix", "--yes", "--checks=" + LIST, "--store=" + history).code())
                 .isEqualTo(3);
