@@ -77,21 +77,23 @@ final class LostBaseline {
                 CA, "", new ItemDifference.Plain(), "", state, ItemDifference.Rank.BASELINE, cause + rest));
     }
 
-    /** An approval that has not recorded the certificate has nothing to compare it with. */
+    /** If the approval has not recorded the certificate, only the result of Proxmox VE's own renewal is accepted. */
     private Optional<ItemDifference> otherCertificate() {
         String before = approved.items().get(CA.key());
         String now = presentItems.get(CA.key());
-        if (before == null || now == null || AuthorityCertificate.isRenewal(before, now)) {
+        if (before == null || now == null) {
             return Optional.empty();
         }
+        if (before.isEmpty()
+                ? AuthorityCertificate.hasDefaultConstraints(now)
+                : AuthorityCertificate.isRenewal(before, now)) {
+            return Optional.empty();
+        }
+        String text = before.isEmpty()
+                ? "the Proxmox VE CA has the same key, but a new certificate with other constraints than Proxmox VE's"
+                : "the Proxmox VE CA has the same key, but another subject or other constraints";
         return Optional.of(new ItemDifference(
-                CA,
-                "",
-                new ItemDifference.Plain(),
-                before,
-                now,
-                ItemDifference.Rank.BASELINE,
-                "the Proxmox VE CA has the same key, but another subject or other constraints"));
+                CA, "", new ItemDifference.Plain(), before, now, ItemDifference.Rank.BASELINE, text));
     }
 
     private static String cause(ConfigIdentity identity) {

@@ -49,7 +49,7 @@ final class BaselineScanCache implements ScanCache {
     BaselineScanCache(ScanCache history, Optional<BaselineFile> file) {
         this.history = history;
         this.file = file;
-        this.approvedAuthorities = new KnownAuthorities(approved().sightings());
+        this.approvedAuthorities = approved().authorities();
         Optional<Path> existing =
                 file.filter(named -> named.content().isPresent()).map(BaselineFile::path);
         this.approvedAt = existing.flatMap(LastCommit::ofChange).orElse(Instant.EPOCH);
@@ -86,7 +86,7 @@ final class BaselineScanCache implements ScanCache {
 
     @Override
     public KnownAuthorities authorities() {
-        return history.authorities().plus(approvedAuthorities.sightings());
+        return history.authorities().plus(approvedAuthorities);
     }
 
     /** Returns the later of an approval on this machine and a committed review. */

@@ -8,7 +8,6 @@ import holdfast.model.policy.RoutineChangeRule;
 import holdfast.remote.cached.AccessEvent;
 import holdfast.remote.cached.ConfigChange;
 import holdfast.remote.cached.ConfigIdentity;
-import holdfast.remote.cached.KnownAuthorities;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -52,8 +51,7 @@ record ChangeApproval(List<ConfigChange> changes, List<Assignment> nodes, Map<St
     /** The file keeps its key when the CA is renewed. Adding changes under that key approves no other CA. */
     private String approvedKey(ApprovedFleet fleet, String cluster) {
         List<String> hosts = nodes.stream().map(node -> node.target().name()).toList();
-        List<String> candidates =
-                new KnownAuthorities(fleet.sightings()).storageKeysOfHosts(ConfigIdentity.name(cluster), hosts);
+        List<String> candidates = fleet.authorities().storageKeysOfHosts(ConfigIdentity.name(cluster), hosts);
         return candidates.size() == 1 ? candidates.getFirst() : cluster;
     }
 }

@@ -24,8 +24,8 @@ public record EarlierAuthorities(StoreOptions store, List<String> inventory, Not
         }
         KnownAuthorities known = inHistory()
                 .plus(BaselineFile.ofInventory(inventory)
-                        .map(path -> BaselineFile.read(path).contentOrEmpty().sightings())
-                        .orElse(List.of()));
+                        .map(path -> BaselineFile.read(path).contentOrEmpty().authorities())
+                        .orElse(KnownAuthorities.NONE));
         return nodes.stream().map(node -> node.knowing(known)).toList();
     }
 

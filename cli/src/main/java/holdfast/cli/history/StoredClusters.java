@@ -63,7 +63,7 @@ final class StoredClusters {
 
     /** Stores the certificates that are new. */
     void save() throws StoreException {
-        stored.sightings().forEach(seen::remove);
+        seen.removeIf(stored::hasRecorded);
         if (!seen.isEmpty()) {
             store.hostAuthorities().add(series, seen);
             seen.clear();

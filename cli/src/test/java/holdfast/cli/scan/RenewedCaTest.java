@@ -187,11 +187,16 @@ final class RenewedCaTest {
             CHECKS, "--store=none", "--since=approved", "--baseline=" + baseline, "--propose-baseline=" + proposal
         };
 
-        renew(KeyUsage.keyCertSign);
+        renew(KeyUsage.keyCertSign | KeyUsage.digitalSignature);
+        assertThat(result(scan(nightly), "config.drift")).startsWith("fail").contains("other constraints");
+        renew(KeyUsage.keyCertSign | KeyUsage.cRLSign);
+        Invocation partial =
+                scan("--checks=access.unused-tokens", "--store=none", "--since=approved", "--baseline=" + baseline);
+        assertThat(partial.json().at("/drift/differences")).isEmpty();
         Invocation renewed = scan(nightly);
         assertThat(result(renewed, "config.drift")).startsWith("pass");
         assertThat(renewed.json().at("/drift/differences")).isEmpty();
-        assertThat(proposal).hasContent(approved);
+        assertThat(proposal).content().contains("key: " + id, "id: ca-key:", "key ca-key:");
 
         addUser();
         assertThat(result(scan("--checks=" + LIST, "--store=none", "--baseline=" + baseline), LIST))
@@ -214,14 +219,16 @@ final class RenewedCaTest {
     }
 
     @Test
-    void addedKeyUsageIsNoDriftButAWiderOneIs() throws IOException {
+    void addedKeyUsageIsNoDriftButAWiderOneIs() throws IOException, SQLException {
         storedScan();
         approve();
         renew(KeyUsage.keyCertSign);
         assertThat(result(storedScan(), "config.drift")).startsWith("pass");
         approve();
+        downgradeHistory();
+        storedScan();
 
-        renew(KeyUsage.keyCertSign | KeyUsage.digitalSignature);
+        renew(KeyUsage.keyCertSign | KeyUsage.cRLSign);
         assertThat(result(storedScan(), "config.drift")).startsWith("fail").contains("other constraints");
         renew();
         assertThat(result(storedScan(), "config.drift")).startsWith("fail").contains("other constraints");
@@ -247,7 +254,8 @@ final class RenewedCaTest {
         assertThat(result(replaced, "config.drift")).contains(TOKEN + " is back", "the Proxmox VE CA changed");
         assertThat(replaced.out()).contains("if no administrator has installed this CA, replace the CA on one member");
         assertThat(result(replaced, LIST)).startsWith("unknown");
-        assertThat(run("fix", "--yes", "--checks=" + LIST, "--store=" + history).code())
+        assertThat(run("fix", "--yes", "--checks=" + LIST, "--store=" + history, "--series=other")
+                        .code())
                 .isEqualTo(3);
         assertThat(run("access", "diff").code()).isEqualTo(3);
         assertThat(cluster.node(1).read(USERS)).isEqualTo(backup);

@@ -3,11 +3,14 @@ package holdfast.audit.baseline;
 import holdfast.audit.result.ClusterResult;
 import holdfast.model.access.UserEntry;
 import holdfast.model.proxmox.AuthorityCertificate;
+import holdfast.remote.cached.CaIdentity;
 import holdfast.remote.cached.ClusterIdentity;
 import holdfast.remote.cached.ConfigChange;
 import holdfast.remote.cached.ConfigIdentity;
 import holdfast.remote.cached.ConfigSnapshot;
 import holdfast.remote.cached.KnownAuthorities;
+import holdfast.remote.cached.KnownAuthorities.Origin;
+import holdfast.remote.cached.KnownAuthorities.Sighting;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -88,20 +91,25 @@ public record ApprovedFleet(
                         key, run, ConfigChange.Kind.FIX, entry, ConfigChange.digest(inText.get(entry)), value)));
             }
             changes.addAll(later);
-            return new ConfigSnapshot.Approved(run, at, items, changes, ConfigIdentity.changed(key, presentKeys));
+            return ConfigSnapshot.Approved.of(run, at, items, changes, key, presentKeys);
         }
     }
 
     /** Returns the CAs of the approved hosts. */
-    public List<KnownAuthorities.Sighting> sightings() {
-        List<KnownAuthorities.Sighting> all = new ArrayList<>();
+    public KnownAuthorities authorities() {
+        List<Sighting> all = new ArrayList<>();
         for (Config config : configs) {
             Optional<String> caKey = config.caKey();
-            config.hosts()
-                    .forEach(host -> all.add(
-                            new KnownAuthorities.Sighting(config.key(), caKey, host, /* isOfThisFleet= */ true)));
+            config.hosts().forEach(host -> all.add(Sighting.of(config.key(), caKey, host, Origin.THIS_FLEET)));
         }
-        return all;
+        for (Cluster cluster : clusters) {
+            Optional<String> caKey = cluster.id().filter(id -> id.startsWith(CaIdentity.KEY_PREFIX));
+            String certificate = cluster.id().filter(_ -> caKey.isEmpty()).orElse("");
+            cluster.members()
+                    .forEach(
+                            host -> all.add(new Sighting(certificate, caKey, cluster.name(), host, Origin.THIS_FLEET)));
+        }
+        return KnownAuthorities.of(all);
     }
 
     /** Returns the key that a cluster has in this file, or else its present one. A renewed CA does not change the file. */

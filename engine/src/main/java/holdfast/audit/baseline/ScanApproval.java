@@ -66,10 +66,12 @@ public final class ScanApproval {
         for (String host : config.hosts()) {
             Optional.ofNullable(scanned.get(host)).ifPresent(node -> findings.addAll(node.findings()));
         }
-        boolean hasSameHosts = earlier.config(config.key(), config.hosts())
+        boolean hasAllItems = earlier.config(config.key(), config.hosts())
                 .filter(approved -> approved.hosts().equals(Set.copyOf(config.hosts())))
+                .filter(approved -> approved.caKey().isPresent()
+                        == config.snapshot().items().containsKey(ConfigSnapshot.AUTHORITY))
                 .isPresent();
-        return hasSameHosts && findings.stream().anyMatch(ConfigFindings::isWithoutAnyChange);
+        return hasAllItems && findings.stream().anyMatch(ConfigFindings::isWithoutAnyChange);
     }
 
     /** Whether a host still belongs to the fleet, as far as this scan shows. */
@@ -112,7 +114,7 @@ public final class ScanApproval {
                 old.ifPresent(unseen::remove);
                 clusters.add(new ApprovedFleet.Cluster(
                         cluster.name(),
-                        id(cluster, old),
+                        cluster.lineage().caKey().or(cluster::id),
                         Set.copyOf(cluster.members()),
                         results(old.map(ApprovedFleet.Cluster::results).orElse(Map.of()), cluster.findings(), checks)));
             }
@@ -121,14 +123,6 @@ public final class ScanApproval {
                 .filter(cluster -> cluster.members().stream().anyMatch(this::wasLeftOut))
                 .forEach(clusters::add);
         return clusters;
-    }
-
-    /** An approved ID stays while it is right, so that a fleet without changes gets the same file. */
-    private static Optional<String> id(ClusterResult cluster, Optional<ApprovedFleet.Cluster> old) {
-        return old.filter(approved -> approved.hasCaOf(cluster))
-                .flatMap(ApprovedFleet.Cluster::id)
-                .or(cluster.lineage()::caKey)
-                .or(cluster::id);
     }
 
     private Map<String, ApprovedResult> results(

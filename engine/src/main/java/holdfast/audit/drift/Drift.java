@@ -15,8 +15,8 @@ import holdfast.model.policy.Waiver;
 import holdfast.model.proxmox.NodeFacts;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -189,8 +189,16 @@ public record Drift(Baseline since, List<Difference> differences, List<String> r
         }
 
         private void clusters() {
+            Map<String, List<ClusterResult>> laterById = new HashMap<>();
+            for (ClusterResult later : after.clusters()) {
+                later.allIds()
+                        .forEach(id -> laterById
+                                .computeIfAbsent(id, _ -> new ArrayList<>())
+                                .add(later));
+            }
             Map<Key, ClusterResult> old = new LinkedHashMap<>();
-            before.clusters().forEach(cluster -> old.put(key(cluster, laterId(cluster), after.clusters()), cluster));
+            before.clusters()
+                    .forEach(cluster -> old.put(key(cluster, laterId(cluster, laterById), after.clusters()), cluster));
             Set<Key> keys = new LinkedHashSet<>();
             for (ClusterResult cluster : after.clusters()) {
                 Key key = key(cluster, cluster.id(), before.clusters());
@@ -277,10 +285,9 @@ public record Drift(Baseline since, List<Difference> differences, List<String> r
         }
 
         /** Returns the ID of a cluster in the later run, which differs if its CA was renewed. */
-        private Optional<String> laterId(ClusterResult earlier) {
-            List<String> ids = earlier.allIds();
-            return after.clusters().stream()
-                    .filter(later -> !Collections.disjoint(ids, later.allIds()))
+        private static Optional<String> laterId(ClusterResult earlier, Map<String, List<ClusterResult>> laterById) {
+            return earlier.allIds().stream()
+                    .flatMap(id -> laterById.getOrDefault(id, List.of()).stream())
                     .max(Comparator.comparing(later -> later.name().equals(earlier.name())))
                     .flatMap(ClusterResult::id)
                     .or(earlier::id);

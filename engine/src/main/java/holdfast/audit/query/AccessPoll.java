@@ -239,7 +239,7 @@ public final class AccessPoll {
                             new ClusterIdentity(authority, cluster.group().name()))
                     .ifPresent(identity -> all.addAll(KnownAuthorities.sightingsOf(identity, hosts)));
         }
-        return new KnownAuthorities(all);
+        return KnownAuthorities.of(all);
     }
 
     private static OfCluster cluster(Placement.Cluster<QueriedNode> cluster, KnownAuthorities authorities) {

@@ -170,7 +170,8 @@ final class Assessor {
                 List.copyOf(found),
                 datacenter.cluster().flatMap(cluster -> count(read)),
                 datacenter.identity().flatMap(_ -> apiUse(read)),
-                config(read),
+                // Only a scan that shows the differences may keep the configuration for an approval.
+                checks.stream().anyMatch(Check.OfConfig.class::isInstance) ? config(read) : Optional.empty(),
                 approved.flatMap(any -> accepted(read, policies)));
     }
 

@@ -14,6 +14,7 @@ import holdfast.inventory.OverrideGap;
 import holdfast.model.access.ApiUse;
 import holdfast.model.accounts.LoginExpiry;
 import holdfast.model.policy.Policy;
+import holdfast.model.proxmox.ConfigFiles;
 import holdfast.model.proxmox.Membership;
 import holdfast.remote.cached.ApiUsageHistory;
 import holdfast.remote.cached.CaIdentity;
@@ -21,6 +22,7 @@ import holdfast.remote.cached.ClusterIdentity;
 import holdfast.remote.cached.ConfigSnapshot;
 import holdfast.remote.cached.KnownAuthorities;
 import holdfast.remote.node.LoginFailure;
+import holdfast.remote.probe.ProbeCommand;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Source;
 import holdfast.remote.session.Parallel;
@@ -41,6 +43,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Checks all selected nodes in parallel without changing anything, and evaluates each cluster as a unit. */
 public final class Scan {
@@ -244,6 +247,7 @@ public final class Scan {
         private final Spool spool;
         private final ExecutorService evaluators;
         private final Arrivals arrivals;
+        private final KnownAuthorities earlierAuthorities = past.authorities();
         private final Interner interner = new Interner();
         private final RefusalForecast forecast = new RefusalForecast(interner);
         private final Assessor assessor;
@@ -274,6 +278,15 @@ public final class Scan {
 
         private ProbePlan probePlans(Assignment assignment) {
             return Objects.requireNonNull(probePlans.get(assignment.policy()));
+        }
+
+        /** Data of an earlier version lacks the CA's key. The digests show whether a new certificate has the same one. */
+        private List<ProbeCommand> commands(Assignment assignment) {
+            List<ProbeCommand> ofChecks = probePlans(assignment).commands();
+            return earlierAuthorities.lacksKeyOf(assignment.target().name())
+                    ? ProbeCommand.merge(Stream.concat(ofChecks.stream(), ConfigFiles.DIGESTS_OF_CA.commands())
+                            .toList())
+                    : ofChecks;
         }
 
         private Evaluated startEvaluation(NodeReader.NodeReading reading) {
@@ -321,7 +334,7 @@ public final class Scan {
                         .ifPresent(
                                 cluster -> present.addAll(KnownAuthorities.sightingsOf(cluster, datacenter.hosts())));
             }
-            return past.authorities().plus(present);
+            return earlierAuthorities.plus(KnownAuthorities.of(present));
         }
 
         private ClusterResult.Lineage lineage(Datacenter datacenter, Clusters.Group<ScannedNode> group) {
@@ -350,7 +363,7 @@ public final class Scan {
         Result result() throws InterruptedException {
             List<Evaluated> all = reader.readAll(
                     assignments,
-                    assignment -> probePlans(assignment).commands(),
+                    this::commands,
                     assignment -> probePlans(assignment).logins(),
                     reading -> startEvaluation(
                             LocalCommands.run(probePlans(reading.assignment()).locals(), reading, reader.factor())));

@@ -26,12 +26,8 @@ public record ListSelection(List<AccessList> lists, KnownAuthorities known) {
         return authorityOf(list).isPresent();
     }
 
-    public static boolean namesCertificate(AccessList list) {
-        return list.cluster().filter(FINGERPRINT.asMatchPredicate()).isPresent();
-    }
-
     private static Optional<String> authorityOf(AccessList list) {
-        return namesCertificate(list)
+        return list.cluster().filter(FINGERPRINT.asMatchPredicate()).isPresent()
                 ? list.cluster().map(text -> text.replace(":", "").toLowerCase(Locale.ROOT))
                 : list.cluster().filter(text -> text.startsWith(CaIdentity.KEY_PREFIX));
     }
@@ -61,7 +57,7 @@ public record ListSelection(List<AccessList> lists, KnownAuthorities known) {
 
     private boolean couldBeOf(AccessList list, ClusterAccess cluster) {
         return authorityOf(list)
-                .filter(id -> !known.isOfOthersThan(id, cluster.hosts()))
+                .filter(id -> !known.isOfAnotherCluster(id, cluster.name(), cluster.hosts()))
                 .isPresent();
     }
 
@@ -74,7 +70,7 @@ public record ListSelection(List<AccessList> lists, KnownAuthorities known) {
                     start);
         }
         return Reading.unknown(
-                "cannot determine which cluster the access list for %1$s… belongs to; if it is this one, change the policy's line 'cluster: %1$s…' to 'cluster: %2$s'; otherwise scan its cluster too, or remove the list",
+                "cannot determine which cluster the access list for %1$s… belongs to; if it is this one, change the policy's line 'cluster: %1$s…' to 'cluster: %2$s'; otherwise scan both clusters in one run, give this cluster a list of its own, or remove the outdated list",
                 start, present.get().key());
     }
 }

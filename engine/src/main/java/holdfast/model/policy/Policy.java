@@ -154,14 +154,7 @@ public record Policy(
     /** Returns a copy that also knows these CAs, or this policy if none of its access lists names one. */
     public Policy knowing(KnownAuthorities more) {
         return namesAuthority()
-                ? new Policy(
-                        values,
-                        pinned,
-                        heldAccounts,
-                        heldKeys,
-                        revokesInUse,
-                        hasHistory,
-                        authorities.plus(more.sightings()))
+                ? new Policy(values, pinned, heldAccounts, heldKeys, revokesInUse, hasHistory, authorities.plus(more))
                 : this;
     }
 

@@ -107,6 +107,14 @@ public record AuthorityCertificate(CaIdentity identity, String item) {
                 .findFirst();
     }
 
+    /** Whether an item has exactly the constraints that Proxmox VE gives a renewed CA. */
+    public static boolean hasDefaultConstraints(String item) {
+        return item.lines()
+                .filter(line -> !line.startsWith(KEY + CaIdentity.KEY_PREFIX) && !line.matches("(?:subject|issuer) .*"))
+                .toList()
+                .equals(List.of(basicConstraints(Integer.MAX_VALUE), USAGE + "keyCertSign cRLSign"));
+    }
+
     /** Whether an item equals an earlier one, except for a key usage that the earlier one lacks. */
     public static boolean isRenewal(String earlier, String later) {
         return later.equals(earlier)

@@ -50,12 +50,9 @@ public final class ConfigBaselines {
             }
             Set<String> keys = new LinkedHashSet<>(List.of(approved));
             keys.addAll(present);
-            return Optional.of(new ConfigSnapshot.Approved(
-                    run,
-                    Instant.ofEpochMilli(entry.at()),
-                    new ConfigVersions(transactions).at(approved, entry.seq()),
-                    changesAfter(entry, keys),
-                    ConfigIdentity.changed(approved, present)));
+            Instant at = Instant.ofEpochMilli(entry.at());
+            return Optional.of(ConfigSnapshot.Approved.of(
+                    run, at, items(approved, entry), changesAfter(entry, keys), approved, present));
         });
     }
 
@@ -69,6 +66,16 @@ public final class ConfigBaselines {
             ChainEntry entry = entry(run).orElse(null);
             return entry == null ? Map.of() : new HostClusters(transactions).at(entry.series(), entry.seq());
         });
+    }
+
+    /** A storage key names one certificate. If the run has not recorded its item, a later scan may have. */
+    private Map<String, String> items(String cluster, ChainEntry entry) throws SQLException, StoreException {
+        ConfigVersions versions = new ConfigVersions(transactions);
+        Map<String, String> items = versions.at(cluster, entry.seq());
+        if (!items.isEmpty() && !items.containsKey(ConfigSnapshot.AUTHORITY)) {
+            items.computeIfAbsent(ConfigSnapshot.AUTHORITY, versions.at(cluster, Long.MAX_VALUE)::get);
+        }
+        return items;
     }
 
     /** Within one run, the accepted work precedes the run's own changes. */

@@ -3,6 +3,7 @@ package holdfast.output.store;
 import holdfast.audit.result.Series;
 import holdfast.remote.cached.KeyedDigests;
 import holdfast.remote.cached.KnownAuthorities;
+import holdfast.remote.cached.KnownAuthorities.Origin;
 import holdfast.remote.cached.KnownAuthorities.Sighting;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -41,13 +42,13 @@ public final class HostAuthorities {
         Sql.query(transactions.connection, "SELECT * FROM host_authority ORDER BY cluster, host", List.of(), row -> {
             String fleet = fleets.computeIfAbsent(
                     row.getString("series"), text -> Series.parse(text).fleet());
-            all.add(new Sighting(
+            all.add(Sighting.of(
                     row.getString("cluster"),
                     Optional.ofNullable(row.getString("ca_key")),
                     row.getString("host"),
-                    fleet.equals(series.fleet())));
+                    fleet.equals(series.fleet()) ? Origin.THIS_FLEET : Origin.OTHER_FLEET));
         });
-        return new KnownAuthorities(all);
+        return KnownAuthorities.of(all);
     }
 
     /**
@@ -69,7 +70,12 @@ public final class HostAuthorities {
         transactions.writing("written", () -> {
             for (Sighting one : seen) {
                 Sql.update(
-                        transactions.connection, UPSERT, series.plain().text(), one.host(), one.cluster(), one.caKey());
+                        transactions.connection,
+                        UPSERT,
+                        series.plain().text(),
+                        one.host(),
+                        one.storageKey(),
+                        one.caKey());
             }
             return seen.size();
         });

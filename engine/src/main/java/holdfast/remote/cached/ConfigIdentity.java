@@ -1,8 +1,6 @@
 package holdfast.remote.cached;
 
 import holdfast.base.text.Digests;
-import java.util.List;
-import java.util.Optional;
 
 /**
  * The keys under which the history stores the configuration of some hosts. A key is the SHA-256 of the CA
@@ -29,17 +27,6 @@ public record ConfigIdentity(String approved, String present) {
     /** Returns a key for a baseline file, where it must not depend on the path of the inventory. */
     public static String portable(String key) {
         return key.startsWith(NO_CA) ? NO_CA + "ca " + name(key) : key;
-    }
-
-    /**
-     * Returns both keys, unless the approved one is a key of the present cluster.
-     *
-     * @param present see {@link ClusterIdentity#storageKeys}
-     */
-    public static Optional<ConfigIdentity> changed(String approved, List<String> present) {
-        return present.contains(approved)
-                ? Optional.empty()
-                : Optional.of(new ConfigIdentity(approved, present.getLast()));
     }
 
     public boolean hasLostItsCa() {

@@ -2,6 +2,7 @@ package holdfast.remote.cached;
 
 import java.time.Instant;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -45,6 +46,31 @@ public record ConfigSnapshot(SortedMap<String, String> items, Set<String> unread
 
         public Approved(String run, Instant at, Map<String, String> items, List<ConfigChange> changes) {
             this(run, at, items, changes, Optional.empty());
+        }
+
+        /**
+         * Returns the approval of some hosts. If their CA was renewed, and the run has not recorded the certificate that it
+         * had, the item {@link #AUTHORITY} is empty.
+         *
+         * @param key their storage key in the run
+         * @param presentKeys see {@link ClusterIdentity#storageKeys}
+         */
+        public static Approved of(
+                String run,
+                Instant at,
+                Map<String, String> items,
+                List<ConfigChange> changes,
+                String key,
+                List<String> presentKeys) {
+            if (!presentKeys.contains(key)) {
+                return new Approved(
+                        run, at, items, changes, Optional.of(new ConfigIdentity(key, presentKeys.getLast())));
+            }
+            Map<String, String> all = new HashMap<>(items);
+            if (!items.isEmpty() && !key.equals(presentKeys.getLast())) {
+                all.putIfAbsent(AUTHORITY, "");
+            }
+            return new Approved(run, at, all, changes);
         }
 
         /**

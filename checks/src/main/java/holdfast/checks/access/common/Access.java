@@ -11,7 +11,6 @@ import holdfast.model.access.AccessList;
 import holdfast.model.access.AccessLog;
 import holdfast.model.access.ApiUse;
 import holdfast.model.access.ClusterAccess;
-import holdfast.model.access.ListSelection;
 import holdfast.model.access.PathIndex;
 import holdfast.model.access.Permissions;
 import holdfast.model.access.Principal;
@@ -26,7 +25,6 @@ import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyKeys;
 import holdfast.model.proxmox.AuthorityCertificate;
 import holdfast.model.proxmox.Certificates;
-import holdfast.model.proxmox.ConfigFiles;
 import holdfast.model.proxmox.Membership;
 import holdfast.remote.cached.ApiUsageHistory;
 import holdfast.remote.cached.CaIdentity;
@@ -152,12 +150,10 @@ public final class Access {
                     facts.certificates(),
                     authority.orElse(Optional.empty())));
 
-    /** The scan needs the digests to recognize a certificate for which an earlier version has not recorded the key. */
-    private static final Probe<Facts> FILES_AND_EARLIER_CA =
-            Probe.both(FILES_AND_CA, Probe.attempt(ConfigFiles.DIGESTS_OF_CA), (facts, _) -> facts);
-
     /** Reads the files and each member's API access log. */
     public static final Probe<Facts> FILES_AND_LOG = withLog(FILES);
+
+    private static final Probe<Facts> FILES_CA_AND_LOG = withLog(FILES_AND_CA);
 
     private static Probe<Facts> withLog(Probe<Facts> files) {
         return Probe.both(
@@ -192,15 +188,12 @@ public final class Access {
 
     /** Reads the files and, if an access list names a CA, what identifies that of the cluster. */
     public static Probe<Facts> withList(Policy policy) {
-        if (policy.get(PolicyKeys.ACCESS_LISTS).stream().anyMatch(ListSelection::namesCertificate)) {
-            return FILES_AND_EARLIER_CA;
-        }
         return policy.namesAuthority() ? FILES_AND_CA : FILES;
     }
 
     /** Like {@link #withList}, but also reads the API access log. */
     public static Probe<Facts> withListAndLog(Policy policy) {
-        return policy.namesAuthority() ? withLog(withList(policy)) : FILES_AND_LOG;
+        return policy.namesAuthority() ? FILES_CA_AND_LOG : FILES_AND_LOG;
     }
 
     /** Like {@link #evaluate(List, Function)}, and adds these parts of the configuration to a pass. */
