@@ -20,6 +20,7 @@ import holdfast.remote.cached.ConfigChange;
 import holdfast.remote.cached.ConfigChange.Kind;
 import holdfast.remote.cached.ConfigIdentity;
 import holdfast.remote.cached.ConfigSnapshot;
+import holdfast.remote.cached.KnownAuthorities;
 import holdfast.testkit.ForkedJvm;
 import holdfast.testkit.StoredFindings;
 import java.io.IOException;
@@ -118,6 +119,7 @@ abstract class MigrationContract {
                     "config_change",
                     "accepted_work",
                     "host_cluster",
+                    "host_authority",
                     "access_event",
                     "settled_access",
                     "notification_state")) {
@@ -210,6 +212,10 @@ abstract class MigrationContract {
                 .as("two standalone nodes were called pve2")
                 .isEqualTo(Map.of("pve1", CLUSTER, "pve2", ConfigIdentity.NOT_RECORDED));
 
+        KnownAuthorities authorities = store.hostAuthorities().read(SERIES);
+        assertThat(authorities.storageKeysOfHosts("pve1", List.of("pve1"))).containsExactly(CLUSTER);
+        assertThat(authorities.lacksKeyOf("pve1")).isTrue();
+
         AccessLedger ledger = store.accessEvents().ledger(List.of(CLUSTER));
         assertThat(ledger.events())
                 .containsExactly(
@@ -243,7 +249,7 @@ abstract class MigrationContract {
             assertThat(store.read(RUN).findings()).containsExactly(FAILURE, FAILURE);
             assertThat(store.verify(VerificationInputs.NONE).faults()).isEmpty();
         }
-        assertThat(schemaVersion()).isEqualTo(8);
+        assertThat(schemaVersion()).isEqualTo(9);
     }
 
     @Test
@@ -291,7 +297,7 @@ abstract class MigrationContract {
         try (Store store = open()) {
             assertThat(store.verify(VerificationInputs.NONE).intact()).isFalse();
         }
-        assertThat(schemaVersion()).isEqualTo(8);
+        assertThat(schemaVersion()).isEqualTo(9);
     }
 
     @Test
@@ -306,7 +312,7 @@ abstract class MigrationContract {
         try (Store store = open()) {
             assertComplete(store);
         }
-        assertThat(schemaVersion()).isEqualTo(8);
+        assertThat(schemaVersion()).isEqualTo(9);
     }
 
     @Test

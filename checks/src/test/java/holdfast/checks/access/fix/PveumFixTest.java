@@ -168,8 +168,8 @@ final class PveumFixTest {
                 .under("access: { lists: [ { tokens: [ { id: 'ci@pve!run', in_use: true } ] } ] }")
                 .refusesToFix("the access list marks ci@pve!run as in_use");
         bench(new ExpiredTokens(), with(EXPIRED).source().fails("proxmox.certificates", 1, "read error"))
-                .under("access: { lists: [ { cluster: other } ] }")
-                .refusesToFix("cannot determine which access list applies to this cluster: read error");
+                .under("access: { lists: [ { cluster: 'ca-key:1234' } ] }")
+                .refusesToFix("pve-root-ca.pem could not be read");
     }
 
     @Test
