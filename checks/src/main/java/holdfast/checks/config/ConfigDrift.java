@@ -60,6 +60,10 @@ public final class ConfigDrift implements Check.OfConfig<ConfigDrift.Facts> {
     private static final Probe<Map.Entry<ConfigFiles, List<ApiChange>>> CONFIG =
             Probe.both(FILES, ApiChange.PROBE, Map::entry);
 
+    /** Only the advice uses these rules, and only if another check has collected them, so no result counts as cached. */
+    private static final Probe<Reading<RenewalRules>> RENEWAL =
+            new Probe.Several<>(List.of(), RenewalRules.PROBE::read);
+
     private static final Probe<Optional<ConfigSnapshot.Approved>> APPROVED =
             new Probe.Several<>(List.of(), Source::approvedConfig);
 
@@ -67,10 +71,7 @@ public final class ConfigDrift implements Check.OfConfig<ConfigDrift.Facts> {
     public Probe<Facts> probe(Policy policy) {
         return Probe.both(
                 Probe.both(CONFIG, OwnRuns.PROBE, Map::entry),
-                Probe.both(
-                        Probe.both(APPROVED, NodeAccess.probe(policy), Map::entry),
-                        Probe.attempt(RenewalRules.PROBE),
-                        Map::entry),
+                Probe.both(Probe.both(APPROVED, NodeAccess.probe(policy), Map::entry), RENEWAL, Map::entry),
                 (read, more) -> new Facts(
                         read.getKey().getKey(),
                         read.getKey().getValue(),

@@ -34,7 +34,7 @@ final class RenewedCaTest {
     private static final String USERS = "/etc/pve/user.cfg";
     private static final String TOKEN = "idle@pve!unused";
     private static final String LIST = "access.approved-list";
-    private static final String CHECKS = "--checks=config.drift,access.unused-tokens," + LIST;
+    private static final String CHECKS = "--checks=certificate.expiry,config.drift,access.unused-tokens," + LIST;
 
     @TempDir
     private Path directory;
