@@ -22,6 +22,7 @@ import holdfast.remote.probe.RowFormat;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import holdfast.remote.probe.SourceReader;
+import holdfast.remote.remedy.Advice;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -350,7 +351,9 @@ public final class Delivery implements Check.OfNode<Delivery.Facts> {
                     .advice(
                             "in Datacenter > Notifications, enable a target and a matcher for it, and test the target",
                             "for mail-to-root, Postfix must run and root@pam needs an address: pveum user modify root@pam --email ADDRESS");
-            return facts.stuck() > 0 ? failed.comparedOn("stuck-mail").alsoEvidence(List.of(queue)) : failed;
+            failed = facts.stuck() > 0 ? failed.comparedOn("stuck-mail").alsoEvidence(List.of(queue)) : failed;
+            List<Route> silenced = lost.stream().filter(Route::isSilenced).toList();
+            return silenced.isEmpty() ? failed : FaultId.withFurther(failed, unrouted(facts, silenced));
         }
         if (!lost.isEmpty()) {
             Verdict.Fail failed = unrouted(facts, lost);
@@ -399,13 +402,22 @@ public final class Delivery implements Check.OfNode<Delivery.Facts> {
                 .expected("a working target for fencing, replication and backup errors")
                 .actual(texts.getFirst())
                 .evidence(texts)
-                .advice(lost.stream()
-                        .map(
-                                route -> route.bypassesMatchers()
-                                        ? "set notification-mode to notification-system in the backup job, or in /etc/vzdump.conf"
-                                        : "in Datacenter > Notifications, add a matcher for the severity error, with an enabled target and no other rule")
-                        .distinct()
-                        .toArray(String[]::new));
+                .advice(lost.stream().map(Delivery::repair).distinct().toList());
+    }
+
+    /** A job's own mode overrides that of /etc/vzdump.conf. */
+    private static Advice repair(Route route) {
+        if (!route.bypassesMatchers()) {
+            return Advice.of(
+                    "in Datacenter > Notifications, add a matcher for the severity error, with an enabled target and no other rule");
+        }
+        return route.job().equals("-")
+                ? Advice.of(
+                        "set notification-mode to notification-system in /etc/vzdump.conf, and remove that option from the jobs in /etc/pve/vzdump.cron")
+                : Advice.onNode(
+                        "let the job use the matchers",
+                        "pvesh set %s --notification-mode notification-system"
+                                .formatted(Shell.word("/cluster/backup/" + route.job())));
     }
 
     private static String describe(Facts facts, Route route) {

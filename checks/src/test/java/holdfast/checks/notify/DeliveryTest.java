@@ -440,6 +440,14 @@ final class DeliveryTest {
     }
 
     @Test
+    void adviceChangesTheJobWhoseOwnModeWins() {
+        node.file("/etc/pve/jobs.cfg", "vzdump: nightly\n\tnotification-mode none\n");
+        offerModes("'none'");
+        bench().fails("are not sent")
+                .advising("pvesh set /cluster/backup/nightly --notification-mode notification-system");
+    }
+
+    @Test
     void modeOfALaterReleaseIsUnknown() {
         offerModes("'digest'");
         node.file("/etc/pve/jobs.cfg", "vzdump: nightly\n\tnotification-mode digest\n");
