@@ -4,6 +4,7 @@ import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyKey;
 import holdfast.model.policy.PolicyKeys;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.List;
 
@@ -25,16 +26,14 @@ record ExpiryLimits(Duration warn, Duration fail) {
     }
 
     static ExpiryLimits of(Policy policy) {
-        return new ExpiryLimits(
-                Duration.ofDays(policy.get(PolicyKeys.CERTIFICATES_WARN_DAYS)),
-                Duration.ofDays(policy.get(PolicyKeys.CERTIFICATES_FAIL_DAYS)));
+        return scaled(policy, ChronoUnit.FOREVER.getDuration());
     }
 
     /** Lowers the limits that come from the profile to a part of this lifetime. */
     static ExpiryLimits scaled(Policy policy, Duration lifetime) {
-        return new ExpiryLimits(
-                limit(policy, PolicyKeys.CERTIFICATES_WARN_DAYS, lifetime.dividedBy(WARN_DIVISOR)),
-                limit(policy, PolicyKeys.CERTIFICATES_FAIL_DAYS, lifetime.dividedBy(FAIL_DIVISOR)));
+        Duration warn = limit(policy, PolicyKeys.CERTIFICATES_WARN_DAYS, lifetime.dividedBy(WARN_DIVISOR));
+        Duration highestFail = Collections.min(List.of(warn, lifetime.dividedBy(FAIL_DIVISOR)));
+        return new ExpiryLimits(warn, limit(policy, PolicyKeys.CERTIFICATES_FAIL_DAYS, highestFail));
     }
 
     private static Duration limit(Policy policy, PolicyKey<Integer> key, Duration highestDefault) {

@@ -114,6 +114,9 @@ final class CertificateLifeTest {
         expiry(uploaded(days(6), days(5)))
                 .under("certificates: { fail_days: 7 }")
                 .failsAs(Severity.HIGH, "expires in 5 days");
+        expiry(uploaded(days(90), days(5)))
+                .under("certificates: { warn_days: 3 }")
+                .passes();
     }
 
     @Test

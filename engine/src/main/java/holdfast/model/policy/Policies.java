@@ -276,10 +276,8 @@ public final class Policies {
         Policy policy = cache.computeIfAbsent(over, first -> applyToProfile(merged));
         int warn = policy.get(PolicyKeys.CERTIFICATES_WARN_DAYS);
         int fail = policy.get(PolicyKeys.CERTIFICATES_FAIL_DAYS);
-        if (fail > warn) {
-            Setting violation = merged.getOrDefault(
-                    PolicyKeys.CERTIFICATES_FAIL_DAYS.path(),
-                    merged.getOrDefault(PolicyKeys.CERTIFICATES_WARN_DAYS.path(), new Setting("", holdfast.where())));
+        Setting violation = merged.get(PolicyKeys.CERTIFICATES_FAIL_DAYS.path());
+        if (violation != null && fail > warn) {
             problems.add(
                     violation.where(),
                     "certificates.fail_days (%d) must not exceed certificates.warn_days (%d)".formatted(fail, warn));

@@ -140,7 +140,7 @@ public final class PolicyKeys {
     public static final PolicyKey<Integer> CERTIFICATES_FAIL_DAYS = fleetKey(
             "certificates.fail_days",
             DAYS,
-            "A certificate that expires in fewer than this many days fails with the check's full severity. Unless you set this key, the limit is at most an eighth of the certificate's lifetime. Must not exceed warn_days.");
+            "A certificate that expires in fewer than this many days fails with the check's full severity. Unless you set this key, the limit is at most an eighth of the certificate's lifetime, and at most warn_days. Your value must not exceed warn_days.");
 
     public static final PolicyKey<Boolean> CERTIFICATES_REQUIRE_TRUSTED = fleetKey(
             "certificates.require_trusted",
