@@ -76,7 +76,7 @@ record DriftFailure(ChangeTriage comparison, RunAuthors runs, List<ApiChange> ca
 
     private List<Advice> advice() {
         List<Advice> steps = new ArrayList<>();
-        steps.add(Advice.holdfast("show the diff", "scan --checks config.drift -v"));
+        steps.add(Advice.holdfast("show the diff", Advice.SHOW_DRIFT.arguments()));
         if (comparison.hasOtherCa()) {
             steps.addAll(ClusterCaAdvice.replacement(renewal, "if no administrator has installed this CA"));
         }

@@ -80,14 +80,17 @@ public record TypedCommand(
         if (command.equals(Advice.INIT)) {
             return program + " init" + initOptions().quoted();
         }
+        if (command.equals(Advice.SHOW_DRIFT) && selectsChecks()) {
+            return completed("scan") + " -v";
+        }
         String suggested = command.arguments();
         String name = suggested.split(" ", 2)[0];
         Arguments repeated = WITHOUT_HOSTS.contains(name) ? Arguments.NONE : targets;
         if (name.equals("fix") || name.equals("scan")) {
             repeated = repeated.plus(arguments.with(Hint.CHECKS));
         }
-        // A fix must not change more than was scanned.
-        if (suggested.equals("fix") || suggested.equals("fix --reconcile")) {
+        // A fix must not change more than was scanned, and a repeated scan must belong to the same series.
+        if (List.of("fix", "fix --reconcile", "scan").contains(suggested)) {
             repeated = repeated.plus(arguments.with(Hint.SELECTION));
         }
         if (name.equals("fix")) {

@@ -231,7 +231,13 @@ final class RenewedCaTest {
         renew(KeyUsage.keyCertSign | KeyUsage.cRLSign);
         assertThat(result(storedScan(), "config.drift")).startsWith("fail").contains("other constraints");
         renew();
-        assertThat(result(storedScan(), "config.drift")).startsWith("fail").contains("other constraints");
+        String console = run("scan", CHECKS, "--store=" + history).out();
+        assertThat(console).contains("other constraints").doesNotContain("--checks config.drift");
+        assertThat(console.split("show the diff:", -1)[1].strip().lines().findFirst())
+                .get()
+                .asString()
+                .contains(LIST)
+                .endsWith(" -v");
     }
 
     @Test

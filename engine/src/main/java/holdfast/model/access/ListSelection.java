@@ -18,9 +18,6 @@ public record ListSelection(List<AccessList> lists, KnownAuthorities known) {
     /** OpenSSL and the web interface show a fingerprint in upper case, and with colons. */
     private static final Pattern FINGERPRINT = Pattern.compile("\\p{XDigit}{2}(?::?\\p{XDigit}{2}){31}");
 
-    /** Enough to find a line in the policy. */
-    private static final int SHOWN_LENGTH = 20;
-
     /** Whether a list names its cluster by the key or by a certificate of its CA. */
     public static boolean namesAuthority(AccessList list) {
         return authorityOf(list).isPresent();
@@ -63,14 +60,13 @@ public record ListSelection(List<AccessList> lists, KnownAuthorities known) {
 
     private static Reading<Optional<AccessList>> unresolved(AccessList list, Optional<CaIdentity> present) {
         String written = list.cluster().orElseThrow();
-        String start = written.substring(0, Math.min(written.length(), SHOWN_LENGTH));
         if (present.isEmpty()) {
             return Reading.unknown(
-                    "cannot determine whether the access list for %s… applies to this cluster, because /etc/pve/pve-root-ca.pem could not be read",
-                    start);
+                    "cannot determine whether the access list for the CA %s applies to this cluster, because /etc/pve/pve-root-ca.pem could not be read",
+                    written);
         }
         return Reading.unknown(
-                "cannot determine which cluster the access list for %1$s… belongs to; if it is this one, change the policy's line 'cluster: %1$s…' to 'cluster: %2$s'; otherwise scan both clusters in one run, give this cluster a list of its own, or remove the outdated list",
-                start, present.get().key());
+                "an access list names a CA that no known cluster has; if it is for this cluster, change the policy's line 'cluster: %s' to 'cluster: %s'; if it is for another one, scan both in one run, or give this one a list of its own",
+                written, present.get().key());
     }
 }

@@ -18,6 +18,9 @@ public final class Advice implements CharSequence {
     /** The command that sets up a project. */
     public static final Holdfast INIT = new Holdfast("init");
 
+    /** Shows the differences from the approved run. A selection of checks can have an approval of its own. */
+    public static final Holdfast SHOW_DRIFT = new Holdfast("scan --checks config.drift -v");
+
     /** The command that corrects the inventory and the overrides. */
     public static final Holdfast SYNC = new Holdfast("inventory sync");
 
