@@ -186,7 +186,9 @@ final class AccessDiffCommandTest {
             Invocation run = Invocation.of(
                     "access", "export", "-i", inventory.toString(), "-F", config.toString(), "-o", list.toString());
             assertThat(run.code()).as(run.out() + run.err()).isZero();
-            assertThat(Files.readString(list).lines().filter(line -> line.matches("    - cluster: \"?[0-9a-f]{64}\"?")))
+            assertThat(Files.readString(list)
+                            .lines()
+                            .filter(line -> line.matches("    - cluster: \"?ca-key:[0-9a-f]{64}\"?")))
                     .hasSize(2);
             Invocation diff = Invocation.of(
                     "access", "diff", "-i", inventory.toString(), "-F", config.toString(), "--policy", list.toString());
