@@ -8,6 +8,7 @@ import holdfast.base.text.Shell;
 import holdfast.cli.console.ProgramName;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
+import holdfast.model.proxmox.Reissue;
 import holdfast.operation.fix.plan.Outcome;
 import holdfast.operation.fix.plan.Stage;
 import holdfast.operation.fix.plan.TargetPlan;
@@ -89,6 +90,7 @@ public final class FixView {
         if (isAllKnown || outcomes.stream().anyMatch(outcome -> outcome.state() == State.APPLIED)) {
             out.println((undoing ? "undone:      " : "changed:     ") + changed(outcomes));
         }
+        showKeptCertificates(outcomes);
         String unchanged = unchanged(outcomes, unread);
         if (!unchanged.isEmpty()) {
             out.println((undoing ? "not undone:  " : "not changed: ") + unchanged);
@@ -107,6 +109,19 @@ public final class FixView {
         }
         editedFiles(outcomes).forEach(file -> out.println("to commit:   " + Clean.line(file)));
         PlanView.remains(applied).forEach(text -> out.println("remains:     " + Clean.line(text, 1000)));
+    }
+
+    private void showKeptCertificates(List<Outcome> outcomes) {
+        List<String> nodes = outcomes.stream()
+                .filter(outcome -> outcome.state() == State.ROLLED_BACK)
+                .filter(outcome ->
+                        outcome.plan().commands().stream().anyMatch(step -> Reissue.renewsAcme(step.command())))
+                .map(this::shortName)
+                .toList();
+        if (!nodes.isEmpty()) {
+            out.println("remains:     the new ACME certificate of %s, if its order succeeded"
+                    .formatted(Plural.list(nodes, NAMES)));
+        }
     }
 
     private void showLoss(Outcome.LostAccess access) {

@@ -73,7 +73,7 @@ final class AcmeScenarioTest extends Scenario {
 
         assertThat(holdfast.run("fix", "--yes", "-l", node.name(), "--checks", "certificate.expiry")
                         .out())
-                .contains("rolled back");
+                .contains("rolled back", "remains:     the new ACME certificate of " + node.name());
 
         assertThat(pebble.status(pebble.serialOf(CUSTOM))).contains("Valid");
         awaitServed(staged);

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -208,10 +209,13 @@ final class EveryFixRealTest {
         Map<RealNode, NodeState> before = NodeState.ofAll(cluster);
 
         Invocation fixed = apply(fix, policy, scenario.limit, scenario.checks);
-        assertThat(NodeState.ofAll(cluster)).isNotEqualTo(before);
+        Map<RealNode, NodeState> afterFix = NodeState.ofAll(cluster);
+        assertThat(afterFix).isNotEqualTo(before);
         Invocation undone = fix.undo(fixed);
 
-        before.forEach((node, state) -> state.assertStillOn(node, node.name() + " after\n" + undone.out()));
+        before.forEach((node, state) -> state.withCertificatesOf(Objects.requireNonNull(afterFix.get(node)))
+                .assertStillOn(node, node.name() + " after\n" + undone.out()));
+        assertThat(undone.out().contains("the renewed ACME certificate stays")).isEqualTo(scenario == Scenario.HOST);
     }
 
     @Test

@@ -81,6 +81,13 @@ record NodeState(String script, Map<String, String> files) {
         return new NodeState(script, files);
     }
 
+    /** Returns this state with the ACME certificates of a later one, which no undo replaces. */
+    NodeState withCertificatesOf(NodeState later) {
+        Map<String, String> all = new TreeMap<>(files);
+        all.replaceAll((path, file) -> path.contains("/pveproxy-ssl.") ? later.files.getOrDefault(path, file) : file);
+        return new NodeState(script, all);
+    }
+
     /** Asserts that the node has the same bytes, modes and owners, and that no run left anything behind. */
     void assertStillOn(RealNode node, String what) {
         assertThat(differences(read(node, script))).as("%s: different", what).isEmpty();

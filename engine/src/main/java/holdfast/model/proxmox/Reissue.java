@@ -44,7 +44,14 @@ public final class Reissue {
                     "pvenode cert delete --restart 1")
             .loading(Service.PVEPROXY.reload());
 
+    private static final String RENEW_ACME = "pvenode acme cert renew";
+
     private Reissue() {}
+
+    /** Whether a command of a plan renews an ACME certificate, which neither an undo nor a rollback reverses. */
+    public static boolean renewsAcme(String command) {
+        return command.contains(RENEW_ACME);
+    }
 
     /** Returns the fix for the certificate that pveproxy should serve, if it or its key is unusable. */
     static Remedy ofServed(NodeCertificates disk) {
@@ -150,15 +157,14 @@ public final class Reissue {
      * orders only if the certificate is due. The test before it lets the step succeed if the timer was faster.
      */
     private static Change.Run renewAcme(Duration lead) {
-        String renew = "pvenode acme cert renew";
         return new Change.Run(
                         "openssl x509 -noout -checkend %d -in /etc/pve/local/pveproxy-ssl.pem >/dev/null || %s"
-                                .formatted(lead.toSeconds(), renew),
+                                .formatted(lead.toSeconds(), RENEW_ACME),
                         "renew the ACME certificate, which revokes the old one",
                         "",
                         List.of(),
                         ORDER)
-                .manual(renew)
+                .manual(RENEW_ACME)
                 .loading(Service.PVEPROXY.reload());
     }
 

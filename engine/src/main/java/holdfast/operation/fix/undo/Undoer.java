@@ -8,6 +8,7 @@ import holdfast.base.text.PublicKeyLine;
 import holdfast.base.text.Shell;
 import holdfast.inventory.Assignment;
 import holdfast.model.proxmox.Membership;
+import holdfast.model.proxmox.Reissue;
 import holdfast.model.record.NodeWork;
 import holdfast.model.record.PendingChange;
 import holdfast.model.retention.HigherRetention;
@@ -422,12 +423,12 @@ public final class Undoer {
 
     /** Returns a note for each file that is not restored, because its previous version was withdrawn or revoked. */
     private static List<String> withdrawnFileNotes(Entry.Planned entry) {
-        return entry.files().stream()
-                .flatMap(file -> isRevoked(file)
-                        ? Stream.of("%s is not restored: the ACME renewal has revoked the previous certificate"
-                                .formatted(file.path()))
-                        : withdrawn(file.before()).map(old -> notRestored(file, old)).stream())
-                .toList();
+        Stream<String> withdrawn = entry.files().stream()
+                .flatMap(file -> withdrawn(file.before()).map(old -> notRestored(file, old)).stream());
+        Stream<String> revoked = entry.commands().stream()
+                .filter(command -> Reissue.renewsAcme(command.command()))
+                .map(_ -> "the renewed ACME certificate stays, because the previous one is revoked");
+        return Stream.concat(withdrawn, revoked).toList();
     }
 
     /** The journals of earlier releases list the files of an ACME renewal. */
