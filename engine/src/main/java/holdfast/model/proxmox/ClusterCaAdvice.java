@@ -15,6 +15,9 @@ public final class ClusterCaAdvice {
     private static final Advice UPDATE_CLIENTS =
             Advice.of("give the new /etc/pve/pve-root-ca.pem to the clients that trust the cluster CA");
 
+    private static final Advice RENEW_NODES =
+            Advice.holdfast("then renew the node certificates that are due", "fix --checks certificate.expiry");
+
     private ClusterCaAdvice() {}
 
     /** Returns the steps for a CA that expires. They keep its key if the release can do that. */
@@ -31,7 +34,7 @@ public final class ClusterCaAdvice {
                 "the cluster CA belongs to all members, and its clients need the renewed certificate",
                 Advice.onNode("on one member, renew the CA with its existing key", "pvecm updatecerts"),
                 UPDATE_CLIENTS,
-                Advice.holdfast("then renew the node certificates that are due", "fix --checks certificate.expiry"));
+                RENEW_NODES);
     }
 
     /** Returns the last resort for a damaged CA. The manual commands empty a certificate if they run out of order. */
