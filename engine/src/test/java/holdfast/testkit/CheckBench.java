@@ -154,8 +154,8 @@ public final class CheckBench {
                     .as("keys for the fingerprint (comparedOn)")
                     .isNotEmpty();
             assertThat(Subjects.of(check.id(), failed.identity()).faults())
-                    .as("faults with a line in headlines.txt")
-                    .allMatch(fault -> Headlines.covers(check.id(), fault));
+                    .as("faults with a @Headline")
+                    .allMatch(new Headlines(check.definition())::covers);
             assertThat(failed.advice()).as("advice").isNotEmpty();
             failed.remedy().ifPresent(CheckBench::isWellFormed);
             failed.snippets()

@@ -8,6 +8,7 @@ import static holdfast.checks.access.common.Access.failFor;
 import static holdfast.checks.access.common.Access.line;
 
 import holdfast.audit.check.CheckInfo;
+import holdfast.audit.check.Headline;
 import holdfast.audit.check.Member;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
@@ -57,7 +58,12 @@ import java.util.TreeSet;
         problem = "Users, tokens, roles or permissions differ from the access list",
         severity = Severity.MEDIUM,
         tags = {"accounts", "acl", "tokens"},
-        references = {"policy access.lists", "Proxmox VE Administration Guide, User Management"})
+        references = {"policy access.lists", "Proxmox VE Administration Guide, User Management"},
+        headlines = {
+            @Headline(subject = "more-\\w+", text = "There is access that the access list does not approve"),
+            @Headline(subject = "less-\\w+", text = "An entry of the access list is missing"),
+            @Headline(subject = "otherwise-\\w+", text = "An entry differs from the access list")
+        })
 public final class ApprovedList implements AccessCheck {
 
     @Override

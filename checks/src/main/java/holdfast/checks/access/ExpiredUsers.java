@@ -7,6 +7,7 @@ import static holdfast.checks.access.common.Access.line;
 import static holdfast.checks.access.common.Access.withLines;
 
 import holdfast.audit.check.CheckInfo;
+import holdfast.audit.check.Headline;
 import holdfast.audit.check.Member;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
@@ -40,6 +41,10 @@ import java.util.Optional;
         references = {
             "Proxmox VE Administration Guide, User Management, Users",
             "pve-access-control src/PVE/AccessControl.pm, check_user_enabled()"
+        },
+        headlines = {
+            @Headline(subject = "disabled-user", text = "A disabled user still has permissions"),
+            @Headline(subject = "expired-user", text = "An expired user still has permissions")
         })
 public final class ExpiredUsers implements AccessCheck {
 

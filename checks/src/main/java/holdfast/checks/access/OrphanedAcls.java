@@ -8,6 +8,7 @@ import static holdfast.checks.access.common.Access.line;
 import static holdfast.checks.access.common.Access.violation;
 
 import holdfast.audit.check.CheckInfo;
+import holdfast.audit.check.Headline;
 import holdfast.audit.check.Member;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
@@ -46,6 +47,13 @@ import java.util.SortedSet;
         references = {
             "pve-access-control src/PVE/AccessControl.pm, parse_user_config(), check_path()",
             "Proxmox VE Administration Guide, User Management, Permission Management"
+        },
+        headlines = {
+            @Headline(subject = "member-without-user", text = "A group has a member that does not exist"),
+            @Headline(subject = "acl-without-object", text = "An ACL entry is for a path that does not exist"),
+            @Headline(
+                    subject = "acl-without-subject|unknown-acl-\\w+",
+                    text = "An ACL entry is for an account that does not exist")
         })
 public final class OrphanedAcls implements AccessCheck {
 

@@ -3,6 +3,7 @@ package holdfast.checks.access;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Faults;
+import holdfast.audit.check.Headline;
 import holdfast.audit.check.Member;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
@@ -30,6 +31,10 @@ import java.util.stream.Collectors;
         references = {
             "Proxmox VE Administration Guide, User Management, Groups",
             "Proxmox VE Administration Guide, User Management, Pools"
+        },
+        headlines = {
+            @Headline(subject = "no-pool", text = "A guest is in no pool"),
+            @Headline(subject = "direct-permission", text = "A person has a permission outside a group")
         })
 public final class Pools implements AccessCheck {
 

@@ -6,6 +6,7 @@ import static holdfast.checks.access.common.Access.failFor;
 import static holdfast.checks.access.common.Access.violation;
 
 import holdfast.audit.check.CheckInfo;
+import holdfast.audit.check.Headline;
 import holdfast.audit.check.Member;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
@@ -33,6 +34,12 @@ import java.util.stream.Stream;
         references = {
             "Proxmox VE Administration Guide, User Management, Authentication Realms",
             "pve-access-control src/PVE/Auth/LDAP.pm: mode is ldap, and verify off, unless they are set"
+        },
+        headlines = {
+            @Headline(
+                    subject = "unencrypted-issuer|unverified-directory .*mode=ldap",
+                    text = "A realm's connection is not encrypted"),
+            @Headline(subject = "unverified-directory", text = "A realm does not verify its server's certificate")
         })
 public final class RealmEncryption implements AccessCheck {
 

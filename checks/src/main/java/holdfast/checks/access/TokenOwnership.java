@@ -8,6 +8,7 @@ import static holdfast.checks.access.common.Access.line;
 import static holdfast.checks.access.common.Access.violation;
 
 import holdfast.audit.check.CheckInfo;
+import holdfast.audit.check.Headline;
 import holdfast.audit.check.Member;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
@@ -33,7 +34,14 @@ import java.util.Optional;
         problem = "An API token has no owner or no purpose",
         severity = Severity.LOW,
         tags = {"tokens"},
-        references = {"Proxmox VE Administration Guide, User Management, API Tokens", "policy access.lists"})
+        references = {"Proxmox VE Administration Guide, User Management, API Tokens", "policy access.lists"},
+        headlines = {
+            @Headline(
+                    subject = ".* owner=false purpose=false",
+                    text = "An API token has no recorded owner and purpose"),
+            @Headline(subject = ".* owner=false", text = "An API token has no recorded owner"),
+            @Headline(subject = "undocumented-token", text = "An API token has no recorded purpose")
+        })
 public final class TokenOwnership implements AccessCheck {
 
     @Override

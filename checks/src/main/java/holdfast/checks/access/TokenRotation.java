@@ -9,6 +9,7 @@ import static holdfast.checks.access.common.Access.violation;
 
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.Faults;
+import holdfast.audit.check.Headline;
 import holdfast.audit.check.Member;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
@@ -43,6 +44,10 @@ import java.util.Optional;
         references = {
             "Proxmox VE Administration Guide, User Management, API Tokens",
             "policy access.token_rotation_days, access.lists"
+        },
+        headlines = {
+            @Headline(subject = "old-secret", text = "An API token's secret is too old"),
+            @Headline(subject = "undated-secret", text = "The age of an API token's secret is unknown")
         })
 public final class TokenRotation implements AccessCheck {
 

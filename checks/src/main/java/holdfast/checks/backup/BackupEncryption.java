@@ -8,6 +8,7 @@ import static holdfast.audit.check.Verdict.unknown;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
+import holdfast.audit.check.Headline;
 import holdfast.audit.check.Member;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
@@ -40,6 +41,11 @@ import java.util.TreeMap;
         references = {
             "Proxmox VE Administration Guide, Proxmox Backup Server: Encryption",
             "pve-storage src/PVE/Storage/PBSPlugin.pm"
+        },
+        headlines = {
+            @Headline(subject = "key-missing", text = "The key of encrypted backups is missing"),
+            @Headline(subject = "unencrypted\\S*", text = "Off-site guest backups are not encrypted"),
+            @Headline(subject = "no-key-copy", text = "The backup encryption key has no copy outside the cluster")
         })
 public final class BackupEncryption implements Check.OfCluster<StoredBackups> {
 

@@ -7,6 +7,7 @@ import static holdfast.audit.check.Verdict.unknown;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
+import holdfast.audit.check.Headline;
 import holdfast.audit.check.OwnFile;
 import holdfast.audit.check.PresentFiles;
 import holdfast.audit.check.Severity;
@@ -43,6 +44,28 @@ import java.util.stream.Stream;
             "Proxmox VE Administration Guide, Proxmox Cluster File System (pmxcfs), Recovery",
             "pve-cluster src/pmxcfs/database.c",
             "sqlite.org, Write-Ahead Logging"
+        },
+        headlines = {
+            @Headline(
+                    subject = "readable-by-others",
+                    text = "Other users can read the cluster's private keys in a configuration backup"),
+            @Headline(subject = "no-backup|never-succeeded", text = "The node's configuration has no backup"),
+            @Headline(subject = "backup-lost", text = "The last configuration backup is lost"),
+            @Headline(
+                    subject = "deleted-wal|withdrawn-script",
+                    text = "The configuration backups can lack recent changes"),
+            @Headline(subject = "run-failed|last-run-failed", text = "The last configuration backup failed"),
+            @Headline(subject = "too-old", text = "The last configuration backup is too old"),
+            @Headline(subject = "timer-disabled", text = "No further configuration backup is scheduled"),
+            @Headline(
+                    subject = "settings-differ",
+                    text = "The configuration backup has other settings than the policy"),
+            @Headline(subject = "future-date", text = "The last configuration backup is dated in the future"),
+            @Headline(subject = "script-untested", text = "The changed backup script has not run yet"),
+            @Headline(
+                    subject = "interface-names-omitted",
+                    text = "The configuration backup lacks the pinned interface names"),
+            @Headline(subject = "job")
         })
 public final class ClusterConfig implements Check.WithFiles<ClusterConfig.Facts> {
 

@@ -8,6 +8,7 @@ import static holdfast.audit.check.Verdict.unknown;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
+import holdfast.audit.check.Headline;
 import holdfast.audit.check.Member;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
@@ -55,6 +56,12 @@ import java.util.stream.Stream;
             "Proxmox VE Administration Guide, Backup and Restore",
             "Proxmox VE API, nodes/NODE/storage/STORAGE/content",
             "pve-storage src/PVE/Storage/Plugin.pm, list_volumes"
+        },
+        headlines = {
+            @Headline(subject = "no-backup", text = "A guest has no backup"),
+            @Headline(subject = "too-old", text = "A guest's last backup is too old"),
+            @Headline(subject = "local-only", text = "A guest is backed up only on its own node"),
+            @Headline(subject = "excluded-disk", text = "A guest's disk is excluded from its backups")
         })
 public final class Guests implements Check.OfCluster<Guests.Facts> {
 

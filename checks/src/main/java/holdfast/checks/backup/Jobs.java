@@ -4,6 +4,7 @@ import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Faults;
+import holdfast.audit.check.Headline;
 import holdfast.audit.check.Member;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
@@ -38,6 +39,15 @@ import java.util.function.Predicate;
         references = {
             "Proxmox VE Administration Guide, Backup and Restore, Backup Jobs",
             "Proxmox VE Administration Guide, Backup and Restore, Backup Retention"
+        },
+        headlines = {
+            @Headline(subject = "no-node", text = "A guest belongs to a node that no longer exists"),
+            @Headline(subject = "rejected-option", text = "A backup job cannot start"),
+            @Headline(subject = "failed", text = "A backup job failed"),
+            @Headline(subject = "stuck", text = "A backup job does not finish"),
+            @Headline(subject = "no-job", text = "A guest is in no backup job"),
+            @Headline(subject = "disabled", text = "A backup job is disabled"),
+            @Headline(subject = "no-retention", text = "A backup job keeps all backups")
         })
 public final class Jobs implements Check.OfCluster<Jobs.Facts> {
 

@@ -4,6 +4,7 @@ import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Faults;
+import holdfast.audit.check.Headline;
 import holdfast.audit.check.Member;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
@@ -39,6 +40,13 @@ import java.util.stream.Collectors;
         references = {
             "Ceph documentation, Health checks; CephX Config Reference; Messenger v2",
             "Proxmox VE Administration Guide, Deploy Hyper-Converged Ceph Cluster"
+        },
+        headlines = {
+            @Headline(
+                    subject = "setting auth_(\\w+_required|supported)",
+                    text = "Ceph allows unauthenticated connections"),
+            @Headline(subject = "health|setting auth_\\w+", text = "Ceph allows weak authentication"),
+            @Headline(subject = "setting ms_\\w+", text = "Ceph allows unencrypted connections")
         })
 public final class Authentication implements Check.OfCluster<Authentication.Facts> {
 

@@ -4,6 +4,7 @@ import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Faults;
+import holdfast.audit.check.Headline;
 import holdfast.audit.check.Member;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
@@ -40,6 +41,11 @@ import java.util.stream.Stream;
         references = {
             "Ceph documentation, Health checks",
             "Proxmox VE Administration Guide, Deploy Hyper-Converged Ceph Cluster, Ceph Pools"
+        },
+        headlines = {
+            @Headline(subject = "monitor-stopped", text = "Ceph is down"),
+            @Headline(subject = "health", text = "Ceph is not healthy"),
+            @Headline(subject = "min-size", text = "A Ceph pool has an unsafe min_size")
         })
 public final class CephHealth implements Check.OfCluster<Optional<CephHealth.Facts>> {
 

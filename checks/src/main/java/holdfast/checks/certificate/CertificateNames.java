@@ -7,6 +7,7 @@ import static holdfast.audit.check.Verdict.unknown;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
+import holdfast.audit.check.Headline;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
@@ -45,6 +46,12 @@ import java.util.stream.Stream;
             "RFC 6125: names in certificates",
             "RFC 8446 4.4.2: a server sends its certificate with the certificate chain",
             "pve-cluster PVE/Cluster/Setup.pm: the names in a node's certificate"
+        },
+        headlines = {
+            @Headline(subject = "staging-ca", text = "The API certificate is from a staging CA"),
+            @Headline(subject = "missing-name|no-names", text = "The API certificate is not valid for the node's name"),
+            @Headline(subject = "issuer-missing", text = "The API certificate has no chain to a trusted CA"),
+            @Headline(subject = "chain-invalid", text = "The API certificate's chain is invalid")
         })
 public final class CertificateNames implements Check.OfNode<CertificateNames.Facts> {
 

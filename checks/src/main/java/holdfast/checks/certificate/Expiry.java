@@ -8,6 +8,7 @@ import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.FaultMessage;
 import holdfast.audit.check.Faults;
+import holdfast.audit.check.Headline;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
@@ -50,6 +51,12 @@ import java.util.stream.Stream;
             "Proxmox VE Administration Guide, Certificate Management",
             "pve-manager bin/pveupdate",
             "HomeSecExplorer Proxmox Hardening Guide 2.3.2"
+        },
+        headlines = {
+            @Headline(subject = "unusable", text = "A certificate cannot be used"),
+            @Headline(subject = "key-unusable", text = "A certificate has no matching private key"),
+            @Headline(subject = "expired", text = "A certificate has expired"),
+            @Headline(subject = "expires-soon", text = "A certificate expires soon")
         })
 public final class Expiry implements Check.OfNode<NodeCertificates> {
 

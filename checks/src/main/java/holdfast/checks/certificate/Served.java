@@ -8,6 +8,7 @@ import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Faults;
+import holdfast.audit.check.Headline;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
@@ -39,6 +40,16 @@ import java.util.Optional;
         references = {
             "pve-manager PVE/Service/pveproxy.pm: pveproxy-ssl.pem is used if its key also exists",
             "Proxmox VE Administration Guide, Certificate Management"
+        },
+        headlines = {
+            @Headline(
+                    subject = "key-unusable|custom-key-missing",
+                    text = "The API certificate has no matching private key"),
+            @Headline(
+                    subject = "(?:chain-|proxy-)?not-reloaded|file-unusable|other-program|proxy-ca-expired",
+                    text = "The web interface serves the wrong certificate"),
+            @Headline(subject = "untrusted-issuer", text = "The web interface has no certificate from a trusted CA"),
+            @Headline(subject = "served|on-disk")
         })
 public final class Served implements Check.OfNode<Served.Facts> {
 

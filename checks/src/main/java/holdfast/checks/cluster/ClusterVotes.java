@@ -7,6 +7,7 @@ import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Faults;
+import holdfast.audit.check.Headline;
 import holdfast.audit.check.Member;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
@@ -37,6 +38,12 @@ import java.util.stream.Stream;
         references = {
             "votequorum(5), corosync-quorumtool(8), corosync-qdevice(8)",
             "Proxmox VE Administration Guide, Cluster Manager, Quorum; Corosync External Vote Support"
+        },
+        headlines = {
+            @Headline(subject = "expected-votes-lowered", text = "The expected quorum votes were lowered manually"),
+            @Headline(subject = "missing-member|no-qdevice-vote|failure", text = "Configured quorum votes are missing"),
+            @Headline(subject = "expected-votes-overridden", text = "corosync.conf expects too few votes"),
+            @Headline(subject = "\\S+")
         })
 public final class ClusterVotes implements Check.OfCluster<MemberState> {
 

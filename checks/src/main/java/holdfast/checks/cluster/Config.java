@@ -7,6 +7,7 @@ import static holdfast.audit.check.Verdict.unknown;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
+import holdfast.audit.check.Headline;
 import holdfast.audit.check.Member;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
@@ -41,6 +42,13 @@ import java.util.stream.Stream;
         references = {
             "corosync.conf(5), cmap_keys(7), corosync(8)",
             "Proxmox VE Administration Guide, Cluster Manager, Corosync Configuration"
+        },
+        headlines = {
+            @Headline(subject = "shared-file rejected", text = "corosync rejects its configuration"),
+            @Headline(subject = "shared-file incompatible", text = "corosync cannot load its changed configuration"),
+            @Headline(subject = "no-rejoin \\S+ UNKNOWN"),
+            @Headline(subject = "no-rejoin", text = "A member may not rejoin the cluster after a restart"),
+            @Headline(subject = "\\S+-version|same-text")
         })
 public final class Config implements Check.OfCluster<Config.Facts> {
 

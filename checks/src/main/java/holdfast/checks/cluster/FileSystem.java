@@ -7,6 +7,7 @@ import static holdfast.audit.check.Verdict.unknown;
 
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
+import holdfast.audit.check.Headline;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.model.policy.Policy;
@@ -25,7 +26,13 @@ import java.util.Map;
         title = "The cluster file system works",
         problem = "The cluster file system (/etc/pve) does not work",
         severity = Severity.HIGH,
-        references = {"Proxmox VE Administration Guide, Proxmox Cluster File System", "pve-cluster src/pmxcfs/memdb.c"})
+        references = {"Proxmox VE Administration Guide, Proxmox Cluster File System", "pve-cluster src/pmxcfs/memdb.c"},
+        headlines = {
+            @Headline(subject = "unmounted", text = "The cluster file system (/etc/pve) is not running"),
+            @Headline(subject = "hung", text = "The cluster file system (/etc/pve) does not respond"),
+            @Headline(subject = "refuses-writes", text = "The cluster file system (/etc/pve) refuses writes"),
+            @Headline(subject = "outside-service", text = "The cluster file system (/etc/pve) was started by hand")
+        })
 public final class FileSystem implements Check.OfNode<FileSystem.Facts> {
 
     private static final String UNIT = "pve-cluster.service";

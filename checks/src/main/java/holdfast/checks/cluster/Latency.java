@@ -4,6 +4,7 @@ import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Faults;
+import holdfast.audit.check.Headline;
 import holdfast.audit.check.Member;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
@@ -28,7 +29,11 @@ import java.util.stream.Stream;
         problem = "A corosync link has a high latency or goes down repeatedly",
         severity = Severity.MEDIUM,
         tags = {"availability"},
-        references = {"Proxmox VE Administration Guide, Cluster Manager, Network Requirements", "cmap_keys(7)"})
+        references = {"Proxmox VE Administration Guide, Cluster Manager, Network Requirements", "cmap_keys(7)"},
+        headlines = {
+            @Headline(subject = "link-failures", text = "A corosync link goes down repeatedly"),
+            @Headline(subject = "latency", text = "A corosync link has a high latency")
+        })
 public final class Latency implements Check.OfCluster<Latency.Facts> {
 
     record Facts(Membership membership, LinkStatistics statistics) {

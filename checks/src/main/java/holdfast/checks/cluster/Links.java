@@ -8,6 +8,7 @@ import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Faults;
+import holdfast.audit.check.Headline;
 import holdfast.audit.check.Member;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
@@ -41,6 +42,12 @@ import java.util.stream.Stream;
             "corosync-cfgtool(8), corosync.conf(5)",
             "Proxmox VE Administration Guide, Cluster Manager, Corosync Redundancy",
             "HomeSecExplorer Proxmox Hardening Guide 3.1"
+        },
+        headlines = {
+            @Headline(subject = "isolated", text = "A member reaches no other member"),
+            @Headline(subject = "link-down", text = "A corosync link is down"),
+            @Headline(subject = "too-few-links", text = "The cluster has too few corosync links"),
+            @Headline(subject = "link|no-view")
         })
 public final class Links implements Check.OfCluster<MemberState> {
 

@@ -11,6 +11,7 @@ import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.FaultMessage;
 import holdfast.audit.check.Faults;
+import holdfast.audit.check.Headline;
 import holdfast.audit.check.Member;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
@@ -47,6 +48,15 @@ import java.util.stream.Stream;
         references = {
             "pve-cluster src/PVE/SSHInfo.pm, src/PVE/Cluster/Setup.pm",
             "Proxmox VE Administration Guide, Cluster Manager, Role of SSH in Proxmox VE Clusters"
+        },
+        headlines = {
+            @Headline(
+                    subject = "login-denied|host-key-rejected|connection-refused|(?:network-)?login-failed",
+                    text = "SSH login between cluster members fails"),
+            @Headline(
+                    subject = "migration-tunnel-failed",
+                    text = "A live migration between cluster members would fail"),
+            @Headline(subject = "console-failed", text = "Consoles or shells fail between cluster members")
         })
 public final class MemberLogin implements Check.OfCluster<MemberLogins> {
 

@@ -4,6 +4,7 @@ import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.ConfigNotes;
 import holdfast.audit.check.FaultId;
+import holdfast.audit.check.Headline;
 import holdfast.audit.check.Member;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.SkipReason;
@@ -37,7 +38,8 @@ import java.util.stream.Collectors;
         problem = "The configuration has changed since the approved run",
         severity = Severity.MEDIUM,
         tags = {"audit"},
-        references = {"Proxmox VE Administration Guide, Proxmox Cluster File System", "holdfast approve"})
+        references = {"Proxmox VE Administration Guide, Proxmox Cluster File System", "holdfast approve"},
+        headlines = {@Headline(subject = "returned-access", text = "Access that holdfast has ended is back")})
 public final class ConfigDrift implements Check.OfConfig<ConfigDrift.Facts> {
 
     record Facts(

@@ -9,6 +9,7 @@ import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.FaultMessage;
+import holdfast.audit.check.Headline;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Cidr;
@@ -38,7 +39,13 @@ import java.util.stream.Stream;
         problem = "The firewall blocks a required network or service",
         severity = Severity.MEDIUM,
         tags = {"network", "availability"},
-        references = {"Proxmox VE Administration Guide, Firewall, Standard IP set management"})
+        references = {"Proxmox VE Administration Guide, Firewall, Standard IP set management"},
+        headlines = {
+            @Headline(subject = "blocked-members", text = "The firewall blocks cluster members"),
+            @Headline(subject = "blocked-network", text = "The firewall blocks an admin network"),
+            @Headline(subject = "blocked-service", text = "The firewall blocks an approved client"),
+            @Headline(subject = "refused-client", text = "A service's access list refuses an approved client")
+        })
 public final class AdminNetworks implements Check.OfNode<AdminNetworks.Facts> {
 
     private static final String NO_PING = "blocked-ping";

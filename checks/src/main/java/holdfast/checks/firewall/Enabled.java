@@ -7,6 +7,7 @@ import static holdfast.audit.check.Verdict.unknown;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
+import holdfast.audit.check.Headline;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Clean;
@@ -50,6 +51,18 @@ import java.util.stream.Stream;
             "Proxmox VE Administration Guide, Firewall",
             "pve-firewall PVE/Firewall.pm: parse_clusterfw_option, a timestamp in enable is valid for 60 s",
             "HomeSecExplorer Proxmox Hardening Guide 1.2.4"
+        },
+        headlines = {
+            @Headline(subject = "\\w+-disabled|trial-ended", text = "The firewall is disabled"),
+            @Headline(subject = "service-inactive", text = "The firewall service is not running"),
+            @Headline(subject = "configuration-rejected", text = "The firewall rejects its configuration"),
+            @Headline(subject = "table-missing|rules-not-loaded", text = "The firewall's rules are not loaded"),
+            @Headline(subject = "trial-running", text = "The firewall is enabled only for a trial"),
+            @Headline(subject = "bypass-rule", text = "A rule bypasses the firewall"),
+            @Headline(subject = "accept-all-rule", text = "A firewall rule opens every port to any address"),
+            @Headline(subject = "input-policy ACCEPT", text = "The firewall allows traffic that matches no rule"),
+            @Headline(subject = "input-policy", text = "The firewall has the wrong input policy"),
+            @Headline(subject = "ignored-rule", text = "Proxmox VE ignores a DROP or REJECT rule")
         })
 public final class Enabled implements Check.OfNode<Enabled.Facts> {
 

@@ -4,6 +4,7 @@ import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Faults;
+import holdfast.audit.check.Headline;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.Verdict;
@@ -30,6 +31,10 @@ import java.util.Set;
         references = {
             "Proxmox VE Administration Guide, Firewall, VM/Container Configuration",
             "pve-firewall src/PVE/Firewall.pm, generate_tap_rules_direction"
+        },
+        headlines = {
+            @Headline(subject = "unfiltered .* NONE", text = "A guest's network device has no firewall"),
+            @Headline(subject = "unfiltered", text = "A guest's network device has no IP filter")
         })
 public final class Firewall implements Check.OfNode<Firewall.Facts> {
 

@@ -4,6 +4,7 @@ import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Faults;
+import holdfast.audit.check.Headline;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
@@ -28,6 +29,10 @@ import java.util.Optional;
         references = {
             "Proxmox VE Administration Guide, Proxmox Container Toolkit, Security Considerations",
             "pct.conf(5), qm.conf(5)"
+        },
+        headlines = {
+            @Headline(subject = "host-access \\S+ privileged", text = "A container is privileged"),
+            @Headline(subject = "host-access", text = "A guest has access to the host")
         })
 public final class Isolation implements Check.OfNode<Isolation.Facts> {
 

@@ -4,6 +4,7 @@ import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Faults;
+import holdfast.audit.check.Headline;
 import holdfast.audit.check.Member;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
@@ -35,7 +36,12 @@ import java.util.function.BiConsumer;
         problem = "Tenants are not defined, share a network without a firewall, or exceed their limits",
         severity = Severity.HIGH,
         tags = {"guests", "tenants"},
-        references = {"Proxmox VE Administration Guide, Network Configuration, VLAN 802.1Q", "policy access.tenants"})
+        references = {"Proxmox VE Administration Guide, Network Configuration, VLAN 802.1Q", "policy access.tenants"},
+        headlines = {
+            @Headline(subject = "shared-network", text = "Tenants share a network without a firewall"),
+            @Headline(subject = "limit|unlimited-cores", text = "A tenant exceeds its limits"),
+            @Headline(subject = "no-tenants", text = "The policy defines no tenants")
+        })
 public final class TenantSeparation implements Check.OfCluster<TenantSeparation.Facts> {
 
     /**

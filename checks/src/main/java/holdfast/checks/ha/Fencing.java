@@ -10,6 +10,7 @@ import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.FaultMessage;
 import holdfast.audit.check.Faults;
+import holdfast.audit.check.Headline;
 import holdfast.audit.check.Member;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
@@ -53,6 +54,19 @@ import java.util.stream.Stream;
             "Proxmox VE Administration Guide, High Availability, Requirements",
             "Proxmox VE Administration Guide, Cluster Manager, Changing the Token Coefficient",
             "pve-ha-manager src/watchdog-mux.c"
+        },
+        headlines = {
+            @Headline(subject = "disarmed", text = "HA is disarmed"),
+            @Headline(subject = "crm-\\S+|lrm-\\S+", text = "An HA service is not active"),
+            @Headline(subject = "watchdog-\\S+", text = "HA cannot fence a member"),
+            @Headline(subject = "corosync-timeouts", text = "HA can reset healthy members"),
+            @Headline(
+                    subject = "resource-state \\S+ (error|freeze)",
+                    text = "An HA resource is in a state without recovery"),
+            @Headline(subject = "resource-state", text = "An HA resource is waiting for its recovery"),
+            @Headline(
+                    subject = "local-\\w+|\\w+-missing|ha-rule|stale-replica|no-other-member|target-unavailable",
+                    text = "HA cannot restart a guest on another member")
         })
 public final class Fencing implements Check.OfCluster<Fencing.Facts> {
 

@@ -4,6 +4,7 @@ import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Faults;
+import holdfast.audit.check.Headline;
 import holdfast.audit.check.Member;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
@@ -28,6 +29,13 @@ import java.util.stream.Collectors;
         references = {
             "Proxmox VE Administration Guide, High Availability, Error Recovery",
             "Proxmox VE Administration Guide, High Availability, Node Maintenance"
+        },
+        headlines = {
+            @Headline(subject = "resource-state \\S+ error", text = "An HA resource is in error"),
+            @Headline(subject = "resource-state \\S+ freeze", text = "An HA resource is frozen"),
+            @Headline(subject = "resource-state", text = "An HA resource is waiting for its recovery"),
+            @Headline(subject = "disarmed", text = "HA is disarmed"),
+            @Headline(subject = "maintenance", text = "A node is in maintenance mode")
         })
 public final class State implements Check.OfCluster<HaStatus> {
 

@@ -5,6 +5,7 @@ import static holdfast.audit.check.Verdict.notConfigured;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.Faults;
+import holdfast.audit.check.Headline;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.model.accounts.Accounts;
@@ -34,7 +35,16 @@ import java.util.stream.Collectors;
         severity = Severity.HIGH,
         proxmoxOnly = false,
         tags = {"access", "availability"},
-        references = {"useradd(8), sudoers(5), sshd(8) AUTHORIZED_KEYS FILE FORMAT"})
+        references = {"useradd(8), sudoers(5), sshd(8) AUTHORIZED_KEYS FILE FORMAT"},
+        headlines = {
+            @Headline(subject = "unlisted-key", text = "An administrator account has an unknown SSH key"),
+            @Headline(subject = "no-account", text = "An administrator account does not exist"),
+            @Headline(subject = "less-restricted-key", text = "An administrator's SSH key has too few restrictions"),
+            @Headline(subject = "missing-key", text = "An administrator account lacks a listed SSH key"),
+            @Headline(subject = "can-log-in", text = "An administrator cannot log in"),
+            @Headline(subject = "has-sudo", text = "An administrator cannot use sudo without a password"),
+            @Headline(subject = "incomplete-account")
+        })
 public final class AdminAccount implements Check.OfNode<Optional<AdminAccount.Facts>> {
 
     /**

@@ -12,6 +12,7 @@ import holdfast.audit.check.FaultEntry;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.FaultMessage;
 import holdfast.audit.check.Faults;
+import holdfast.audit.check.Headline;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.UnreadParts;
 import holdfast.audit.check.Verdict;
@@ -47,6 +48,34 @@ import java.util.stream.Stream;
             "Proxmox VE Administration Guide, Host Bootloader",
             "pve-cluster src/pmxcfs/pmxcfs.c, pve-manager services/pvenetcommit.service",
             "fstab(5), systemd.mount(5), systemd-analyze(1)"
+        },
+        headlines = {
+            @Headline(
+                    subject = "boot-file-\\w+|no-kernel|kernel-missing|grub-without-initrd",
+                    text = "The kernel for the next boot is incomplete"),
+            @Headline(subject = "boot-partition-missing", text = "A boot partition is missing"),
+            @Headline(subject = "boot-partition-stale", text = "A boot partition is out of date"),
+            @Headline(subject = "grub-\\S+", text = "GRUB would boot the wrong entry"),
+            @Headline(subject = "device-missing", text = "An entry of /etc/fstab can stop the next boot"),
+            @Headline(
+                    subject = "interface-\\S+|\\S*address-not-configured",
+                    text = "The network would not start completely after a reboot"),
+            @Headline(subject = "network-pending", text = "The next boot would apply untested network changes"),
+            @Headline(subject = "name-\\S+", text = "The host name does not resolve locally to the node's address"),
+            @Headline(subject = "hostname-differs", text = "The node would have another name after a reboot"),
+            @Headline(subject = "corosync-file-missing", text = "Corosync would not start after a reboot"),
+            @Headline(
+                    subject = "sshd-refuses-login",
+                    text = "The next reload of sshd, or a reboot, would lock you out"),
+            @Headline(subject = "sshd-\\S+", text = "sshd would not start after a reboot"),
+            @Headline(
+                    subject = "service-\\S+|unit-cannot-start",
+                    text = "A required service would not start after a reboot"),
+            @Headline(
+                    subject = "unit-ordering-cycle",
+                    text = "An ordering cycle of systemd units can keep a service from starting"),
+            @Headline(subject = "not-mounted", text = "An entry of /etc/fstab is not mounted"),
+            @Headline(subject = "boot-loader-not-updated", text = "The boot loader gets no updates")
         })
 public final class Boots implements Check.OfNode<Boots.Facts> {
 

@@ -9,6 +9,7 @@ import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.FaultMessage;
 import holdfast.audit.check.Faults;
+import holdfast.audit.check.Headline;
 import holdfast.audit.check.OwnFile;
 import holdfast.audit.check.PresentFiles;
 import holdfast.audit.check.Severity;
@@ -55,6 +56,16 @@ import java.util.stream.Stream;
             "sshd_config(5) PerSourcePenalties",
             "HomeSecExplorer Proxmox Hardening Guide 2.3.3",
             "Proxmox VE Wiki, Fail2ban"
+        },
+        headlines = {
+            @Headline(subject = "cannot-ban|ban-without-rule", text = "fail2ban cannot block banned addresses"),
+            @Headline(
+                    subject = "jail-stopped|failed-logins|port-not-blocked",
+                    text = "Brute-force login attempts are not blocked"),
+            @Headline(subject = "jails-required", text = "fail2ban is required but not set up"),
+            @Headline(subject = "service-state", text = "fail2ban is not both running and enabled"),
+            @Headline(subject = "listed-source-banned", text = "fail2ban has banned an approved client"),
+            @Headline(subject = "outdated-jail|not-exempt", text = "fail2ban can ban approved addresses")
         })
 public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts>, Check.WithFiles<BruteForce.Facts> {
 

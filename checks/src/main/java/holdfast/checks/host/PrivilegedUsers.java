@@ -9,6 +9,7 @@ import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.FaultMessage;
 import holdfast.audit.check.Faults;
+import holdfast.audit.check.Headline;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Clean;
@@ -44,7 +45,13 @@ import java.util.stream.Collectors;
         severity = Severity.HIGH,
         proxmoxOnly = false,
         tags = {"access"},
-        references = {"sudoers(5), passwd(5), shadow(5)"})
+        references = {"sudoers(5), passwd(5), shadow(5)"},
+        headlines = {
+            @Headline(subject = "empty-password", text = "An account has an empty password"),
+            @Headline(subject = "unapproved-account \\S+ true", text = "A second account has UID 0"),
+            @Headline(subject = "unapproved-account", text = "An unapproved account can become root"),
+            @Headline(subject = "same-password", text = "Several accounts have the same password")
+        })
 public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts> {
 
     record Facts(Accounts accounts, LoginUsed login, Reading<ManagedAccounts> managed) {}

@@ -3,6 +3,7 @@ package holdfast.checks.host;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
+import holdfast.audit.check.Headline;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
@@ -28,7 +29,13 @@ import java.util.stream.Collectors;
         severity = Severity.MEDIUM,
         tags = {"accounts"},
         proxmoxOnly = false,
-        references = {"shadow(5)", "pam_faillock(8)", "policy host.root_password_days"})
+        references = {"shadow(5)", "pam_faillock(8)", "policy host.root_password_days"},
+        headlines = {
+            @Headline(subject = "locked-out", text = "An administrator is locked out after failed logins"),
+            @Headline(subject = "expired", text = "An administrator's password has expired"),
+            @Headline(subject = "empty", text = "Root's password is empty"),
+            @Headline(subject = "too-old", text = "Root's password is too old")
+        })
 public final class RootPassword implements Check.OfNode<RootPassword.Facts> {
 
     private static final String NEW_PASSWORD = "set a new password on the node: passwd root";

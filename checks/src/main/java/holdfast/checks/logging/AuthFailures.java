@@ -8,6 +8,7 @@ import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.FaultMessage;
+import holdfast.audit.check.Headline;
 import holdfast.audit.check.Member;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
@@ -40,6 +41,10 @@ import java.util.stream.Stream;
         references = {
             "sshd(8), openssh auth.c auth_log",
             "pve-access-control PVE/AccessControl.pm, pve-manager PVE/HTTPServer.pm: authentication failure"
+        },
+        headlines = {
+            @Headline(subject = "password-guessed", text = "A login succeeded after many failed attempts"),
+            @Headline(subject = "failed-logins", text = "Many logins have failed")
         })
 public final class AuthFailures implements Check.OfCluster<AuthFailures.Facts> {
 

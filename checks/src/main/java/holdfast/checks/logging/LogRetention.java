@@ -7,6 +7,7 @@ import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.FaultMessage;
 import holdfast.audit.check.Faults;
+import holdfast.audit.check.Headline;
 import holdfast.audit.check.OwnFile;
 import holdfast.audit.check.PresentFiles;
 import holdfast.audit.check.Severity;
@@ -45,7 +46,15 @@ import java.util.Optional;
         severity = Severity.MEDIUM,
         since = 2,
         tags = {"logging"},
-        references = {"journald.conf(5)", "logrotate(8)"})
+        references = {"journald.conf(5)", "logrotate(8)"},
+        headlines = {
+            @Headline(subject = "journald-setting|login-not-recorded", text = "Logins are not logged"),
+            @Headline(subject = "access-log-unwritable|access-log-discarded", text = "API requests are not logged"),
+            @Headline(subject = "journal-volatile|\\w+-memory", text = "Logs are not stored on disk"),
+            @Headline(
+                    subject = "journal-age|journal-size|access-log-days|access-log-size",
+                    text = "Logs are deleted too early")
+        })
 public final class LogRetention implements Check.WithFiles<LogRetention.Facts> {
 
     /**

@@ -4,6 +4,7 @@ import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Faults;
+import holdfast.audit.check.Headline;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
@@ -29,6 +30,10 @@ import java.util.Set;
         references = {
             "Proxmox VE Administration Guide, Cluster Manager, Corosync Over Bonds",
             "Linux kernel documentation, Linux Ethernet Bonding Driver HOWTO"
+        },
+        headlines = {
+            @Headline(subject = "members", text = "A network bond has lost a member"),
+            @Headline(subject = "corosync-mode", text = "A network bond has a mode that is unsuitable for corosync")
         })
 public final class Bonds implements Check.OfNode<Bonds.Facts> {
 

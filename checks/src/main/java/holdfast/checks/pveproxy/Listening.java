@@ -7,6 +7,7 @@ import static holdfast.audit.check.Verdict.unknown;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
+import holdfast.audit.check.Headline;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Cidr;
@@ -46,6 +47,19 @@ import java.util.stream.Stream;
         references = {
             "Proxmox VE Administration Guide, pveproxy - Proxmox VE API Proxy Daemon",
             "ss(8), openssl-s_client(1)"
+        },
+        headlines = {
+            @Headline(subject = "pmxcfs-down", text = "The API is down because /etc/pve is not available"),
+            @Headline(subject = "service-inactive|no-listener", text = "The API is down"),
+            @Headline(subject = "crash-loop", text = "pveproxy keeps restarting"),
+            @Headline(subject = "other-program", text = "Another program uses the API's port"),
+            @Headline(subject = "no-handshake|no-connection|no-response", text = "The API does not respond"),
+            @Headline(subject = "no-daemon-response", text = "pvedaemon does not respond"),
+            @Headline(subject = "http-status", text = "The API returns an error"),
+            @Headline(subject = "login-page|lost-script", text = "The login page of the web interface is broken"),
+            @Headline(subject = "ticket-key-in-future", text = "Web sessions end after five minutes"),
+            @Headline(subject = "access-list-denies-all", text = "The API denies every address"),
+            @Headline(subject = "listen-address|loopback-only", text = "The API listens on the wrong address")
         })
 public final class Listening implements Check.OfNode<Listening.Facts> {
 

@@ -6,6 +6,7 @@ import static holdfast.audit.check.Verdict.unknown;
 
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
+import holdfast.audit.check.Headline;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Clean;
@@ -38,6 +39,10 @@ import java.util.stream.Stream;
             "RFC 8996: TLS 1.0 and 1.1 must not be used",
             "RFC 9325 4.1: suites without forward secrecy should not be used",
             "Proxmox VE Administration Guide, pveproxy: SSL Cipher Suite"
+        },
+        headlines = {
+            @Headline(subject = "outdated-protocol", text = "The API accepts an outdated TLS version"),
+            @Headline(subject = "no-forward-secrecy", text = "The API accepts a cipher suite without forward secrecy")
         })
 public final class Tls implements Check.OfNode<Tls.Facts> {
 

@@ -9,6 +9,7 @@ import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.FaultMessage;
 import holdfast.audit.check.Faults;
+import holdfast.audit.check.Headline;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Clean;
@@ -62,6 +63,12 @@ import java.util.stream.Stream;
             "sshd(8) AUTHORIZED_KEYS FILE FORMAT, sshd_config(5) AuthorizedKeysFile",
             "Proxmox VE Administration Guide, Cluster Manager, Role of SSH in Proxmox VE Clusters",
             "NIST SP 800-57 Part 1, comparable strengths"
+        },
+        headlines = {
+            @Headline(subject = "unlisted-key", text = "An unapproved SSH key has root access"),
+            @Headline(subject = "former-member-key", text = "The SSH key of a former member has root access"),
+            @Headline(subject = "duplicate-member-key", text = "Several SSH keys claim to belong to one member"),
+            @Headline(subject = "weak-key", text = "A weak SSH key has root access")
         })
 public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> {
 

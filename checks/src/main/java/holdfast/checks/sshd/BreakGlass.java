@@ -9,6 +9,7 @@ import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.FaultMessage;
+import holdfast.audit.check.Headline;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Cidr;
@@ -46,6 +47,11 @@ import java.util.stream.Stream;
         references = {
             "sshd_config(5) AuthorizedKeysFile, StrictModes, AllowUsers",
             "HomeSecExplorer Proxmox Hardening Guide 2.1.4"
+        },
+        headlines = {
+            @Headline(subject = "keys-only-in-pmxcfs", text = "No emergency login works while /etc/pve hangs"),
+            @Headline(subject = "no-sudo|sudo-\\S+", text = "A break-glass user cannot become root"),
+            @Headline(subject = "\\S+", text = "A break-glass user cannot log in")
         })
 public final class BreakGlass implements Check.OfNode<BreakGlass.Facts> {
 

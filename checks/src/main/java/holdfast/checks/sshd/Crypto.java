@@ -7,6 +7,7 @@ import static holdfast.audit.check.Verdict.unknown;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
+import holdfast.audit.check.Headline;
 import holdfast.audit.check.OwnFile;
 import holdfast.audit.check.PresentFiles;
 import holdfast.audit.check.Severity;
@@ -41,6 +42,10 @@ import java.util.stream.Stream;
             "ssh-audit hardening guides: https://www.ssh-audit.com/hardening_guides.html",
             "sshd_config(5) KexAlgorithms, HostKeyAlgorithms, Ciphers, MACs",
             "CVE-2023-48795 (Terrapin)"
+        },
+        headlines = {
+            @Headline(subject = "weak-host-key", text = "An SSH host key is weak"),
+            @Headline(subject = "weak-algorithms", text = "SSH offers weak algorithms")
         })
 public final class Crypto implements Check.WithFiles<Sshd> {
 

@@ -6,6 +6,7 @@ import static holdfast.audit.check.Verdict.pass;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
+import holdfast.audit.check.Headline;
 import holdfast.audit.check.OwnFile;
 import holdfast.audit.check.PresentFiles;
 import holdfast.audit.check.Severity;
@@ -34,6 +35,14 @@ import java.util.stream.Collectors;
         references = {
             "sshd_config(5) PasswordAuthentication, KbdInteractiveAuthentication, AuthenticationMethods",
             "HomeSecExplorer Proxmox Hardening Guide 1.1.1"
+        },
+        headlines = {
+            @Headline(
+                    subject = "setting .*(password|kbdinteractive)authentication yes",
+                    text = "SSH accepts passwords"),
+            @Headline(subject = "login-blocked", text = "SSH blocks an approved password login"),
+            @Headline(subject = "refused-client", text = "TCP wrappers refuse an approved password login"),
+            @Headline(subject = "setting")
         })
 public final class PasswordAuthentication implements Check.WithFiles<PasswordSources> {
 

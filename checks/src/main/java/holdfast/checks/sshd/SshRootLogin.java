@@ -7,6 +7,7 @@ import static holdfast.audit.check.Verdict.unknown;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
+import holdfast.audit.check.Headline;
 import holdfast.audit.check.OwnFile;
 import holdfast.audit.check.PresentFiles;
 import holdfast.audit.check.Severity;
@@ -44,6 +45,15 @@ import java.util.stream.Stream;
             "sshd_config(5) PermitRootLogin",
             "HomeSecExplorer Proxmox Hardening Guide 1.1.1",
             "HomeSecExplorer Proxmox Hardening Guide 2.1.5"
+        },
+        headlines = {
+            @Headline(subject = "root-login YES", text = "Root can log in with a password"),
+            @Headline(subject = "root-login", text = "Root can log in with a key from an unapproved address"),
+            @Headline(subject = "tunnel-from-member", text = "Root can log in through holdfast's tunnel"),
+            @Headline(subject = "member-\\S+", text = "Root cannot log in from a cluster member"),
+            @Headline(subject = "source-blocked", text = "Root cannot log in from an approved address"),
+            @Headline(subject = "refused-client", text = "TCP wrappers refuse a required root login"),
+            @Headline(subject = "setting")
         })
 public final class SshRootLogin implements Check.WithFiles<SshRootLogin.Facts> {
 

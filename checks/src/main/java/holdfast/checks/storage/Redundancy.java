@@ -7,6 +7,7 @@ import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultMessage;
 import holdfast.audit.check.Faults;
+import holdfast.audit.check.Headline;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.Verdict;
@@ -33,6 +34,24 @@ import java.util.Map;
             "md(4), zpool-status(8), smartctl(8)",
             "Linux, Device Mapper, Thin provisioning and dm-raid",
             "Proxmox VE Administration Guide, ZFS on Linux, Changing a failed device"
+        },
+        headlines = {
+            @Headline(subject = "array-(failed|inactive)", text = "A RAID array does not work"),
+            @Headline(subject = "thin-pool-failed \\S+ out-of-space", text = "A thin pool is full"),
+            @Headline(subject = "thin-pool-failed|volume-failed", text = "A logical volume has failed"),
+            @Headline(subject = "pool-(state|problem|disks-failed)", text = "A ZFS pool is not healthy"),
+            @Headline(subject = "array-(degraded|rebuilding)", text = "A RAID array lacks redundancy"),
+            @Headline(subject = "volume-\\S+", text = "A logical volume lacks redundancy"),
+            @Headline(subject = "btrfs-device-missing", text = "A device of a btrfs file system is missing"),
+            @Headline(subject = "smart-\\w+", text = "A disk is failing"),
+            @Headline(subject = "path-failed", text = "A path of a multipath device has failed"),
+            @Headline(subject = "\\S+-full", text = "A storage is running out of space"),
+            @Headline(subject = "checksum-errors", text = "A volume has checksum errors"),
+            @Headline(subject = "array-disk-failed", text = "A RAID array has a failed disk"),
+            @Headline(subject = "array-read-only", text = "A RAID array is read-only"),
+            @Headline(subject = "spare-failed", text = "A hot spare has failed"),
+            @Headline(subject = "snapshot-invalid", text = "An LVM snapshot is invalid"),
+            @Headline(subject = "array-syncing", text = "A RAID array is being synchronized")
         })
 public final class Redundancy implements Check.OfNode<Redundancy.Facts> {
 

@@ -4,6 +4,7 @@ import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Faults;
+import holdfast.audit.check.Headline;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
@@ -21,7 +22,11 @@ import java.util.List;
         problem = "A replication job fails or is overdue",
         severity = Severity.HIGH,
         tags = {"availability", "guests"},
-        references = {"Proxmox VE Administration Guide, Storage Replication", "pvesr(1)"})
+        references = {"Proxmox VE Administration Guide, Storage Replication", "pvesr(1)"},
+        headlines = {
+            @Headline(subject = "failing", text = "A replication job fails"),
+            @Headline(subject = "overdue", text = "A replication job is overdue")
+        })
 public final class Replication implements Check.OfNode<List<ReplicationJob>> {
 
     /** Jobs run one after another, and a change of daylight saving time shifts the schedule by an hour. */

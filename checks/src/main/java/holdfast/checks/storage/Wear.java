@@ -4,6 +4,7 @@ import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Faults;
+import holdfast.audit.check.Headline;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
@@ -41,7 +42,11 @@ import java.util.stream.Stream;
         severity = Severity.MEDIUM,
         proxmoxOnly = false,
         tags = {"availability"},
-        references = {"zpool-scrub(8), smartctl(8)", "Proxmox VE Administration Guide, Disk Health Monitoring"})
+        references = {"zpool-scrub(8), smartctl(8)", "Proxmox VE Administration Guide, Disk Health Monitoring"},
+        headlines = {
+            @Headline(subject = "ssd-worn", text = "An SSD is worn out"),
+            @Headline(subject = "scrub-overdue", text = "A ZFS pool is overdue for a scrub")
+        })
 public final class Wear implements Check.OfNode<Wear.Facts> {
 
     /**

@@ -7,6 +7,7 @@ import static holdfast.audit.check.Verdict.unknown;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
+import holdfast.audit.check.Headline;
 import holdfast.audit.check.OwnFile;
 import holdfast.audit.check.PresentFiles;
 import holdfast.audit.check.Severity;
@@ -37,6 +38,14 @@ import java.util.Optional;
         references = {
             "chronyc(1), timedatectl(1), ntpq(1), ntpctl(8)",
             "Proxmox VE Administration Guide, Time Synchronization"
+        },
+        headlines = {
+            @Headline(subject = "no-daemon|chrony-masked", text = "No time daemon is running"),
+            @Headline(subject = "several-daemons", text = "Several time daemons are running"),
+            @Headline(subject = "unmanaged-daemon", text = "A time daemon is running outside its service"),
+            @Headline(subject = "offset-too-large", text = "The clock is too far off"),
+            @Headline(subject = "other-servers", text = "The node does not use the policy's time servers"),
+            @Headline(subject = "\\S+", text = "The clock is not synchronized")
         })
 public final class Synchronized implements Check.WithFiles<Synchronized.Facts> {
 

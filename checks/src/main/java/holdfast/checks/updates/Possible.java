@@ -8,6 +8,7 @@ import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.check.FaultMessage;
 import holdfast.audit.check.Faults;
+import holdfast.audit.check.Headline;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
@@ -40,6 +41,23 @@ import java.util.stream.Stream;
             "Proxmox VE Administration Guide, Package Repositories",
             "Proxmox VE Administration Guide, FAQ",
             "pve-manager bin/pveupdate"
+        },
+        headlines = {
+            @Headline(subject = "end-of-life", text = "This Proxmox VE release has reached its end of life"),
+            @Headline(subject = "sources-rejected", text = "apt rejects its sources"),
+            @Headline(subject = "broken-hook", text = "A hook makes apt fail"),
+            @Headline(subject = "no-proxmox-repository", text = "No Proxmox VE repository is enabled"),
+            @Headline(subject = "no-security-repository", text = "Debian's security updates are not enabled"),
+            @Headline(subject = "no-security-component", text = "Some Debian packages get no security updates"),
+            @Headline(subject = "other-release|other-debian", text = "The repositories mix releases"),
+            @Headline(subject = "several-ceph-releases", text = "Several Ceph releases are enabled"),
+            @Headline(subject = "older-ceph-release", text = "The installed Ceph is newer than its repository"),
+            @Headline(subject = "repository-failed", text = "apt has no current list from a repository"),
+            @Headline(subject = "other-channel", text = "A repository has another channel than the policy"),
+            @Headline(subject = "pinned-out", text = "apt's priorities withhold updates"),
+            @Headline(subject = "task-failed", text = "The daily update of the package lists failed"),
+            @Headline(subject = "lists-stale", text = "The package lists are out of date"),
+            @Headline(subject = "former-file", text = "The repositories are not in Proxmox's own files")
         })
 public final class Possible implements Check.OfNode<Possible.State> {
 

@@ -7,6 +7,7 @@ import static holdfast.audit.check.Verdict.unknown;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
+import holdfast.audit.check.Headline;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
@@ -40,7 +41,12 @@ import java.util.regex.Pattern;
         severity = Severity.MEDIUM,
         proxmoxOnly = false,
         since = 2,
-        references = {"Proxmox VE Administration Guide, Host Bootloader", "proc_pid_maps(5)"})
+        references = {"Proxmox VE Administration Guide, Host Bootloader", "proc_pid_maps(5)"},
+        headlines = {
+            @Headline(subject = "other-kernel", text = "A kernel update needs a reboot"),
+            @Headline(subject = "stale-service", text = "An updated service needs a restart"),
+            @Headline(subject = "stale-vms", text = "VMs need a restart after an update")
+        })
 public final class Running implements Check.OfNode<Running.Facts> {
 
     /**

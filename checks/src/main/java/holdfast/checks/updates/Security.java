@@ -6,6 +6,7 @@ import static holdfast.audit.check.Verdict.unknown;
 
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
+import holdfast.audit.check.Headline;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.Verdict;
@@ -31,7 +32,11 @@ import java.util.stream.Stream;
         problem = "Security or Proxmox updates are overdue",
         severity = Severity.HIGH,
         since = 2,
-        references = {"Proxmox VE Administration Guide, System Software Updates", "apt-cache(8) policy"})
+        references = {"Proxmox VE Administration Guide, System Software Updates", "apt-cache(8) policy"},
+        headlines = {
+            @Headline(subject = "withheld", text = "apt's pins withhold updates"),
+            @Headline(subject = "\\S+", text = "Updates are overdue")
+        })
 public final class Security implements Check.OfNode<Security.Facts> {
 
     private static final Advice UPGRADE = Advice.holdfast(

@@ -27,6 +27,7 @@ final class CheckPages {
                                 check.id(),
                                 check.definition().title(),
                                 check.definition().problem(),
+                                check.definition().headlines(),
                                 check.definition().severity(),
                                 check instanceof Check.OfCluster,
                                 CheckSelection.tagsOf(check),

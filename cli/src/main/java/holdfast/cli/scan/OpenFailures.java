@@ -119,17 +119,11 @@ record OpenFailures(List<Found> open, CheckRegistry registry, Prompts prompts) {
 
     private void show(int number, List<Found> same) {
         List<Finding> findings = same.stream().map(Found::finding).toList();
+        Headlines headlines =
+                new Headlines(registry.find(check(same)).orElseThrow().definition());
         print(
                 "%3d  ".formatted(number),
-                "%s: %s"
-                        .formatted(
-                                findings.getFirst().severity().label(),
-                                Headlines.of(
-                                        findings,
-                                        registry.find(check(same))
-                                                .orElseThrow()
-                                                .definition()
-                                                .problem())));
+                "%s: %s".formatted(findings.getFirst().severity().label(), headlines.of(findings)));
         Map<String, List<Found>> byMessage = same.stream()
                 .collect(
                         Collectors.groupingBy(one -> one.finding().message(), LinkedHashMap::new, Collectors.toList()));

@@ -307,7 +307,9 @@ final class Overview {
         return registry.find(id)
                 .map(Check::definition)
                 .map(info -> Clean.line(
-                        Headlines.of(reasons.stream().map(FindingGroup::finding).toList(), info.problem()), 200))
+                        new Headlines(info)
+                                .of(reasons.stream().map(FindingGroup::finding).toList()),
+                        200))
                 .orElseGet(() ->
                         Clean.line(reasons.get(0).finding().message(), 200).replaceFirst(": .*", ""));
     }

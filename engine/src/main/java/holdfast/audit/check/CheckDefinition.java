@@ -10,6 +10,7 @@ public record CheckDefinition(
         String id,
         String title,
         String problem,
+        List<Headline> headlines,
         Severity severity,
         List<String> tags,
         List<String> references,
@@ -28,6 +29,7 @@ public record CheckDefinition(
                     info.id(),
                     info.title(),
                     info.problem(),
+                    List.of(info.headlines()),
                     info.severity(),
                     List.of(info.tags()),
                     List.of(info.references()),
@@ -37,13 +39,14 @@ public record CheckDefinition(
     };
 
     public CheckDefinition {
+        headlines = List.copyOf(headlines);
         tags = List.copyOf(tags);
         references = List.copyOf(references);
     }
 
     /** Returns a copy for a built-in check that was introduced in this {@link ChecksVersion}. */
     public CheckDefinition since(int version) {
-        return new CheckDefinition(id, title, problem, severity, tags, references, proxmoxOnly, version);
+        return new CheckDefinition(id, title, problem, headlines, severity, tags, references, proxmoxOnly, version);
     }
 
     /** Returns the definition in a class's {@link CheckInfo}. */

@@ -16,8 +16,11 @@ public @interface CheckInfo {
     /** The desired state as a statement, without "ensure" or a final period. */
     String title();
 
-    /** A short description of the problem, used as the headline unless {@code headlines.txt} lists the check. */
+    /** A short description of the problem, used as the headline unless the check has {@link #headlines}. */
     String problem();
+
+    /** The headlines of a check that can find several kinds of fault, the worst first. The first match counts. */
+    Headline[] headlines() default {};
 
     Severity severity();
 

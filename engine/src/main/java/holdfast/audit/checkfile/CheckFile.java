@@ -142,6 +142,7 @@ public final class CheckFile {
                 map.get("problem")
                         .flatMap(value -> line(value, "problem", fields))
                         .orElse("Not met: " + title),
+                List.of(),
                 fields.required(map, "severity")
                         .flatMap(value -> fields.choice(
                                 value,

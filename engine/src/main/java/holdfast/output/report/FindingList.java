@@ -1,7 +1,6 @@
 package holdfast.output.report;
 
 import holdfast.audit.result.Finding;
-import holdfast.audit.result.Headlines;
 import java.util.List;
 import java.util.Map;
 
@@ -35,13 +34,10 @@ public record FindingList(List<FindingGroups.CheckFindings> checks, Map<String, 
         return (waived ? "Waived failure: " : "")
                 + (about == null
                         ? "Requirement not met: " + check.title()
-                        : Headlines.of(
-                                check.groups().stream()
-                                        .map(FindingGroups.Group::finding)
-                                        .filter(finding ->
-                                                finding.status() == worst.status() && !finding.undetermined())
-                                        .toList(),
-                                about.problem()));
+                        : about.headline(check.groups().stream()
+                                .map(FindingGroups.Group::finding)
+                                .filter(finding -> finding.status() == worst.status() && !finding.undetermined())
+                                .toList()));
     }
 
     /** Returns trusted markup. */

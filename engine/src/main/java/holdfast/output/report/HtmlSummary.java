@@ -3,7 +3,6 @@ package holdfast.output.report;
 import holdfast.audit.check.SkipReason;
 import holdfast.audit.result.Causes;
 import holdfast.audit.result.Finding;
-import holdfast.audit.result.Headlines;
 import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Resolution;
 import holdfast.audit.result.Run;
@@ -119,12 +118,10 @@ public final class HtmlSummary {
     public String problem(Action action) {
         Finding worst = action.worst();
         return Optional.ofNullable(report.checks().get(worst.check()))
-                .map(about -> Headlines.of(
-                        run.findings()
-                                .filter(finding -> finding.status() == Finding.Status.FAIL
-                                        && finding.check().equals(worst.check()))
-                                .toList(),
-                        about.problem()))
+                .map(about -> about.headline(run.findings()
+                        .filter(finding -> finding.status() == Finding.Status.FAIL
+                                && finding.check().equals(worst.check()))
+                        .toList()))
                 .orElse("Requirement not met: " + worst.title());
     }
 }

@@ -6,7 +6,6 @@ import holdfast.audit.drift.Difference;
 import holdfast.audit.drift.Drift;
 import holdfast.audit.result.Counts;
 import holdfast.audit.result.Finding;
-import holdfast.audit.result.Headlines;
 import holdfast.audit.result.Resolution;
 import holdfast.audit.result.Run;
 import holdfast.audit.result.WaiverReview;
@@ -255,7 +254,7 @@ final class MarkdownReport {
     private static String headline(Finding failure, Map<String, CheckPage> pages) {
         return Optional.ofNullable(pages.get(failure.check()))
                 .filter(page -> !failure.basis().subjects().isEmpty())
-                .map(page -> "**%s**: ".formatted(text(Headlines.of(List.of(failure), page.problem()))))
+                .map(page -> "**%s**: ".formatted(text(page.headline(List.of(failure)))))
                 .orElse("");
     }
 

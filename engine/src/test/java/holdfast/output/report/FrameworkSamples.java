@@ -46,7 +46,16 @@ public final class FrameworkSamples {
 
     public static Finding finding(String check, Status status, String message) {
         return ReportSamples.finding(
-                new CheckPage(check, "Title of " + check, "Problem", Severity.LOW, false, List.of(), List.of(), ""),
+                new CheckPage(
+                        check,
+                        "Title of " + check,
+                        "Problem",
+                        List.of(),
+                        Severity.LOW,
+                        false,
+                        List.of(),
+                        List.of(),
+                        ""),
                 status,
                 message,
                 status == Status.WAIVED

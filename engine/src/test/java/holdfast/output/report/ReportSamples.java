@@ -128,7 +128,15 @@ public final class ReportSamples {
 
     private static CheckPage page(String id, String title, Severity severity, boolean cluster, String... references) {
         return new CheckPage(
-                id, title, "Not so: " + title, severity, cluster, List.of("sample"), List.of(references), """
+                id,
+                title,
+                "Not so: " + title,
+                List.of(),
+                severity,
+                cluster,
+                List.of("sample"),
+                List.of(references),
+                """
                 ## Why
 
                 **%s** matters: `%s` is what an attacker tries first, and what an
@@ -146,8 +154,7 @@ public final class ReportSamples {
                 ## When not to
 
                 Not before another login works.
-                """.formatted(
-                                id, id));
+                """.formatted(id, id));
     }
 
     private static String area(String id) {
@@ -623,6 +630,7 @@ public final class ReportSamples {
                 evil,
                 evil,
                 evil,
+                List.of(),
                 Severity.HIGH,
                 false,
                 List.of(evil),

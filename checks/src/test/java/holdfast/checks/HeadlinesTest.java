@@ -1,8 +1,11 @@
-package holdfast.audit.result;
+package holdfast.checks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.audit.check.Severity;
+import holdfast.audit.result.Basis;
+import holdfast.audit.result.Finding;
+import holdfast.audit.result.Headlines;
 import holdfast.model.policy.Waiver;
 import java.time.LocalDate;
 import java.util.List;
@@ -27,6 +30,16 @@ final class HeadlinesTest {
                 Basis.of(List.of(subjects), List.of(), waivers));
     }
 
+    private static Headlines headlines(String check) {
+        return new Headlines(Catalogue.registry().find(check).orElseThrow().definition());
+    }
+
+    @Test
+    void checkWithOneKindOfFaultStatesItsProblem() {
+        Finding failure = failure("custom.check", Severity.HIGH, List.of(), "failure");
+        assertThat(new Headlines("problem", List.of()).of(List.of(failure))).isEqualTo("problem");
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             host.admin-account | incomplete-account al;unlisted-key K | An administrator account has an unknown SSH key
@@ -37,10 +50,9 @@ final class HeadlinesTest {
             ha.state | resource-state vm:100 recovery | An HA resource is waiting for its recovery
             cluster.votes | expected-votes-overridden pve1 | corosync.conf expects too few votes
             access.realm-encryption | unverified-directory ad mode=ldaps | A realm does not verify its server's certificate
-            custom.check | failure | problem
             """)
     void namesTheFaultThatWasFound(String check, String subjects, String headline) {
-        assertThat(Headlines.of(List.of(failure(check, Severity.HIGH, List.of(), subjects.split(";", -1))), "problem"))
+        assertThat(headlines(check).of(List.of(failure(check, Severity.HIGH, List.of(), subjects.split(";", -1)))))
                 .isEqualTo(headline);
     }
 
@@ -51,6 +63,7 @@ final class HeadlinesTest {
         List<Finding> failures = List.of(
                 failure("backup.guests", Severity.LOW, List.of(), "local-only vm:3"),
                 failure("backup.guests", Severity.HIGH, List.of(waiver), "no-backup vm:1", "too-old vm:2"));
-        assertThat(Headlines.of(failures, "problem")).isEqualTo("A guest's last backup is too old (and 1 other fault)");
+        assertThat(headlines("backup.guests").of(failures))
+                .isEqualTo("A guest's last backup is too old (and 1 other fault)");
     }
 }
