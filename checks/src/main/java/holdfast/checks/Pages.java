@@ -3,16 +3,15 @@ package holdfast.checks;
 import static java.util.stream.Collectors.joining;
 
 import holdfast.audit.check.Check;
+import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.model.policy.Policies;
 import holdfast.remote.probe.ProbeCommand;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.StringReader;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Properties;
 import java.util.stream.Stream;
 
 /** Builds a check's page from its class and its Markdown file, for the docs and for {@code holdfast checks ID}. */
@@ -58,9 +57,11 @@ public final class Pages {
     }
 
     private static String references(Check<?> check) {
-        return check.definition().references().stream()
-                .map(reference -> "- " + reference)
-                .collect(joining("\n"));
+        return bullets(check.definition().references());
+    }
+
+    private static String bullets(List<String> items) {
+        return items.stream().map(item -> "- " + item).collect(joining("\n"));
     }
 
     /** The area is always a tag. */
@@ -94,37 +95,21 @@ public final class Pages {
                         scope(check),
                         tags(check),
                         explanation(check).strip(),
-                        check instanceof CoreCheck core ? core.sources() : sources(check),
+                        check instanceof CoreCheck core ? core.sources() : bullets(sources(check)),
                         references(check));
     }
 
-    /** Returns the keys of a check in the table of sources: its probes, or its id if no profile gives it one. */
-    static List<String> sourceKeys(Check<?> check) {
-        List<String> probes = Stream.of("baseline", "enhanced")
+    /** Returns the files and commands behind each probe of a Java check. */
+    static List<String> sources(Check<?> check) {
+        List<String> ofProbes = Stream.of("baseline", "enhanced")
                 .flatMap(
                         profile -> check.probe(Policies.builtIn(profile).base()).commands())
-                .map(ProbeCommand::name)
+                .map(ProbeCommand::sources)
                 .distinct()
                 .toList();
-        return probes.isEmpty() ? List.of(check.id()) : probes;
-    }
-
-    /** Returns the files and commands behind each probe. */
-    static Properties sourceTable() {
-        Properties table = new Properties();
-        try {
-            table.load(new StringReader(resource("sources.properties")));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return table;
-    }
-
-    private static String sources(Check<?> check) {
-        Properties table = sourceTable();
-        return sourceKeys(check).stream()
-                .map(key -> "- " + table.getProperty(key, key))
-                .collect(joining("\n"));
+        return ofProbes.isEmpty()
+                ? List.of(check.getClass().getAnnotation(CheckInfo.class).sources())
+                : ofProbes;
     }
 
     /** Returns the explanation of any check in the registry. */

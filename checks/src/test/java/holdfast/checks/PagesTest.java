@@ -108,13 +108,12 @@ final class PagesTest {
     }
 
     @Test
-    void tableOfSourcesHasExactlyTheProbesOfTheChecks() {
-        assertThat(Pages.sourceTable().stringPropertyNames())
-                .as("the keys of sources.properties")
-                .hasSameElementsAs(Catalogue.ALL.stream()
-                        .filter(check -> !(check instanceof CoreCheck))
-                        .flatMap(check -> Pages.sourceKeys(check).stream())
-                        .toList());
+    void everyProbeStatesItsSources() {
+        assertThat(Catalogue.ALL)
+                .filteredOn(check -> !(check instanceof CoreCheck))
+                .allSatisfy(check -> assertThat(Pages.sources(check))
+                        .as("the sources of %s; call withSources on each of its probes", check.id())
+                        .doesNotContain(""));
     }
 
     /** A new area needs a row. An id in the table must exist. */

@@ -28,7 +28,8 @@ import java.util.stream.Stream;
         problem = "An access review is due",
         severity = Severity.MEDIUM,
         tags = {"audit"},
-        references = {"holdfast approve", "policy access.review_days"})
+        references = {"holdfast approve", "policy access.review_days"},
+        sources = "The latest approval in the controller's history")
 public final class ReviewAge implements Check.OfCluster<ReviewAge.Facts> {
 
     record Facts(Optional<Review> review, Instant now) {}

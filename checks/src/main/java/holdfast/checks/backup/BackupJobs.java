@@ -41,10 +41,12 @@ record BackupJobs(
 
     static final Probe<BackupJobs> PROBE = ExpectedLines.of(
             Probe.command(
-                    NAME,
-                    Perl.command(ClusterFiles.COMMON + ScriptFile.beside(BackupJobs.class, "jobs.pl")),
-                    Duration.ofSeconds(8),
-                    output -> parse(Sections.parse(output.stdout()).finished())),
+                            NAME,
+                            Perl.command(ClusterFiles.COMMON + ScriptFile.beside(BackupJobs.class, "jobs.pl")),
+                            Duration.ofSeconds(8),
+                            output -> parse(Sections.parse(output.stdout()).finished()))
+                    .withSources("Backup jobs: `jobs.cfg`, `vzdump.cron` and `storage.cfg` in `/etc/pve`,"
+                            + " `/etc/vzdump.conf` and `/var/lib/pve-manager/jobs`"),
             NAME,
             Map.of(
                     "jobs",

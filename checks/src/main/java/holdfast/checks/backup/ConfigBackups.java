@@ -126,13 +126,17 @@ record ConfigBackups(
     private static final RowFormat<Property> PROPERTY = RowFormat.words(Property.class);
 
     private static final Probe<ConfigBackups> COMMAND = Probe.any(
-            "backup.copies",
-            Perl.command(ScriptFile.beside(ConfigBackups.class, "copies.pl"), ExposedBackups.SCRIPT),
-            Duration.ofSeconds(40),
-            output -> output.ok()
-                    ? of(Sections.parse(output.stdout()).finished())
-                    : Reading.unknown(
-                            "the state of the configuration backups could not be read: %s", output.errorMessage()));
+                    "backup.copies",
+                    Perl.command(ScriptFile.beside(ConfigBackups.class, "copies.pl"), ExposedBackups.SCRIPT),
+                    Duration.ofSeconds(40),
+                    output -> output.ok()
+                            ? of(Sections.parse(output.stdout()).finished())
+                            : Reading.unknown(
+                                    "the state of the configuration backups could not be read: %s",
+                                    output.errorMessage()))
+            .withSources("Configuration backups: `/etc/holdfast/backup.sh`, `/var/lib/holdfast-backup`, the"
+                    + " permissions of unencrypted backups, cron jobs, systemd timers, and the disk of a local"
+                    + " `backup.to`");
 
     static final Probe<ConfigBackups> PROBE = ExpectedLines.of(
             ExpectedLines.of(

@@ -57,15 +57,17 @@ public final class PmxcfsLog implements Check.OfNode<PmxcfsLog.OpenFiles> {
     }
 
     static final Probe<OpenFiles> PROBE = Probe.any(
-            "backup.pmxcfs-log",
-            Perl.command(ScriptFile.beside(PmxcfsLog.class, "pmxcfs-log.pl")),
-            Duration.ofSeconds(10),
-            output -> output.ok()
-                    ? Sections.parse(output.stdout())
-                            .finished()
-                            .text("open")
-                            .map(text -> new OpenFiles(text.lines().toList()))
-                    : Reading.unknown("the open files of pmxcfs could not be listed: %s", output.errorMessage()));
+                    "backup.pmxcfs-log",
+                    Perl.command(ScriptFile.beside(PmxcfsLog.class, "pmxcfs-log.pl")),
+                    Duration.ofSeconds(10),
+                    output -> output.ok()
+                            ? Sections.parse(output.stdout())
+                                    .finished()
+                                    .text("open")
+                                    .map(text -> new OpenFiles(text.lines().toList()))
+                            : Reading.unknown(
+                                    "the open files of pmxcfs could not be listed: %s", output.errorMessage()))
+            .withSources("The open files of pmxcfs: `/proc/PID/fd`");
 
     static final List<CharSequence> RESTART = List.of(
             Advice.holdfast("stop any job that opens the live config.db with SQLite", "fix --checks backup.script"),

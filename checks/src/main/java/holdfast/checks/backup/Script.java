@@ -46,12 +46,17 @@ public final class Script implements Check.OfNode<Optional<Script.Installed>> {
 
     /** Empty if no script is installed. */
     static final Probe<Optional<Installed>> PROBE = Probe.any(
-            "backup.script",
-            Perl.command(ScriptFile.beside(Script.class, "script.pl"), BACKUP_SCRIPT.marker()),
-            Duration.ofSeconds(10),
-            output -> output.ok()
-                    ? Sections.parse(output.stdout()).finished().file("script").map(text -> text.map(Script::parse))
-                    : Reading.unknown("the backup script could not be read: %s", output.errorMessage()));
+                    "backup.script",
+                    Perl.command(ScriptFile.beside(Script.class, "script.pl"), BACKUP_SCRIPT.marker()),
+                    Duration.ofSeconds(10),
+                    output -> output.ok()
+                            ? Sections.parse(output.stdout())
+                                    .finished()
+                                    .file("script")
+                                    .map(text -> text.map(Script::parse))
+                            : Reading.unknown("the backup script could not be read: %s", output.errorMessage()))
+            .withSources("The backup script: `/etc/holdfast/backup.sh`, and whether"
+                    + " `/usr/local/lib/systemd/network` has files");
 
     private static Installed parse(String text) {
         Map<String, String> values = new HashMap<>();

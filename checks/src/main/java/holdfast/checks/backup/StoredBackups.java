@@ -183,14 +183,16 @@ record StoredBackups(
 
     static final Probe<StoredBackups> COMMAND = Probe.recalling(
             Probe.any(
-                    "backup.stored",
-                    Perl.command(ClusterFiles.COMMON
-                            + ScriptFile.beside(StoredBackups.class, "archive-owner.pl")
-                            + ScriptFile.beside(StoredBackups.class, "stored-backups.pl")),
-                    Duration.ofSeconds(30),
-                    output -> output.ok()
-                            ? read(Sections.parse(output.stdout()).finished())
-                            : Reading.unknown("backup.stored: %s", output.errorMessage())),
+                            "backup.stored",
+                            Perl.command(ClusterFiles.COMMON
+                                    + ScriptFile.beside(StoredBackups.class, "archive-owner.pl")
+                                    + ScriptFile.beside(StoredBackups.class, "stored-backups.pl")),
+                            Duration.ofSeconds(30),
+                            output -> output.ok()
+                                    ? read(Sections.parse(output.stdout()).finished())
+                                    : Reading.unknown("backup.stored: %s", output.errorMessage()))
+                    .withSources("Guest backups: `/etc/pve/storage.cfg`, the storages' content (`pvesh get"
+                            + " /nodes/NODE/storage/NAME/content`) and `/var/log/pve/tasks/index`"),
             new CacheMode.Daily(
                     listing -> !listing.contains("\nsilent\t") && !listing.contains("\tunopened\t"),
                     CacheMode.Daily.Dating.LAST_SCAN_WITHOUT_IT,

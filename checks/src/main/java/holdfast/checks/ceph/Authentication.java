@@ -82,10 +82,13 @@ public final class Authentication implements Check.OfCluster<Authentication.Fact
     private static final Probe<Facts> PROBE = Probe.both(
             CephHealth.PROBE,
             Probe.command(
-                    "ceph.settings",
-                    Perl.command(ScriptFile.beside(Authentication.class, "settings.pl"), KEYS.toArray(String[]::new)),
-                    Duration.ofSeconds(8),
-                    output -> parse(output.stdout())),
+                            "ceph.settings",
+                            Perl.command(
+                                    ScriptFile.beside(Authentication.class, "settings.pl"),
+                                    KEYS.toArray(String[]::new)),
+                            Duration.ofSeconds(8),
+                            output -> parse(output.stdout()))
+                    .withSources("The settings of the running Ceph daemons: their admin sockets in `/run/ceph`"),
             Facts::new);
 
     static List<Setting> parse(String text) {

@@ -63,10 +63,12 @@ public final class CephHealth implements Check.OfCluster<Optional<CephHealth.Fac
     private static final Pattern FLAGS = Pattern.compile("([a-z][a-z_,-]*) flag\\(s\\) set");
 
     static final Probe<Optional<Facts>> PROBE = Probe.command(
-            "ceph.state",
-            Perl.command(ClusterFiles.COMMON + ScriptFile.beside(CephHealth.class, "health.pl")),
-            Duration.ofSeconds(8),
-            output -> parse(Sections.parse(output.stdout()).finished()));
+                    "ceph.state",
+                    Perl.command(ClusterFiles.COMMON + ScriptFile.beside(CephHealth.class, "health.pl")),
+                    Duration.ofSeconds(8),
+                    output -> parse(Sections.parse(output.stdout()).finished()))
+            .withSources("Ceph: `/etc/pve/ceph.conf`, and the monitors' responses to `health` and `osd pool ls"
+                    + " detail`");
 
     static Optional<Facts> parse(Sections sections) {
         return sections.file("monitors").orThrow().map(text -> {

@@ -53,11 +53,13 @@ record ReverseProxy(String port, String program, String unit, List<Handshake> ha
     private static final int ACME_LIFETIME_DAYS = 100;
 
     static final Probe<List<ReverseProxy>> PROBE = Probe.command(
-            "proxmox.reverse-proxies",
-            Perl.command(
-                    SourceReader.code(SourceReader.ROOT_CAS) + ScriptFile.beside(ReverseProxy.class, "proxies.pl")),
-            Duration.ofSeconds(30),
-            output -> parse(Sections.parse(output.stdout())));
+                    "proxmox.reverse-proxies",
+                    Perl.command(SourceReader.code(SourceReader.ROOT_CAS)
+                            + ScriptFile.beside(ReverseProxy.class, "proxies.pl")),
+                    Duration.ofSeconds(30),
+                    output -> parse(Sections.parse(output.stdout())))
+            .withSources("Reverse proxies on the node: `ss`, `openssl s_client`, and the ports and server names in"
+                    + " their configuration");
 
     private static List<ReverseProxy> parse(Sections sections) {
         if (sections.number("tested") != sections.all().size() - 1) {

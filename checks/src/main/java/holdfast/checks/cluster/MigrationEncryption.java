@@ -75,15 +75,17 @@ public final class MigrationEncryption implements Check.OfCluster<MigrationEncry
     private static final Probe<Facts> PROBE = Probe.both(
             ExpectedLines.of(
                     Probe.command(
-                            NAME,
-                            Perl.command(ClusterFiles.COMMON + SourceReader.code(SourceReader.DATACENTER) + """
+                                    NAME,
+                                    Perl.command(
+                                            ClusterFiles.COMMON + SourceReader.code(SourceReader.DATACENTER) + """
                                     mounted();
                                     section("settings", datacenter_lines(needed("/etc/pve/datacenter.cfg"), qr/^(?:migration|replication$)/));
                                     """),
-                            Duration.ofSeconds(4),
-                            output -> settings(Sections.parse(output.stdout())
-                                    .text("settings")
-                                    .orThrow())),
+                                    Duration.ofSeconds(4),
+                                    output -> settings(Sections.parse(output.stdout())
+                                            .text("settings")
+                                            .orThrow()))
+                            .withSources("Migration settings: `/etc/pve/datacenter.cfg`"),
                     NAME,
                     Map.of(
                             "settings",

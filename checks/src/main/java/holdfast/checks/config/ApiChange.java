@@ -31,13 +31,14 @@ record ApiChange(Instant at, String user, String address, String method, String 
     /** Each scan reads only the new part of the log, and the history keeps the most recent calls. */
     static final Probe<List<ApiChange>> PROBE = Probe.recalling(
             Probe.command(
-                    "config.calls",
-                    Perl.command(ScriptFile.beside(ApiChange.class, "calls.pl")),
-                    Duration.ofSeconds(10),
-                    output -> part(output.stdout(), "calls")
-                            .lines()
-                            .flatMap(line -> parse(line).stream())
-                            .toList()),
+                            "config.calls",
+                            Perl.command(ScriptFile.beside(ApiChange.class, "calls.pl")),
+                            Duration.ofSeconds(10),
+                            output -> part(output.stdout(), "calls")
+                                    .lines()
+                                    .flatMap(line -> parse(line).stream())
+                                    .toList())
+                    .withSources("The calls that may have made a change: `/var/log/pveproxy/access.log`"),
             new CacheMode.Continued(earlier -> part(earlier, "position"), ApiChange::merge));
 
     private static String part(String output, String name) {

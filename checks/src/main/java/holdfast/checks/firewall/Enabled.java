@@ -192,16 +192,19 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
             Probe.both(
                     Probe.recalling(
                             Probe.any(
-                                    "firewall.state",
-                                    Perl.command(ClusterFiles.COMMON
-                                            + SourceReader.code(SourceReader.DATACENTER)
-                                            + DAEMON
-                                            + ScriptFile.beside(Enabled.class, "ignored.pl")
-                                            + ScriptFile.beside(Enabled.class, "state.pl")),
-                                    Duration.ofSeconds(35),
-                                    output -> output.ok()
-                                            ? Reading.known(Sections.withClocks(output))
-                                            : Reading.unknown("%s", output.errorMessage())),
+                                            "firewall.state",
+                                            Perl.command(ClusterFiles.COMMON
+                                                    + SourceReader.code(SourceReader.DATACENTER)
+                                                    + DAEMON
+                                                    + ScriptFile.beside(Enabled.class, "ignored.pl")
+                                                    + ScriptFile.beside(Enabled.class, "state.pl")),
+                                            Duration.ofSeconds(35),
+                                            output -> output.ok()
+                                                    ? Reading.known(Sections.withClocks(output))
+                                                    : Reading.unknown("%s", output.errorMessage()))
+                                    .withSources("The firewall's configuration: `/etc/pve/firewall/cluster.fw` and"
+                                            + " `/etc/pve/local/host.fw`, the warnings of the parser `PVE::Firewall` for these and the"
+                                            + " guests' files, and with nftables `journalctl -u proxmox-firewall`"),
                             new CacheMode.Continued(
                                     earlier -> Sections.parse(earlier)
                                             .text(IgnoredLine.SECTION)

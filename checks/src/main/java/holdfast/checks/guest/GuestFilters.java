@@ -46,10 +46,11 @@ record GuestFilters(
     static final Probe<GuestFilters> PROBE = Probe.both(
             GuestSettings.PROBE,
             Probe.command(
-                    "guest.filters",
-                    Perl.command(ClusterFiles.COMMON + ScriptFile.beside(GuestFilters.class, "filters.pl")),
-                    Duration.ofSeconds(10),
-                    output -> Sections.parse(output.stdout()).finished()),
+                            "guest.filters",
+                            Perl.command(ClusterFiles.COMMON + ScriptFile.beside(GuestFilters.class, "filters.pl")),
+                            Duration.ofSeconds(10),
+                            output -> Sections.parse(output.stdout()).finished())
+                    .withSources("The guests' firewalls: `/etc/pve/firewall/ID.fw`, `iptables-save` and `nft`"),
             (guests, sections) -> new GuestFilters(
                     guests,
                     rows(

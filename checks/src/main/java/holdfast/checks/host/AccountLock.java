@@ -34,10 +34,13 @@ record AccountLock(String user, Optional<Duration> remaining, String directory) 
     }
 
     static final Probe<List<AccountLock>> PROBE = Probe.command(
-            "host.faillock",
-            Perl.command(SourceReader.code(SourceReader.PAM) + ScriptFile.beside(AccountLock.class, "faillock.pl")),
-            Duration.ofSeconds(40),
-            output -> parse(output.stdout()));
+                    "host.faillock",
+                    Perl.command(
+                            SourceReader.code(SourceReader.PAM) + ScriptFile.beside(AccountLock.class, "faillock.pl")),
+                    Duration.ofSeconds(40),
+                    output -> parse(output.stdout()))
+            .withSources("Locked accounts: the records of pam_faillock, `/etc/pam.d` and"
+                    + " `/etc/security/faillock.conf`");
 
     private static List<AccountLock> parse(String output) {
         String rows = Sections.parse(output).finished().required("locked");

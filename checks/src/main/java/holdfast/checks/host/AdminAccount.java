@@ -44,7 +44,8 @@ import java.util.stream.Collectors;
             @Headline(subject = "can-log-in", text = "An administrator cannot log in"),
             @Headline(subject = "has-sudo", text = "An administrator cannot use sudo without a password"),
             @Headline(subject = "incomplete-account")
-        })
+        },
+        sources = "The policy's accounts: `/etc/passwd`, their authorized keys and their sudo rules")
 public final class AdminAccount implements Check.OfNode<Optional<AdminAccount.Facts>> {
 
     /**

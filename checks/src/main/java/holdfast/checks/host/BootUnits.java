@@ -126,14 +126,16 @@ record BootUnits(String target, List<Unit> services, List<Fault> faults) {
     }
 
     static final Probe<BootUnits> PROBE = Probe.command(
-            "host.units",
-            Perl.command(
-                    SourceReader.code(SourceReader.UNITS)
-                            + ScriptFile.beside(BootUnits.class, "unit-graph.pl")
-                            + ScriptFile.beside(BootUnits.class, "boot-units.pl"),
-                    SERVICES.toArray(String[]::new)),
-            Duration.ofSeconds(20),
-            output -> of(Sections.parse(output.stdout()).finished()));
+                    "host.units",
+                    Perl.command(
+                            SourceReader.code(SourceReader.UNITS)
+                                    + ScriptFile.beside(BootUnits.class, "unit-graph.pl")
+                                    + ScriptFile.beside(BootUnits.class, "boot-units.pl"),
+                            SERVICES.toArray(String[]::new)),
+                    Duration.ofSeconds(20),
+                    output -> of(Sections.parse(output.stdout()).finished()))
+            .withSources("The services of the next boot: `systemctl show`, `systemd-analyze verify`,"
+                    + " `systemd-analyze condition` and the unit files");
 
     private static BootUnits of(Sections sections) {
         List.of("services", "faults").forEach(sections::required);

@@ -37,11 +37,13 @@ record ExpiredPassword(String user, Kind kind, LocalDate day, boolean isLocked) 
             @FieldFlag(yes = "locked", no = "") boolean isLocked) {}
 
     static final Probe<List<ExpiredPassword>> PROBE = Probe.command(
-            "host.expired-passwords",
-            Perl.command(SourceReader.code(SourceReader.ACCOUNT_FILES)
-                    + ScriptFile.beside(ExpiredPassword.class, "expired-passwords.pl")),
-            Duration.ofSeconds(40),
-            output -> parse(output.stdout()));
+                    "host.expired-passwords",
+                    Perl.command(SourceReader.code(SourceReader.ACCOUNT_FILES)
+                            + ScriptFile.beside(ExpiredPassword.class, "expired-passwords.pl")),
+                    Duration.ofSeconds(40),
+                    output -> parse(output.stdout()))
+            .withSources(
+                    "Expired passwords: the dates in `/etc/shadow`, and the `pam` users in" + " `/etc/pve/user.cfg`");
 
     private static List<ExpiredPassword> parse(String output) {
         String rows = Sections.parse(output).finished().required("expired");

@@ -107,17 +107,18 @@ record Fail2banState(
 
     private static Probe<Optional<Fail2banState>> command(String required) {
         return Probe.command(
-                "host.fail2ban",
-                Perl.command(
-                        SourceReader.code(SourceReader.UNITS, SourceReader.DATACENTER, SourceReader.SSHD)
-                                + ScriptFile.beside(Fail2banState.class, "ban-actions.pl")
-                                + ScriptFile.beside(Fail2banState.class, "fail2ban.pl"),
-                        Stream.concat(
-                                        Stream.of(Fail2ban.JAIL, required, Fail2ban.TRIAL, ApiProxies.QUERY),
-                                        OUTDATED.stream())
-                                .toArray(String[]::new)),
-                Duration.ofSeconds(60),
-                output -> parse(Sections.parse(output.stdout()).finished()));
+                        "host.fail2ban",
+                        Perl.command(
+                                SourceReader.code(SourceReader.UNITS, SourceReader.DATACENTER, SourceReader.SSHD)
+                                        + ScriptFile.beside(Fail2banState.class, "ban-actions.pl")
+                                        + ScriptFile.beside(Fail2banState.class, "fail2ban.pl"),
+                                Stream.concat(
+                                                Stream.of(Fail2ban.JAIL, required, Fail2ban.TRIAL, ApiProxies.QUERY),
+                                                OUTDATED.stream())
+                                        .toArray(String[]::new)),
+                        Duration.ofSeconds(60),
+                        output -> parse(Sections.parse(output.stdout()).finished()))
+                .withSources("fail2ban: `fail2ban-client`, its log, `systemctl show` and `/etc/fail2ban`");
     }
 
     private static Probe<Optional<Fail2banState>> expected(Probe<Optional<Fail2banState>> state) {

@@ -39,7 +39,9 @@ import java.util.stream.Stream;
         severity = Severity.HIGH,
         proxmoxOnly = false,
         tags = {"access"},
-        references = {"chage(1)", "holdfast access offboard"})
+        references = {"chage(1)", "holdfast access offboard"},
+        sources = "The accounts that holdfast created: `/etc/passwd`, `/etc/shadow`, `/etc/sudoers.d` and"
+                + " `/etc/pve/user.cfg`")
 public final class FormerAdmins implements Check.OfNode<Optional<FormerAdmins.Facts>> {
 
     record Facts(Accounts accounts, ManagedAccounts managed, Reading<Set<String>> activeUsers, List<NodeRecord> runs) {}

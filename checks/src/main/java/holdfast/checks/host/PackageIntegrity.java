@@ -113,10 +113,11 @@ public final class PackageIntegrity implements Check.OfNode<PackageIntegrity.Fac
 
     private static final Probe<Facts> PROBE = Probe.recalling(
             Probe.command(
-                    "host.packages",
-                    Perl.command(ScriptFile.beside(PackageIntegrity.class, "packages.pl")),
-                    Duration.ofMinutes(2),
-                    output -> Facts.parse(output.stdout())),
+                            "host.packages",
+                            Perl.command(ScriptFile.beside(PackageIntegrity.class, "packages.pl")),
+                            Duration.ofMinutes(2),
+                            output -> Facts.parse(output.stdout()))
+                    .withSources("Installed programs: `dpkg --verify`"),
             CacheMode.DAILY);
 
     @Override

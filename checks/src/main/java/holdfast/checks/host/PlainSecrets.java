@@ -43,10 +43,14 @@ public final class PlainSecrets implements Check.OfNode<PlainSecrets.Facts> {
 
     private static final Probe<Facts> PROBE = Probe.recalling(
             Probe.command(
-                    "host.plain-secrets",
-                    Perl.command(ClusterFiles.COMMON + ScriptFile.beside(PlainSecrets.class, "plain-secrets.pl")),
-                    Duration.ofSeconds(60),
-                    output -> parse(output.stdout())),
+                            "host.plain-secrets",
+                            Perl.command(
+                                    ClusterFiles.COMMON + ScriptFile.beside(PlainSecrets.class, "plain-secrets.pl")),
+                            Duration.ofSeconds(60),
+                            output -> parse(output.stdout()))
+                    .withSources(
+                            "Files that may contain a secret of `/etc/pve/priv/token.cfg`, such as crontabs and those"
+                                    + " in `/usr/local`"),
             new CacheMode.Daily(output -> parse(output).leaks().isEmpty()));
 
     private static Facts parse(String output) {

@@ -65,12 +65,17 @@ record Startup(
             ExpectedLines.of(
                     ExpectedLines.of(
                             Probe.command(
-                                    "host.startup",
-                                    Perl.command(SourceReader.code(SourceReader.SSHD)
-                                            + HostSetup.SCRIPT
-                                            + ScriptFile.beside(Startup.class, "startup.pl")),
-                                    Duration.ofSeconds(20),
-                                    output -> of(Sections.parse(output.stdout()).finished())),
+                                            "host.startup",
+                                            Perl.command(SourceReader.code(SourceReader.SSHD)
+                                                    + HostSetup.SCRIPT
+                                                    + ScriptFile.beside(Startup.class, "startup.pl")),
+                                            Duration.ofSeconds(20),
+                                            output -> of(Sections.parse(output.stdout())
+                                                    .finished()))
+                                    .withSources(
+                                            "The next boot: `/boot`, the kernel pins in `/etc/kernel`, `/etc/fstab`,"
+                                                    + " `/etc/network/interfaces`, `/etc/hosts`, `/etc/corosync`, `/etc/pve/local/host.fw`,"
+                                                    + " `sshd -t`, `sshd -T`, `/etc/default/ssh` and `debconf-show`"),
                             "host.startup",
                             HostSetup.LINES),
                     "host.startup",

@@ -125,12 +125,15 @@ public final class Forwarding implements Check.WithFiles<Forwarding.Facts> {
     static Probe<State> forwarder(String host, String port, LogTransport transport, boolean alwaysMark) {
         Probe<Map.Entry<KeywordRows, String>> forwarder = ExpectedLines.of(
                 Probe.any(
-                        "logging.forwarder",
-                        Perl.command(SCRIPT, host, port, transport.label(), alwaysMark ? "1" : ""),
-                        Duration.ofSeconds(25),
-                        output -> output.ok()
-                                ? parse(output.stdout())
-                                : Reading.unknown("logging.forwarder: %s", output.errorMessage())),
+                                "logging.forwarder",
+                                Perl.command(SCRIPT, host, port, transport.label(), alwaysMark ? "1" : ""),
+                                Duration.ofSeconds(25),
+                                output -> output.ok()
+                                        ? parse(output.stdout())
+                                        : Reading.unknown("logging.forwarder: %s", output.errorMessage()))
+                        .withSources(
+                                "The log forwarder: `systemctl show`, `ss`, `/etc/rsyslog.conf` and `/etc/rsyslog.d`. It"
+                                        + " writes a test line with `logger`"),
                 "logging.forwarder",
                 Map.of("state", LINES));
         return Probe.both(forwarder, LogPath.PROBE, (own, path) -> new State(own.getKey(), own.getValue(), path));

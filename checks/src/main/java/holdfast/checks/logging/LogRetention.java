@@ -80,11 +80,12 @@ public final class LogRetention implements Check.WithFiles<LogRetention.Facts> {
     private static final Probe<Optional<AccessLogRotation>> ROTATION = ExpectedLines.of(
             Probe.recalling(
                     Probe.command(
-                            "logging.logrotate",
-                            Perl.command(ScriptFile.beside(LogRetention.class, "logrotate.pl")),
-                            Duration.ofSeconds(15),
-                            output -> AccessLogRotation.of(KeywordRows.parse(
-                                    text(Sections.parse(output.stdout()).finished(), "state")))),
+                                    "logging.logrotate",
+                                    Perl.command(ScriptFile.beside(LogRetention.class, "logrotate.pl")),
+                                    Duration.ofSeconds(15),
+                                    output -> AccessLogRotation.of(KeywordRows.parse(
+                                            text(Sections.parse(output.stdout()).finished(), "state"))))
+                            .withSources("Log rotation: `logrotate -d` and `/etc/logrotate.d`"),
                     CacheMode.DAILY),
             "logging.logrotate",
             Map.of("state", "never|rotate -?\\d+ \\d+ \\d+ (size|time)"));
@@ -93,10 +94,15 @@ public final class LogRetention implements Check.WithFiles<LogRetention.Facts> {
     public Probe<Facts> probe(Policy policy) {
         int days = policy.get(PolicyKeys.LOGGING_DAYS);
         Probe<Logs> logs = Probe.command(
-                "logging.logs", Perl.command(SCRIPT, Integer.toString(days)), Duration.ofSeconds(10), output -> {
-                    Sections sections = Sections.withClocks(output).finished();
-                    return new Logs(KeywordRows.parse(text(sections, "state")), Long.parseLong(text(sections, "now")));
-                });
+                        "logging.logs",
+                        Perl.command(SCRIPT, Integer.toString(days)),
+                        Duration.ofSeconds(10),
+                        output -> {
+                            Sections sections = Sections.withClocks(output).finished();
+                            return new Logs(
+                                    KeywordRows.parse(text(sections, "state")), Long.parseLong(text(sections, "now")));
+                        })
+                .withSources("The stored logs: `/var/log/journal`, `/var/log/pveproxy` and `/var/log/pve/tasks`");
         return Probe.both(
                 ExpectedLines.of(logs, "logging.logs", Map.of("state", LINES)),
                 Probe.both(LogPath.PROBE, ROTATION, Map::entry),

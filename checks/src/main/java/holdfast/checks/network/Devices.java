@@ -75,12 +75,14 @@ record Devices(List<Address> addresses, List<Bond> bonds, Reading<Map<String, Li
             @FieldSyntax("\\S+") String network) {}
 
     static final Probe<Devices> PROBE = Probe.command(
-            "network.devices",
-            Perl.command(ClusterFiles.COMMON
-                    + SourceReader.code(SourceReader.LINES, SourceReader.DATACENTER, SourceReader.INTERFACES)
-                    + ScriptFile.beside(Devices.class, "devices.pl")),
-            Duration.ofSeconds(10),
-            output -> parse(output.stdout()));
+                    "network.devices",
+                    Perl.command(ClusterFiles.COMMON
+                            + SourceReader.code(SourceReader.LINES, SourceReader.DATACENTER, SourceReader.INTERFACES)
+                            + ScriptFile.beside(Devices.class, "devices.pl")),
+                    Duration.ofSeconds(10),
+                    output -> parse(output.stdout()))
+            .withSources("Interfaces: `/sys/class/net`, `ip addr`, `ovs-appctl`, `/etc/network/interfaces`, and"
+                    + " the networks in `datacenter.cfg` and `ceph.conf`");
 
     static Devices parse(String text) {
         Sections sections = Sections.parse(text).finished();

@@ -148,13 +148,16 @@ public final class Delivery implements Check.OfNode<Delivery.Facts> {
 
     private static final Probe<Facts> PROBE = ExpectedLines.of(
             Probe.any(
-                    NAME,
-                    Perl.command(
-                            SourceReader.code(SourceReader.UNITS) + ScriptFile.beside(Delivery.class, "delivery.pl")),
-                    Duration.ofSeconds(10),
-                    output -> output.ok()
-                            ? parse(output.stdout())
-                            : Reading.unknown("%s: %s", NAME, output.errorMessage())),
+                            NAME,
+                            Perl.command(SourceReader.code(SourceReader.UNITS)
+                                    + ScriptFile.beside(Delivery.class, "delivery.pl")),
+                            Duration.ofSeconds(10),
+                            output -> output.ok()
+                                    ? parse(output.stdout())
+                                    : Reading.unknown("%s: %s", NAME, output.errorMessage()))
+                    .withSources(
+                            "Notifications: `notifications.cfg`, `user.cfg` and the jobs in `/etc/pve`, the state,"
+                                    + " log and queue of `pve-notify-worker.service`, and the mail queue in `/var/spool/postfix`"),
             NAME,
             Map.of(
                     "entries",

@@ -48,10 +48,11 @@ record WebLogin(
 
     static Probe<WebLogin> probe(int port) {
         return Probe.command(
-                "proxmox.web-login",
-                Sections.SHELL + ApiEndpoint.address(port) + ScriptFile.beside(WebLogin.class, "web-login.sh"),
-                Duration.ofSeconds(20),
-                output -> parse(Sections.parse(output.stdout())));
+                        "proxmox.web-login",
+                        Sections.SHELL + ApiEndpoint.address(port) + ScriptFile.beside(WebLogin.class, "web-login.sh"),
+                        Duration.ofSeconds(20),
+                        output -> parse(Sections.parse(output.stdout())))
+                .withSources("The login page, without a login, and the date of `/etc/pve/authkey.pub`");
     }
 
     private static WebLogin parse(Sections sections) {

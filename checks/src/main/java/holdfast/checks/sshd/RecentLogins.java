@@ -19,10 +19,11 @@ import java.util.function.Predicate;
 public final class RecentLogins {
     /** The sources whose authorized key PermitRootLogin has refused within a week. */
     static final Probe<Refused> REFUSED = Probe.command(
-            "sshd.refused-keys",
-            Perl.command(NodeUse.LOGINS, "refused", "7", "5"),
-            Duration.ofSeconds(15),
-            output -> refused(Sections.parse(output.stdout()).finished()));
+                    "sshd.refused-keys",
+                    Perl.command(NodeUse.LOGINS, "refused", "7", "5"),
+                    Duration.ofSeconds(15),
+                    output -> refused(Sections.parse(output.stdout()).finished()))
+            .withSources("Refused root logins: `journalctl` for sshd");
 
     /** The successful logins, which {@code init} offers to keep. */
     public static final Probe<Accepted> ACCEPTED = Probe.command(

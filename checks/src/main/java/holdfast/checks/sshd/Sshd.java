@@ -309,17 +309,19 @@ record Sshd(
 
     private static Probe<Sshd> effective(List<String> callers) {
         return Probe.any(
-                "sshd.effective",
-                Perl.command(
-                        SCRIPT,
-                        callers.get(0),
-                        callers.get(1),
-                        callers.get(2),
-                        String.join("|", KEYWORDS).toLowerCase(Locale.ROOT)),
-                Duration.ofSeconds(25),
-                output -> output.ok()
-                        ? parse(Sections.parse(output.stdout()))
-                        : Reading.unknown("sshd could not be queried: %s", output.errorMessage()));
+                        "sshd.effective",
+                        Perl.command(
+                                SCRIPT,
+                                callers.get(0),
+                                callers.get(1),
+                                callers.get(2),
+                                String.join("|", KEYWORDS).toLowerCase(Locale.ROOT)),
+                        Duration.ofSeconds(25),
+                        output -> output.ok()
+                                ? parse(Sections.parse(output.stdout()))
+                                : Reading.unknown("sshd could not be queried: %s", output.errorMessage()))
+                .withSources("The SSH server: `sshd -T`, `/etc/ssh/sshd_config` with its includes, `/etc/hosts.allow`,"
+                        + " `/etc/hosts.deny`, `ss`, `tailscale debug prefs` and `/etc/teleport.yaml`");
     }
 
     /**

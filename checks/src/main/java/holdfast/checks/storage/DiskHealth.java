@@ -42,10 +42,11 @@ record DiskHealth(int healthy, int unreported, StorageFaults smart) implements P
 
     static final Probe<DiskHealth> PROBE = Probe.recalling(
             Probe.command(
-                    "storage.disks",
-                    Perl.command(LOCAL_DISKS + ScriptFile.beside(DiskHealth.class, "disks.pl")),
-                    Duration.ofSeconds(30),
-                    output -> of(output.stdout())),
+                            "storage.disks",
+                            Perl.command(LOCAL_DISKS + ScriptFile.beside(DiskHealth.class, "disks.pl")),
+                            Duration.ofSeconds(30),
+                            output -> of(output.stdout()))
+                    .withSources("Disk health: `smartctl -H`"),
             new CacheMode.Daily(output -> of(output).isFaultless()));
 
     @Override

@@ -41,10 +41,12 @@ record StorageState(
             Pattern.compile("(?<name>\\S+) (?:directory /.*|usage (?<total>\\d+) (?<used>\\d+)|(?<inactive>inactive))");
 
     static final Probe<StorageState> PROBE = Probe.command(
-            "storage.state",
-            Perl.command(ClusterFiles.COMMON + ScriptFile.beside(StorageState.class, "state.pl")),
-            Duration.ofSeconds(15),
-            output -> of(Sections.parse(output.stdout()).finished()));
+                    "storage.state",
+                    Perl.command(ClusterFiles.COMMON + ScriptFile.beside(StorageState.class, "state.pl")),
+                    Duration.ofSeconds(15),
+                    output -> of(Sections.parse(output.stdout()).finished()))
+            .withSources("Arrays and free space: `/proc/mdstat`, `/proc/spl/kstat/zfs`, `/sys/fs/btrfs`,"
+                    + " `/etc/pve/storage.cfg` and `df`");
 
     @Override
     public List<String> unrecognized() {

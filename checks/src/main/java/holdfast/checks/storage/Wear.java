@@ -113,10 +113,12 @@ public final class Wear implements Check.OfNode<Wear.Facts> {
             Probe.both(
                     Probe.recalling(
                             Probe.command(
-                                    "storage.wear",
-                                    Perl.command(DiskHealth.LOCAL_DISKS + ScriptFile.beside(Wear.class, "wear.pl")),
-                                    Duration.ofSeconds(30),
-                                    output -> ssds(output.stdout())),
+                                            "storage.wear",
+                                            Perl.command(
+                                                    DiskHealth.LOCAL_DISKS + ScriptFile.beside(Wear.class, "wear.pl")),
+                                            Duration.ofSeconds(30),
+                                            output -> ssds(output.stdout()))
+                                    .withSources("Disk wear: `smartctl -A -l ssd`"),
                             new CacheMode.Daily(output -> ssds(output).isFaultless())),
                     ZfsPools.PROBE,
                     Map::entry),

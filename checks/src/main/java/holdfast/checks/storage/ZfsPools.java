@@ -21,10 +21,11 @@ import java.util.regex.Pattern;
 record ZfsPools(Map<String, ZfsPool> all, List<String> unrecognized) implements Partial {
 
     static final Probe<ZfsPools> PROBE = Probe.command(
-            "storage.zfs",
-            Perl.command(DiskHealth.LOCAL_DISKS + ScriptFile.beside(ZfsPools.class, "zfs.pl")),
-            Duration.ofSeconds(30),
-            output -> of(Sections.parse(output.stdout()).finished()));
+                    "storage.zfs",
+                    Perl.command(DiskHealth.LOCAL_DISKS + ScriptFile.beside(ZfsPools.class, "zfs.pl")),
+                    Duration.ofSeconds(30),
+                    output -> of(Sections.parse(output.stdout()).finished()))
+            .withSources("ZFS pools: `zpool status` and `zfs list`");
 
     private static final Pattern SPACE = Pattern.compile("([^\t]+)\t(\\d+)\t(\\d+)\t(\\d{1,11})");
     private static final Pattern STATUS = Pattern.compile("(?s)status: (.*?)(?:\\.\\s|$)");

@@ -34,7 +34,8 @@ import java.util.List;
             "Proxmox VE Administration Guide, Cluster Manager, Requirements",
             "pve-ha-manager: timestamps more than 2 s ahead count as drift",
             "Ceph mon_clock_drift_allowed, 0.05 s"
-        })
+        },
+        sources = "The node's clock, and that of the controller")
 public final class Skew implements Check.OfCluster<ClockOffset> {
 
     private record Measured(String node, ClockOffset clock) {

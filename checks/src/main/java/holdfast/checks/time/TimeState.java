@@ -102,12 +102,14 @@ record TimeState(
             "openntpd.service", "openntpd"));
 
     private static final Probe<TimeState> STATE = Probe.command(
-            "time.state",
-            Perl.command(SourceReader.code(SourceReader.UNITS, SourceReader.SYSTEMD_SETTINGS)
-                    + ScriptFile.beside(TimeState.class, "former-servers.pl")
-                    + ScriptFile.beside(TimeState.class, "state.pl")),
-            Duration.ofSeconds(15),
-            output -> parse(Sections.parse(output.stdout())));
+                    "time.state",
+                    Perl.command(SourceReader.code(SourceReader.UNITS, SourceReader.SYSTEMD_SETTINGS)
+                            + ScriptFile.beside(TimeState.class, "former-servers.pl")
+                            + ScriptFile.beside(TimeState.class, "state.pl")),
+                    Duration.ofSeconds(15),
+                    output -> parse(Sections.parse(output.stdout())))
+            .withSources("The time daemons: their configuration files, `systemctl show`, and `chronyc`,"
+                    + " `timedatectl` or `ntpq`");
 
     /** A unit that is starting or stopping is not recognized: it may or may not adjust the clock. */
     private static final String UNIT_LINES = String.join(

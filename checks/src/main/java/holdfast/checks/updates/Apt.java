@@ -84,12 +84,15 @@ record Apt(
     static <T> Probe<T> probe(Function<Output, Reading<T>> parser) {
         return Probe.recalling(
                 Probe.any(
-                        "updates.apt",
-                        Perl.command(SourceReader.code(SourceReader.APT)
-                                + ScriptFile.beside(Apt.class, "apt-hooks.pl")
-                                + ScriptFile.beside(Apt.class, "apt.pl")),
-                        Duration.ofSeconds(60),
-                        parser),
+                                "updates.apt",
+                                Perl.command(SourceReader.code(SourceReader.APT)
+                                        + ScriptFile.beside(Apt.class, "apt-hooks.pl")
+                                        + ScriptFile.beside(Apt.class, "apt.pl")),
+                                Duration.ofSeconds(60),
+                                parser)
+                        .withSources(
+                                "Repositories and updates: `/etc/apt`, `/var/lib/apt/lists`, `/var/lib/dpkg/status`,"
+                                        + " `/var/cache/apt/archives`, `apt-cache policy` and `/var/log/pve/tasks/index`"),
                 DAILY);
     }
 

@@ -44,8 +44,9 @@ public final class MajorUpgrade implements Check.OfCluster<MajorUpgrade.Checklis
     private static final Pattern FORM =
             Pattern.compile("((?:FAIL: [^\\n]*+\\n)*+)WARNINGS: (\\d{1,6})\\nFAILURES: (\\d{1,6})\\n");
 
-    private static final Probe<Checklist> PROBE =
-            Probe.command("updates.major-upgrade", COMMAND, Duration.ofMinutes(2), output -> parse(output.stdout()));
+    private static final Probe<Checklist> PROBE = Probe.command(
+                    "updates.major-upgrade", COMMAND, Duration.ofMinutes(2), output -> parse(output.stdout()))
+            .withSources("The upgrade checklist: `pve8to9`");
 
     static Checklist parse(String text) {
         Matcher form = FORM.matcher(text);

@@ -79,10 +79,12 @@ public final class Running implements Check.OfNode<Running.Facts> {
     /** A restart changes none of the inputs, so only an empty list is cached. */
     static final Probe<List<Stale>> PROCESSES = Probe.recalling(
             Probe.command(
-                    "updates.processes",
-                    Perl.command(ScriptFile.beside(Running.class, "processes.pl")),
-                    Duration.ofSeconds(20),
-                    output -> parse(output.stdout())),
+                            "updates.processes",
+                            Perl.command(ScriptFile.beside(Running.class, "processes.pl")),
+                            Duration.ofSeconds(20),
+                            output -> parse(output.stdout()))
+                    .withSources(
+                            "The programs and libraries of running processes: `/proc/PID/exe` and `/proc/PID/maps`"),
             new CacheMode.Daily(output -> parse(output).isEmpty()));
 
     static List<Stale> parse(String output) {

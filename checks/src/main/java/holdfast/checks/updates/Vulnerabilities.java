@@ -38,7 +38,9 @@ import java.util.stream.Stream;
         severity = Severity.HIGH,
         proxmoxOnly = false,
         since = 3,
-        references = {"https://security-tracker.debian.org/", "debsecan(1)"})
+        references = {"https://security-tracker.debian.org/", "debsecan(1)"},
+        sources = "Installed packages, once vulnerability data is configured: `dpkg-query`, `apt-cache"
+                + " policy`, `/var/log/dpkg.log` and `/proc/PID/maps`")
 public final class Vulnerabilities implements Check.OfNode<Optional<Vulnerabilities.Facts>> {
 
     private static final int SHOWN = 5;

@@ -30,6 +30,9 @@ public @interface CheckInfo {
     /** The sources of the requirement, such as {@code sshd_config(5) PermitRootLogin}. Controls belong in framework files. */
     String[] references();
 
+    /** What it reads, if it has no probe under the built-in profiles. Otherwise each probe states its own sources. */
+    String sources() default "";
+
     /** Whether the check is specific to Proxmox VE and is skipped on other machines. */
     boolean proxmoxOnly() default true;
 

@@ -83,17 +83,21 @@ public record AccessFiles(
 
     /** Takes milliseconds on a healthy node. A hung pmxcfs blocks it until the timeout. */
     public static final Probe<AccessFiles> PROBE = Probe.any(
-            "access.files",
-            Perl.command(
-                    ClusterFiles.COMMON
-                            + SourceReader.code(SourceReader.DATACENTER, SourceReader.ACCOUNT_FILES, SourceReader.PAM)
-                            + ScriptFile.beside(AccessFiles.class, "files.pl"),
-                    String.join(" ", Realm.COLLECTED_OPTIONS),
-                    String.join(" ", Realm.TYPES)),
-            Duration.ofSeconds(8),
-            output -> output.ok()
-                    ? of(Sections.parse(output.stdout()).finished())
-                    : Reading.unknown("/etc/pve: %s", output.errorMessage()));
+                    "access.files",
+                    Perl.command(
+                            ClusterFiles.COMMON
+                                    + SourceReader.code(
+                                            SourceReader.DATACENTER, SourceReader.ACCOUNT_FILES, SourceReader.PAM)
+                                    + ScriptFile.beside(AccessFiles.class, "files.pl"),
+                            String.join(" ", Realm.COLLECTED_OPTIONS),
+                            String.join(" ", Realm.TYPES)),
+                    Duration.ofSeconds(8),
+                    output -> output.ok()
+                            ? of(Sections.parse(output.stdout()).finished())
+                            : Reading.unknown("/etc/pve: %s", output.errorMessage()))
+            .withSources("Users and permissions: `user.cfg`, `domains.cfg`, `datacenter.cfg`, `storage.cfg` and"
+                    + " `.vmlist` in `/etc/pve`, and `tfa.cfg`, `token.cfg` and `shadow.cfg` in `/etc/pve/priv`"
+                    + " without their secrets");
 
     private static final Pattern DIGEST = Pattern.compile("([0-9a-f]{64}|absent)\\s+(\\S+)");
 

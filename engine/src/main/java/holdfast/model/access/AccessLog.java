@@ -95,10 +95,12 @@ public record AccessLog(
     /** Takes about a second per 100 MB of log, compressed or not. After the first count, only new lines are read. */
     private static final Probe<AccessLog> COUNT = Probe.recalling(
             Probe.any(
-                    "access.log",
-                    Perl.command(ScriptFile.beside(AccessLog.class, "log.pl"), "" + MAX_ROWS, "" + MAX_BYTES),
-                    Duration.ofSeconds(20),
-                    output -> output.ok() ? parse(output.stdout()) : Reading.unknown("%s", output.errorMessage())),
+                            "access.log",
+                            Perl.command(ScriptFile.beside(AccessLog.class, "log.pl"), "" + MAX_ROWS, "" + MAX_BYTES),
+                            Duration.ofSeconds(20),
+                            output ->
+                                    output.ok() ? parse(output.stdout()) : Reading.unknown("%s", output.errorMessage()))
+                    .withSources("API calls: `/var/log/pveproxy/access.log` and its rotated files"),
             new CacheMode.Continued(LogCount::end, LogCount::merge));
 
     public static final Probe<AccessLog> PROBE = ExpectedLines.of(

@@ -105,10 +105,11 @@ public record FailedLogins(
      */
     public static Probe<FailedLogins> probe(int hours) {
         Probe<FailedLogins> probe = Probe.command(
-                "access.failed-logins",
-                Perl.command(SCRIPT, Integer.toString(hours), TEST_ADDRESS),
-                Duration.ofSeconds(90),
-                output -> parse(Sections.parse(output.stdout()).finished()));
+                        "access.failed-logins",
+                        Perl.command(SCRIPT, Integer.toString(hours), TEST_ADDRESS),
+                        Duration.ofSeconds(90),
+                        output -> parse(Sections.parse(output.stdout()).finished()))
+                .withSources("Failed logins: `journalctl` for sshd and pvedaemon, and `/var/log/pveproxy/access.log`");
         return ExpectedLines.of(probe, "access.failed-logins", Map.of("unrecognized", ""));
     }
 

@@ -57,11 +57,14 @@ public record LogPath(Map<String, List<String>> rows, String login, String acces
 
     public static final Probe<LogPath> PROBE = ExpectedLines.of(
             Probe.command(
-                    NAME,
-                    Perl.command(SourceReader.code(SourceReader.SYSTEMD_SETTINGS)
-                            + ScriptFile.beside(LogPath.class, "log-path.pl")),
-                    Duration.ofSeconds(20),
-                    output -> parse(Sections.parse(output.stdout()).finished())),
+                            NAME,
+                            Perl.command(SourceReader.code(SourceReader.SYSTEMD_SETTINGS)
+                                    + ScriptFile.beside(LogPath.class, "log-path.pl")),
+                            Duration.ofSeconds(20),
+                            output -> parse(Sections.parse(output.stdout()).finished()))
+                    .withSources(
+                            "Whether logins and calls are logged: journald's configuration, `journalctl`, the mount"
+                                    + " of `/var/log` and pveproxy's open files"),
             NAME,
             Map.of("state", LINES));
 

@@ -77,10 +77,12 @@ public record Accounts(
 
     static Probe<Sections> sections(Policy policy) {
         return Probe.command(
-                "accounts",
-                Perl.command(SCRIPT, policy.loginUsers().toArray(String[]::new)),
-                Duration.ofSeconds(25),
-                output -> Sections.parse(output.stdout()).finished());
+                        "accounts",
+                        Perl.command(SCRIPT, policy.loginUsers().toArray(String[]::new)),
+                        Duration.ofSeconds(25),
+                        output -> Sections.parse(output.stdout()).finished())
+                .withSources("Linux accounts: `/etc/passwd`, `/etc/shadow`, `/etc/group`, their authorized keys,"
+                        + " `/etc/pam.d` and `/etc/security`");
     }
 
     private static Accounts parse(Sections sections, SudoRules sudo, boolean withLogins) {

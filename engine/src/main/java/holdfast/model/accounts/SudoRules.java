@@ -80,12 +80,14 @@ public record SudoRules(Set<String> listed, List<Rule> rules) {
                 .toArray(String[]::new);
         return Probe.recalling(
                 Probe.any(
-                        "accounts.sudo",
-                        Perl.command(SCRIPT, arguments),
-                        Duration.ofSeconds(60),
-                        output -> output.ok()
-                                ? parse(Sections.parse(output.stdout()).finished())
-                                : Reading.unknown("the sudo rules could not be read: %s", output.errorMessage())),
+                                "accounts.sudo",
+                                Perl.command(SCRIPT, arguments),
+                                Duration.ofSeconds(60),
+                                output -> output.ok()
+                                        ? parse(Sections.parse(output.stdout()).finished())
+                                        : Reading.unknown(
+                                                "the sudo rules could not be read: %s", output.errorMessage()))
+                        .withSources("sudo rules: `/etc/sudoers` with its includes, `sudo -l -U` and `cvtsudoers`"),
                 DAILY);
     }
 

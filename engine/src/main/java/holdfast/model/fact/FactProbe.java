@@ -54,6 +54,16 @@ public final class FactProbe<S> {
                         : Reading.unknown("%s: %s", name, output.errorMessage()));
     }
 
+    private FactProbe(Probe.Command<S> all, BiFunction<S, List<String>, S> subset) {
+        this.all = all;
+        this.subset = subset;
+    }
+
+    /** Returns this reader with its sources, which a fact needs if a Java check of a default scan reads it. */
+    public FactProbe<S> withSources(String markdown) {
+        return new FactProbe<>(all.withSources(markdown), subset);
+    }
+
     /** Creates a reader whose checks see only the rows of their own subjects. */
     public static FactProbe<Rows> bySubject(String kind, String script, Duration limit) {
         return new FactProbe<>(kind, script, limit, CacheMode.NOTHING, rows -> rows, Rows::only);

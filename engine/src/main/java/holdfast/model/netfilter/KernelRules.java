@@ -46,10 +46,13 @@ public final class KernelRules {
 
     private static Probe<KernelRules> probe(String... arguments) {
         return Probe.command(
-                "firewall.rules",
-                Perl.command(SCRIPT, arguments),
-                Duration.ofSeconds(10),
-                output -> new KernelRules(Sections.parse(output.stdout()).finished()));
+                        "firewall.rules",
+                        Perl.command(SCRIPT, arguments),
+                        Duration.ofSeconds(10),
+                        output ->
+                                new KernelRules(Sections.parse(output.stdout()).finished()))
+                .withSources("The kernel's rules and sockets: `iptables-save`, `nft`, `ipset save`, `ss`, `ip addr`"
+                        + " and `ip route`; `/etc/default/pveproxy`, `/etc/hosts.allow` and `/etc/hosts.deny`");
     }
 
     /** What {@code rules.pl} printed. */

@@ -24,10 +24,13 @@ public record ApiDaemon(Optional<String> fault) {
             """;
 
     public static final Probe<ApiDaemon> PROBE = Probe.any(
-            "proxmox.api-daemon",
-            REQUEST,
-            Duration.ofSeconds(15),
-            output -> output.ok() ? of(Sections.parse(output.stdout())) : Reading.unknown("%s", output.errorMessage()));
+                    "proxmox.api-daemon",
+                    REQUEST,
+                    Duration.ofSeconds(15),
+                    output -> output.ok()
+                            ? of(Sections.parse(output.stdout()))
+                            : Reading.unknown("%s", output.errorMessage()))
+            .withSources("pvedaemon: the list of realms on `127.0.0.1:85`, without a login");
 
     private static Reading<ApiDaemon> of(Sections sections) {
         Optional<Sections.Section> response = sections.section("response");

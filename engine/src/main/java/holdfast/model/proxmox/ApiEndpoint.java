@@ -147,11 +147,12 @@ public record ApiEndpoint(
      */
     public static Probe<ApiEndpoint> probe(int port) {
         return Probe.command(
-                "proxmox.api-endpoint",
-                Sections.SHELL + "PORT=" + port + "\n" + LISTENERS.replace("@PORT@", Integer.toString(port)) + SETTINGS
-                        + CHOOSE + "section asked echo \"$address\"\n" + REQUEST,
-                Duration.ofSeconds(20),
-                output -> parse(Sections.parse(output.stdout())));
+                        "proxmox.api-endpoint",
+                        Sections.SHELL + "PORT=" + port + "\n" + LISTENERS.replace("@PORT@", Integer.toString(port))
+                                + SETTINGS + CHOOSE + "section asked echo \"$address\"\n" + REQUEST,
+                        Duration.ofSeconds(20),
+                        output -> parse(Sections.parse(output.stdout())))
+                .withSources("The API port: `/etc/default/pveproxy`, `ss` and `openssl s_client`");
     }
 
     static ApiEndpoint parse(Sections sections) {

@@ -21,10 +21,12 @@ import java.util.Optional;
 public record CertificateKeys(Key node, Key custom, Key authority, boolean usesKeyFile) {
 
     static final Probe<Sections> PROBE = Probe.command(
-            "proxmox.certificate-keys",
-            Perl.command(ScriptFile.beside(CertificateKeys.class, "certificate-keys.pl")),
-            Duration.ofSeconds(8),
-            output -> complete(Sections.parse(output.stdout())));
+                    "proxmox.certificate-keys",
+                    Perl.command(ScriptFile.beside(CertificateKeys.class, "certificate-keys.pl")),
+                    Duration.ofSeconds(8),
+                    output -> complete(Sections.parse(output.stdout())))
+            .withSources("Whether each key matches its certificate: `openssl pkey` on `pve-ssl.key`,"
+                    + " `pveproxy-ssl.key` or `TLS_KEY_FILE`, and `/etc/pve/priv/pve-root-ca.key`");
 
     /** The result of a comparison. */
     public enum State {

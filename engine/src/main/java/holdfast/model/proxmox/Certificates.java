@@ -69,12 +69,15 @@ public record Certificates(
 
     /** {@code /etc/pve/local} is missing while pmxcfs is not mounted; the result is then unknown. */
     public static final Probe<Certificates> PROBE = Probe.any(
-            NAME,
-            COMMAND,
-            LIMIT,
-            output -> output.ok()
-                    ? Reading.known(of(Sections.parse(output.stdout())))
-                    : Reading.unknown("%s", output.errorMessage()));
+                    NAME,
+                    COMMAND,
+                    LIMIT,
+                    output -> output.ok()
+                            ? Reading.known(of(Sections.parse(output.stdout())))
+                            : Reading.unknown("%s", output.errorMessage()))
+            .withSources("Certificates: `pve-ssl.pem`, `pveproxy-ssl.pem` and `config` in `/etc/pve/local`,"
+                    + " `/etc/pve/pve-root-ca.pem`, `/etc/ssl/certs`, and the renewal tasks in"
+                    + " `/var/log/pve/tasks`");
 
     static Certificates of(Sections sections) {
         Reading<Membership.Members> members = sections.text("members").then(NodeNames::members);

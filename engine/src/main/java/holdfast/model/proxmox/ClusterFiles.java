@@ -31,12 +31,14 @@ public record ClusterFiles(
 
     /** The timeout limits how long a hung pmxcfs delays the result; a healthy one needs milliseconds. */
     public static final Probe<ClusterFiles> PROBE = Probe.any(
-            "cluster.files",
-            Perl.command(COMMON + ScriptFile.beside(ClusterFiles.class, "cluster-files.pl")),
-            Duration.ofSeconds(4),
-            output -> output.ok()
-                    ? Reading.known(of(Sections.parse(output.stdout()).finished()))
-                    : Reading.unknown("/etc/pve: %s", output.errorMessage()));
+                    "cluster.files",
+                    Perl.command(COMMON + ScriptFile.beside(ClusterFiles.class, "cluster-files.pl")),
+                    Duration.ofSeconds(4),
+                    output -> output.ok()
+                            ? Reading.known(of(Sections.parse(output.stdout()).finished()))
+                            : Reading.unknown("/etc/pve: %s", output.errorMessage()))
+            .withSources("The cluster's files: `corosync.conf`, `.vmlist`, `ha/manager_status` and"
+                    + " `nodes/*/lrm_status` in `/etc/pve`");
 
     static ClusterFiles of(Sections sections) {
         return new ClusterFiles(

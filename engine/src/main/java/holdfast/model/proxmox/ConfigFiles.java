@@ -49,10 +49,15 @@ public record ConfigFiles(
     /** The script receives apt's last result, and queries apt again only if the packages have changed. */
     private static final Probe<Sections> FILES = Probe.recalling(
             Probe.command(
-                    "config.files",
-                    Perl.command(SCRIPT),
-                    Duration.ofSeconds(15),
-                    output -> Sections.parse(output.stdout()).finished()),
+                            "config.files",
+                            Perl.command(SCRIPT),
+                            Duration.ofSeconds(15),
+                            output -> Sections.parse(output.stdout()).finished())
+                    .withSources("The watched files: `/etc/pve/firewall`, `host.fw`, `storage.cfg`, `user.cfg`,"
+                            + " `/etc/network/interfaces`, `/etc/sudoers`, the crontabs, `domains.cfg`, `jobs.cfg`,"
+                            + " `datacenter.cfg`, `notifications.cfg`, `tfa.cfg`, the Linux accounts, and the"
+                            + " configuration of PAM, systemd, apt and sshd; the task list, dpkg's file lists, the logs"
+                            + " of apt and dpkg, and `apt-cache policy`"),
             new CacheMode.Continued(
                     earlier -> Sections.parse(earlier).text("offered").orElse(""), (earlier, later) -> later));
 

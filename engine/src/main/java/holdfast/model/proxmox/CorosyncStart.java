@@ -73,11 +73,14 @@ public record CorosyncStart(
     private static final String SCRIPT =
             SourceReader.code(SourceReader.COROSYNC_KEY) + ScriptFile.beside(CorosyncStart.class, "corosync-start.pl");
 
-    public static final Probe<CorosyncStart> PROBE = new Probe.Command<>(
-            new ProbeCommand(NAME, Perl.command(SCRIPT), Duration.ofSeconds(15)).given(SALT),
-            output -> output.ok()
-                    ? Reading.known(of(Sections.parse(output.stdout()).finished()))
-                    : Reading.unknown("%s: %s", NAME, output.errorMessage()));
+    public static final Probe<CorosyncStart> PROBE = new Probe.Command<CorosyncStart>(
+                    new ProbeCommand(NAME, Perl.command(SCRIPT), Duration.ofSeconds(15)).given(SALT),
+                    output -> output.ok()
+                            ? Reading.known(of(Sections.parse(output.stdout()).finished()))
+                            : Reading.unknown("%s: %s", NAME, output.errorMessage()))
+            .withSources("corosync's next start: `corosync -t` for both `corosync.conf` files, a salted digest of"
+                    + " `/etc/corosync/authkey`, `getent ahosts` for link addresses that are names,"
+                    + " `corosync-cmapctl -m stats`, and after a change of the key `journalctl -u corosync`");
 
     /** The error for the file that the next boot uses. */
     public Reading<Optional<String>> error() {

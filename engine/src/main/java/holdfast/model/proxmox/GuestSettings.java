@@ -70,10 +70,12 @@ public record GuestSettings(
 
     /** The guests of the node that is read. */
     public static final Probe<List<GuestSettings>> PROBE = Probe.command(
-            "guest.settings",
-            Perl.command(ClusterFiles.COMMON + ScriptFile.beside(GuestSettings.class, "guest-settings.pl")),
-            Duration.ofSeconds(8),
-            output -> parse(Sections.parse(output.stdout()).finished()));
+                    "guest.settings",
+                    Perl.command(ClusterFiles.COMMON + ScriptFile.beside(GuestSettings.class, "guest-settings.pl")),
+                    Duration.ofSeconds(8),
+                    output -> parse(Sections.parse(output.stdout()).finished()))
+            .withSources("The guests' configuration: `qemu-server` and `lxc` in `/etc/pve/local`, and the bridges"
+                    + " in `/sys/class/net`");
 
     private static final Pattern NIC = Pattern.compile("(?<name>net\\d{1,3})=(?<options>.*)");
     private static final String HOST = "host=";

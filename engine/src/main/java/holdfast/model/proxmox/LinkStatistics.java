@@ -55,7 +55,8 @@ public record LinkStatistics(List<Link> links, List<String> unrecognized) implem
 
     /** The counters of the previous scan are added on the controller. */
     public static final Probe<LinkStatistics> PROBE = Probe.recalling(
-            Probe.command(NAME, COMMAND, Duration.ofSeconds(5), output -> parse(output.stdout())),
+            Probe.command(NAME, COMMAND, Duration.ofSeconds(5), output -> parse(output.stdout()))
+                    .withSources("Link statistics: `corosync-cmapctl -m stats`"),
             new CacheMode.Continued(previous -> "", LinkStatistics::withPrevious));
 
     public LinkStatistics {

@@ -26,11 +26,12 @@ public record MemberAddresses(List<Member> read) {
     private static final String ADDRESS = "[0-9a-fA-F.:]+(/\\d{1,3})?";
 
     private static final Probe<Sections> OWN = Probe.command(
-            "network.addresses",
-            Perl.command(SourceReader.code(SourceReader.INTERFACES)
-                    + ScriptFile.beside(MemberAddresses.class, "member-addresses.pl")),
-            Duration.ofSeconds(10),
-            output -> Sections.parse(output.stdout()).finished());
+                    "network.addresses",
+                    Perl.command(SourceReader.code(SourceReader.INTERFACES)
+                            + ScriptFile.beside(MemberAddresses.class, "member-addresses.pl")),
+                    Duration.ofSeconds(10),
+                    output -> Sections.parse(output.stdout()).finished())
+            .withSources("Each member's addresses: `ip addr` and `/etc/network/interfaces`");
 
     public static final Probe<List<Member>> PROBE = new Probe.Members<>(Probe.both(
             Membership.PROBE,

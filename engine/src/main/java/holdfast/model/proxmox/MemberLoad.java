@@ -55,15 +55,17 @@ public record MemberLoad(
 
     /** A hung {@code /etc/pve} hides the guests, not Ceph's daemons. */
     public static final Probe<MemberLoad> PROBE = Probe.any(
-            "cluster.member-load",
-            Perl.command(ClusterFiles.COMMON + ScriptFile.beside(MemberLoad.class, "member-load.pl")),
-            Duration.ofSeconds(4),
-            output -> {
-                Sections sections = Sections.parse(output.stdout());
-                return sections.section("watchdog").isPresent()
-                        ? Reading.known(of(sections, output))
-                        : Reading.unknown("could not read the member's workload: %s", output.errorMessage());
-            });
+                    "cluster.member-load",
+                    Perl.command(ClusterFiles.COMMON + ScriptFile.beside(MemberLoad.class, "member-load.pl")),
+                    Duration.ofSeconds(4),
+                    output -> {
+                        Sections sections = Sections.parse(output.stdout());
+                        return sections.section("watchdog").isPresent()
+                                ? Reading.known(of(sections, output))
+                                : Reading.unknown("could not read the member's workload: %s", output.errorMessage());
+                    })
+            .withSources("Guests and HA: the guests' configuration, `/etc/pve/ha`, `/run/watchdog-mux.active` and"
+                    + " `/proc/meminfo`");
 
     /** Also reads what only the placement of running guests needs. */
     public static final Probe<MemberLoad> WITH_MIGRATION = Probe.both(

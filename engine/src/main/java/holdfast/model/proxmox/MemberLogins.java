@@ -106,15 +106,17 @@ public record MemberLogins(
     /** Cached: each login needs processes on both sides, and takes seconds if a member does not respond. */
     public static final Probe<MemberLogins> PROBE = Probe.recalling(
             Probe.command(
-                    "cluster.member-logins",
-                    Perl.command(
-                            ClusterFiles.COMMON
-                                    + SourceReader.code(SourceReader.DATACENTER)
-                                    + ScriptFile.beside(MemberLogins.class, "member-ssh-settings.pl")
-                                    + ScriptFile.beside(MemberLogins.class, "member-logins.pl"),
-                            MIGRATION_SSH),
-                    Duration.ofSeconds(25),
-                    output -> of(Sections.parse(output.stdout()).finished())),
+                            "cluster.member-logins",
+                            Perl.command(
+                                    ClusterFiles.COMMON
+                                            + SourceReader.code(SourceReader.DATACENTER)
+                                            + ScriptFile.beside(MemberLogins.class, "member-ssh-settings.pl")
+                                            + ScriptFile.beside(MemberLogins.class, "member-logins.pl"),
+                                    MIGRATION_SSH),
+                            Duration.ofSeconds(25),
+                            output -> of(Sections.parse(output.stdout()).finished()))
+                    .withSources("Logins between members: `ssh` as root, `/etc/pve/priv/authorized_keys` and"
+                            + " `/etc/pve/nodes/*/ssh_known_hosts`"),
             new CacheMode.Daily(
                     output -> Sections.parse(output).all().values().stream().allMatch(Sections.Section::ok)));
 

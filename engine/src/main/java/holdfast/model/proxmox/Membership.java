@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -41,14 +42,14 @@ public record Membership(
     private static final String FILES_NAME = "cluster.corosync-conf";
     private static final Duration FILES_LIMIT = Duration.ofSeconds(5);
 
-    private static final Probe<Sections> LOCAL_FILES =
-            Probe.command(FILES_NAME, FILES, FILES_LIMIT, output -> Sections.parse(output.stdout()));
+    private static final Probe<Sections> LOCAL_FILES = localFiles(files -> files);
 
     private static final Probe<Reading<Members>> MEMBERS = Probe.attempt(Probe.command(
-            "cluster.members",
-            "cat /etc/pve/.members",
-            Duration.ofSeconds(4),
-            output -> Members.parse(output.stdout())));
+                    "cluster.members",
+                    "cat /etc/pve/.members",
+                    Duration.ofSeconds(4),
+                    output -> Members.parse(output.stdout()))
+            .withSources("The members: `/etc/pve/.members`"));
 
     /** Reads each file with its own timeout: a hung pmxcfs must not hide corosync.conf. */
     public static final Probe<Membership> PROBE = Probe.both(LOCAL_FILES, MEMBERS, Membership::of);
@@ -59,11 +60,13 @@ public record Membership(
     /**
      * The membership without pmxcfs's view, for checks that need only corosync. Shares its command with the full probe.
      */
-    public static final Probe<Membership> OF_COROSYNC = Probe.command(
-            FILES_NAME,
-            FILES,
-            FILES_LIMIT,
-            output -> of(Sections.parse(output.stdout()), Reading.unknown("pmxcfs was not queried")));
+    public static final Probe<Membership> OF_COROSYNC =
+            localFiles(files -> of(files, Reading.unknown("pmxcfs was not queried")));
+
+    private static <T> Probe<T> localFiles(Function<Sections, T> parser) {
+        return Probe.command(FILES_NAME, FILES, FILES_LIMIT, output -> parser.apply(Sections.parse(output.stdout())))
+                .withSources("The cluster's configuration: `/etc/corosync/corosync.conf`");
+    }
 
     static Membership of(Sections files, Reading<Members> members) {
         Membership membership = evenIfInvalid(files, members);

@@ -21,15 +21,16 @@ public record NodeFacts(String hostname, String os, String kernel, Map<String, S
 
     /** Files and dpkg's own list; {@code pveversion} would cost half a second of Perl. */
     public static final Probe<NodeFacts> PROBE = Probe.command(
-            "node.facts",
-            Sections.SHELL + """
+                    "node.facts",
+                    Sections.SHELL + """
                     small hostname /proc/sys/kernel/hostname
                     small kernel /proc/sys/kernel/osrelease
                     small os-release /etc/os-release
                     section packages dpkg-query -W -f '${Package} ${Version} ${db:Status-Status}\\n' pve-manager pve-cluster pve-firewall pve-qemu-kvm qemu-server
                     """,
-            Duration.ofSeconds(8),
-            output -> parse(Sections.parse(output.stdout())));
+                    Duration.ofSeconds(8),
+                    output -> parse(Sections.parse(output.stdout())))
+            .withSources("Versions: `/etc/os-release`, the running kernel and `dpkg-query`");
 
     /** The same without the host name, so that nodes with the same software can share their findings. */
     public static final Probe<NodeFacts> SOFTWARE =

@@ -31,10 +31,12 @@ public record Pmxcfs(State state, String refusal, Optional<PmxcfsDiagnosis> diag
     public static final String PROBE_NAME = "proxmox.pmxcfs";
 
     public static final Probe<Pmxcfs> PROBE = Probe.command(
-            PROBE_NAME,
-            Perl.command(SourceReader.code(SourceReader.UNITS) + ScriptFile.beside(Pmxcfs.class, "pmxcfs.pl")),
-            Duration.ofSeconds(30),
-            output -> parse(Sections.parse(output.stdout()).finished()));
+                    PROBE_NAME,
+                    Perl.command(SourceReader.code(SourceReader.UNITS) + ScriptFile.beside(Pmxcfs.class, "pmxcfs.pl")),
+                    Duration.ofSeconds(30),
+                    output -> parse(Sections.parse(output.stdout()).finished()))
+            .withSources("Whether `/etc/pve` responds and accepts requests for changes. After a failure:"
+                    + " `systemctl show pve-cluster` and `journalctl -t pmxcfs`");
 
     private static Pmxcfs parse(Sections sections) {
         String text = sections.required("state");

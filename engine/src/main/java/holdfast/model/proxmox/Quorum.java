@@ -38,11 +38,12 @@ public record Quorum(
 
     /** Exit status 1 means that corosync is not running or its IPC failed. It is never treated as "not quorate". */
     private static final Probe<Quorum> STATUS = Probe.any(
-            "cluster.quorum",
-            "if ! " + Membership.IS_PROXMOX
-                    + "; then echo 'this is not a Proxmox VE node, so its corosync is ignored' >&2; exit 127; fi\nif ! command -v corosync-quorumtool >/dev/null; then echo 'corosync-quorumtool is not installed' >&2; exit 127; fi\ncorosync-quorumtool -s",
-            Duration.ofSeconds(6),
-            Quorum::read);
+                    "cluster.quorum",
+                    "if ! " + Membership.IS_PROXMOX
+                            + "; then echo 'this is not a Proxmox VE node, so its corosync is ignored' >&2; exit 127; fi\nif ! command -v corosync-quorumtool >/dev/null; then echo 'corosync-quorumtool is not installed' >&2; exit 127; fi\ncorosync-quorumtool -s",
+                    Duration.ofSeconds(6),
+                    Quorum::read)
+            .withSources("Quorum: `corosync-quorumtool -s`");
 
     private static final Pattern FIELD = Pattern.compile("^([A-Z][A-Za-z ]+):\\s*(.*)$");
     private static final Pattern VOTER = Pattern.compile(

@@ -41,11 +41,14 @@ public record RenewalRules(
 
     public static final Probe<RenewalRules> PROBE = Probe.recalling(
             Probe.command(
-                    PROBE_NAME,
-                    Perl.command(SourceReader.code(SourceReader.UNITS)
-                            + ScriptFile.beside(RenewalRules.class, "certificate-renewal.pl")),
-                    Duration.ofSeconds(15),
-                    output -> of(Sections.parse(output.stdout()).finished())),
+                            PROBE_NAME,
+                            Perl.command(SourceReader.code(SourceReader.UNITS)
+                                    + ScriptFile.beside(RenewalRules.class, "certificate-renewal.pl")),
+                            Duration.ofSeconds(15),
+                            output -> of(Sections.parse(output.stdout()).finished()))
+                    .withSources(
+                            "When Proxmox VE renews certificates: `pve-daily-update.timer`, the code of `pveupdate`"
+                                    + " and `pvecm`, and with ACME the module `PVE::Certificate`"),
             new CacheMode.Daily(output -> Sections.parse(output).all().values().stream()
                     .allMatch(section -> section.ok() || section.exit() == Sections.ABSENT)));
 

@@ -36,10 +36,13 @@ public record ReplicationJob(
 
     public static final Probe<List<ReplicationJob>> PROBE = ExpectedLines.of(
             Probe.command(
-                    "storage.replication",
-                    Perl.command(ClusterFiles.COMMON + ScriptFile.beside(ReplicationJob.class, "replication.pl")),
-                    Duration.ofSeconds(8),
-                    output -> parse(Sections.parse(output.stdout()).finished())),
+                            "storage.replication",
+                            Perl.command(
+                                    ClusterFiles.COMMON + ScriptFile.beside(ReplicationJob.class, "replication.pl")),
+                            Duration.ofSeconds(8),
+                            output -> parse(Sections.parse(output.stdout()).finished()))
+                    .withSources("Replication: `/etc/pve/replication.cfg` and"
+                            + " `/var/lib/pve-manager/pve-replication-state.json`"),
             "storage.replication",
             Map.of("jobs", "local: \\d+-\\d+|target \\S+|schedule .+|disable(?: [01])?|remove_job (?:local|full)"));
 

@@ -73,17 +73,20 @@ public record RunningCorosync(
      * milliseconds, so running them in sequence is cheaper than an extra process for each.
      */
     private static final Probe<RunningCorosync> STATE = Probe.command(
-            "cluster.corosync",
-            Sections.SHELL + ScriptFile.beside(RunningCorosync.class, "qdevice-server.sh") + """
+                    "cluster.corosync",
+                    Sections.SHELL + ScriptFile.beside(RunningCorosync.class, "qdevice-server.sh") + """
                     section map corosync-cmapctl totem.c totem.secauth totem.transport nodelist. quorum. runtime.votequorum. runtime.config.totem.token runtime.config.totem.consensus config.reload_status
                     section links corosync-cfgtool -s
                     if command -v corosync-qdevice-tool >/dev/null; then
                         section device corosync-qdevice-tool -s
                         qdevice_server
                     fi
-                    """ + Sections.LAST,
-            Duration.ofSeconds(5),
-            output -> of(Sections.parse(output.stdout()).finished()));
+                    """
+                            + Sections.LAST,
+                    Duration.ofSeconds(5),
+                    output -> of(Sections.parse(output.stdout()).finished()))
+            .withSources("corosync's state: `corosync-cmapctl`, `corosync-cfgtool -s` and `corosync-qdevice-tool"
+                    + " -s`; where `corosync-qnetd` runs, also `getent ahosts` and `ip addr`");
 
     public static final Probe<RunningCorosync> PROBE =
             ExpectedLines.of(STATE, "cluster.corosync", Map.of("map", CorosyncConf.MAP_LINES));

@@ -33,15 +33,16 @@ public record ServiceState(
 
     /** The API services, the firewall, and the other services that a node needs after boot, by unit name. */
     public static final Probe<Map<String, ServiceState>> PROBE = Probe.command(
-            "proxmox.services",
-            Sections.SHELL + """
+                    "proxmox.services",
+                    Sections.SHELL + """
             small uptime /proc/uptime
             wanted() { for unit in /etc/systemd/system/multi-user.target.wants/*; do printf '%s\\n' "${unit##*/}"; done; }
             section wanted wanted
             section units systemctl show -p Id,LoadState,ActiveState,SubState,UnitFileState,NRestarts,ExecMainStartTimestampMonotonic pveproxy.service pvedaemon.service pve-firewall.service proxmox-firewall.service pve-cluster.service corosync.service corosync-qdevice.service pvestatd.service pve-guests.service networking.service ssh.service ssh.socket
             """,
-            Duration.ofSeconds(8),
-            output -> parse(Sections.parse(output.stdout())));
+                    Duration.ofSeconds(8),
+                    output -> parse(Sections.parse(output.stdout())))
+            .withSources("The services of Proxmox VE: `systemctl show`");
 
     static Map<String, ServiceState> parse(Sections sections) {
         double uptime =

@@ -99,7 +99,7 @@ public record NodeRecord(
 
     /** Reads the output of {@link #RECENT}, which also has the logins that the latest 500 runs changed. */
     public static <T> Probe<T> recent(Function<Sections, T> parser) {
-        return probe("config.runs", 100, WATCHED, parser);
+        return probe("config.runs", 100, WATCHED, parser).withSources("holdfast's own changes: `/var/lib/holdfast`");
     }
 
     /** Reads the output of {@link #PROBE}, which also has the details of what each run did to access. */
@@ -177,7 +177,8 @@ public record NodeRecord(
                 .toList();
     }
 
-    private static <T> Probe<T> probe(String name, int most, List<String> watched, Function<Sections, T> parser) {
+    private static <T> Probe.Command<T> probe(
+            String name, int most, List<String> watched, Function<Sections, T> parser) {
         return Probe.command(
                 name,
                 Perl.command(

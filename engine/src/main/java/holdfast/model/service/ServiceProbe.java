@@ -34,7 +34,22 @@ public final class ServiceProbe {
     /** Returns the probe of a scan, whose value is the input of {@link NextLoad#of}. */
     public static Probe<Sections> of(Service service, Policy policy) {
         return Probe.any(
-                "service." + service.label(), command(service, policy, LoadScope.CHANGED), LIMIT, ServiceProbe::parse);
+                        "service." + service.label(),
+                        command(service, policy, LoadScope.CHANGED),
+                        LIMIT,
+                        ServiceProbe::parse)
+                .withSources(sources(service));
+    }
+
+    private static String sources(Service service) {
+        return switch (service) {
+            case SSHD ->
+                "The next reload of sshd: `sshd -T` and the dates of its files. After an edit, also `ss`,"
+                        + " `id` and the authorized keys";
+            case PVEPROXY ->
+                "The next reload of pveproxy: the dates of its files. After an edit, also a trial TLS" + " handshake";
+            case CHRONY, FAIL2BAN, RSYSLOG -> "The next reload of " + service.label();
+        };
     }
 
     private static Reading<Sections> parse(Output output) {

@@ -70,6 +70,12 @@ public sealed interface Probe<T> {
 
     /** A command whose parser receives the output regardless of the exit status. */
     record Command<T>(ProbeCommand command, Function<Output, Reading<T>> parse) implements Probe<T> {
+
+        /** Returns this probe with the main files and commands that it reads, which {@code holdfast checks ID} shows. */
+        public Command<T> withSources(String markdown) {
+            return new Command<>(command.withSources(markdown), parse);
+        }
+
         @Override
         public Reading<T> read(Source source) {
             return source.once(this, () -> parsed(source));
@@ -322,7 +328,7 @@ public sealed interface Probe<T> {
     }
 
     /** A command whose output is parsed only when it exits with 0. */
-    static <T> Probe<T> command(String name, String command, Duration limit, Function<Output, T> parse) {
+    static <T> Command<T> command(String name, String command, Duration limit, Function<Output, T> parse) {
         // A record, so that two probes built from the same arguments are equal.
         record IfOk<T>(String name, Function<Output, T> parse) implements Function<Output, Reading<T>> {
             @Override
@@ -336,17 +342,13 @@ public sealed interface Probe<T> {
     }
 
     /** A command whose parser interprets the exit status. */
-    static <T> Probe<T> any(String name, String command, Duration limit, Function<Output, Reading<T>> parse) {
+    static <T> Command<T> any(String name, String command, Duration limit, Function<Output, Reading<T>> parse) {
         return new Command<>(new ProbeCommand(name, command, limit), parse);
     }
 
     /** Returns a probe that can reuse its previous output from the same machine. */
-    static <T> Probe<T> recalling(Probe<T> probe, CacheMode recall) {
-        if (!(probe instanceof Command<T>(var original, var parse))) {
-            throw new IllegalArgumentException("only a command probe can be cached");
-        }
-        return new Command<>(
-                new ProbeCommand(original.name(), original.command(), original.limit(), recall, ""), parse);
+    static <T> Probe<T> recalling(Command<T> probe, CacheMode recall) {
+        return new Command<>(probe.command().recalling(recall), probe.parse());
     }
 
     static <A, B, T> Probe<T> both(Probe<A> first, Probe<B> second, BiFunction<A, B, T> combine) {

@@ -19,9 +19,16 @@ import java.util.TreeSet;
  * @param before a summary of the previous output, which the command receives in the shell variable {@code before}, so
  *     that it can print only what is new; may be empty
  * @param subjects arguments that {@link #merge} appends to the command
+ * @param sources the main files and commands that it reads, in Markdown, for the pages of the checks; may be empty
  */
 public record ProbeCommand(
-        String name, String command, Duration limit, CacheMode recall, String before, List<String> subjects) {
+        String name,
+        String command,
+        Duration limit,
+        CacheMode recall,
+        String before,
+        List<String> subjects,
+        String sources) {
 
     private static final int MAX_BEFORE_LENGTH = 4096;
 
@@ -36,7 +43,7 @@ public record ProbeCommand(
     }
 
     public ProbeCommand(String name, String command, Duration limit, CacheMode recall, String before) {
-        this(name, command, limit, recall, before, List.of());
+        this(name, command, limit, recall, before, List.of(), "");
     }
 
     /** Creates a command that runs on every collection. */
@@ -46,7 +53,7 @@ public record ProbeCommand(
 
     /** Returns the command to send, with a value for {@code before}. Its output depends on that value, so it is not cached. */
     public ProbeCommand given(String words) {
-        return new ProbeCommand(name, command, limit, CacheMode.NOTHING, words);
+        return new ProbeCommand(name, command, limit, CacheMode.NOTHING, words, List.of(), sources);
     }
 
     /** Returns the command that continues from this earlier output, if it is incremental and the output has a summary. */
@@ -58,7 +65,15 @@ public record ProbeCommand(
     }
 
     ProbeCommand reading(List<String> others) {
-        return new ProbeCommand(name, command, limit, recall, before, others);
+        return new ProbeCommand(name, command, limit, recall, before, others, sources);
+    }
+
+    ProbeCommand recalling(CacheMode mode) {
+        return new ProbeCommand(name, command, limit, mode, "", subjects, sources);
+    }
+
+    ProbeCommand withSources(String text) {
+        return new ProbeCommand(name, command, limit, recall, before, subjects, text);
     }
 
     /**

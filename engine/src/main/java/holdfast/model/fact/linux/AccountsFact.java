@@ -96,11 +96,13 @@ public final class AccountsFact implements Fact<Reading<AccountTables>> {
                     List.of("has a password change dated in the future", "has no password change in the future"));
 
     private static final FactProbe<Reading<AccountTables>> PROBE = new FactProbe<>(
-            "accounts",
-            SourceReader.code(SourceReader.ACCOUNT_FILES) + ScriptFile.beside(AccountsFact.class, "accounts.pl"),
-            Duration.ofSeconds(10),
-            CacheMode.NOTHING,
-            AccountTables::parse);
+                    "accounts",
+                    SourceReader.code(SourceReader.ACCOUNT_FILES)
+                            + ScriptFile.beside(AccountsFact.class, "accounts.pl"),
+                    Duration.ofSeconds(10),
+                    CacheMode.NOTHING,
+                    AccountTables::parse)
+            .withSources("Local accounts: `/etc/passwd`, `/etc/shadow` and `/etc/group`");
 
     @Override
     public FactSchema schema() {
