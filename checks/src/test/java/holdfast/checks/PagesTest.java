@@ -57,6 +57,8 @@ final class PagesTest {
 
                 ## Default checks
 
+                The last column is the lowest [`checks_version`](../baselines.md#new-checks) that includes the check.
+
                 %s
 
                 ## Hardening guide checks
@@ -71,18 +73,30 @@ final class PagesTest {
                 `holdfast checks --framework cis` shows how the checks cover the benchmark.
 
                 %s
-                """.formatted(table(""), table("hse"), table("cis")));
+                """.formatted(defaultChecks(), table("hse"), table("cis")));
+    }
+
+    private static String defaultChecks() {
+        return Catalogue.ALL.stream()
+                .map(check -> "%s %d |".formatted(row(check), check.definition().since()))
+                .collect(
+                        joining("\n", "| ID | Title | Severity | `checks_version` |\n| --- | --- | --- | --- |\n", ""));
     }
 
     private static String table(String family) {
         return REGISTRY.all().stream()
                 .filter(check -> family(check).equals(family))
-                .map(check -> "| %s | %s | %s |"
-                        .formatted(
-                                (hasPage(check) ? "[`%1$s`](%1$s.md)" : "`%s`").formatted(check.id()),
-                                check.definition().title(),
-                                check.definition().severity().label()))
+                .map(PagesTest::row)
                 .collect(joining("\n", "| ID | Title | Severity |\n| --- | --- | --- |\n", ""));
+    }
+
+    private static String row(Check<?> check) {
+        String id = (hasPage(check) ? "[`%1$s`](%1$s.md)" : "`%s`").formatted(check.id());
+        return "| %s | %s | %s |"
+                .formatted(
+                        id,
+                        check.definition().title(),
+                        check.definition().severity().label());
     }
 
     @Test

@@ -12,6 +12,7 @@ import holdfast.audit.check.OwnFile;
 import holdfast.audit.check.PresentFiles;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
+import holdfast.base.template.Snippet;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Recipient;
@@ -96,6 +97,14 @@ public final class ClusterConfig implements Check.WithFiles<ClusterConfig.Facts>
      * A backup dated further ahead than this was made with a wrong clock, and would otherwise keep counting as recent.
      */
     private static final Duration MAX_FUTURE_OFFSET = Duration.ofHours(1);
+
+    @Override
+    public List<Snippet> templates() {
+        return List.of(
+                new Snippet("backup/copy.sh", DailyBackup.SCRIPT, id(), DailyBackup.Script.class),
+                new Snippet("backup/holdfast-backup.service", DailyBackup.SERVICE, id(), DailyBackup.Service.class),
+                new Snippet("backup/holdfast-backup.timer", DailyBackup.TIMER, id(), DailyBackup.Timer.class));
+    }
 
     @Override
     public Probe<Facts> probe(Policy policy) {

@@ -14,6 +14,7 @@ import holdfast.audit.check.OwnFile;
 import holdfast.audit.check.PresentFiles;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
+import holdfast.base.template.Snippet;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Plural;
 import holdfast.checks.host.Fail2banState.JailState;
@@ -82,6 +83,14 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts>, C
             Reading<Membership> membership) {}
 
     private static final int HOURS = 24;
+
+    @Override
+    public List<Snippet> templates() {
+        return List.of(
+                new Snippet("host/fail2ban-defaults.conf", Fail2ban.DEFAULTS, id(), Fail2ban.Defaults.class),
+                new Snippet("host/fail2ban-filter.conf", Fail2ban.FILTER, id(), Fail2ban.Filter.class),
+                new Snippet("host/fail2ban-jail.conf", Fail2ban.JAIL, id(), Fail2ban.Jail.class));
+    }
 
     @Override
     public Probe<Facts> probe(Policy policy) {

@@ -12,6 +12,7 @@ import holdfast.audit.check.OwnFile;
 import holdfast.audit.check.PresentFiles;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
+import holdfast.base.template.Snippet;
 import holdfast.model.access.LogPath;
 import holdfast.model.access.LogPath.Gap;
 import holdfast.model.policy.LogTransport;
@@ -98,6 +99,14 @@ public final class Forwarding implements Check.WithFiles<Forwarding.Facts> {
                     + "|stricter (tls|tcp)|same-host|pinned"
                     + "|module im(file|journal)|running \\S+\\.service|unread /\\S+|marker (sent|pending)( \\S+)?"
                     + "|connection \\S+:\\d+ (sending|idle|plain|stalled) \\S+\\.service( [a-z-]+)?";
+
+    @Override
+    public List<Snippet> templates() {
+        return List.of(
+                new Snippet("logging/collector-ca.pem", Rsyslog.CA, id(), Rsyslog.Authorities.class),
+                new Snippet("logging/forward.conf", Rsyslog.DROP_IN, id(), Rsyslog.DropIn.class),
+                new Snippet("logging/inputs.conf", Rsyslog.INPUTS, id(), Rsyslog.Inputs.class));
+    }
 
     /** Nothing is read, and no marked line is written, unless the policy requires forwarding. */
     @Override

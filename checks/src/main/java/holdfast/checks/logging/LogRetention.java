@@ -12,6 +12,7 @@ import holdfast.audit.check.OwnFile;
 import holdfast.audit.check.PresentFiles;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
+import holdfast.base.template.Snippet;
 import holdfast.base.text.Plural;
 import holdfast.model.access.LogPath;
 import holdfast.model.access.LogPath.Gap;
@@ -89,6 +90,11 @@ public final class LogRetention implements Check.WithFiles<LogRetention.Facts> {
                     CacheMode.DAILY),
             "logging.logrotate",
             Map.of("state", "never|rotate -?\\d+ \\d+ \\d+ (size|time)"));
+
+    @Override
+    public List<Snippet> templates() {
+        return List.of(new Snippet("logging/journald.conf", JournaldLimits.DROP_IN, id(), JournaldLimits.DropIn.class));
+    }
 
     @Override
     public Probe<Facts> probe(Policy policy) {

@@ -12,6 +12,7 @@ import holdfast.audit.check.OwnFile;
 import holdfast.audit.check.PresentFiles;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
+import holdfast.base.template.Snippet;
 import holdfast.base.text.AlgorithmSetting;
 import holdfast.model.accounts.AccessEffect;
 import holdfast.model.accounts.Globs;
@@ -58,6 +59,11 @@ public final class Crypto implements Check.WithFiles<Sshd> {
         public DropIn {
             settings = List.copyOf(settings);
         }
+    }
+
+    @Override
+    public List<Snippet> templates() {
+        return List.of(new Snippet("sshd/crypto.conf", DROP_IN, id(), DropIn.class));
     }
 
     @Override

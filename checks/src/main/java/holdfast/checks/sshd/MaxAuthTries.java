@@ -11,6 +11,7 @@ import holdfast.audit.check.OwnFile;
 import holdfast.audit.check.PresentFiles;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
+import holdfast.base.template.Snippet;
 import holdfast.base.text.Plural;
 import holdfast.model.accounts.AccessEffect;
 import holdfast.model.policy.Policy;
@@ -37,6 +38,11 @@ public final class MaxAuthTries implements Check.WithFiles<Sshd> {
     public static final String DROP_IN = "/etc/ssh/sshd_config.d/00-holdfast-max-auth-tries.conf";
 
     public record DropIn(int maxAuthTries) {}
+
+    @Override
+    public List<Snippet> templates() {
+        return List.of(new Snippet("sshd/max-auth-tries.conf", DROP_IN, id(), DropIn.class));
+    }
 
     @Override
     public Probe<Sshd> probe(Policy policy) {

@@ -11,6 +11,7 @@ import holdfast.audit.check.OwnFile;
 import holdfast.audit.check.PresentFiles;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
+import holdfast.base.template.Snippet;
 import holdfast.base.text.MatchCriteria;
 import holdfast.base.text.Plural;
 import holdfast.model.policy.Policy;
@@ -65,6 +66,11 @@ public final class PasswordAuthentication implements Check.WithFiles<PasswordSou
                             .map(source -> "%s with a password from %s".formatted(login.user(), source.text())))
                     .toList();
         }
+    }
+
+    @Override
+    public List<Snippet> templates() {
+        return List.of(new Snippet("sshd/password-authentication.conf", DROP_IN, id(), DropIn.class));
     }
 
     @Override

@@ -12,6 +12,7 @@ import holdfast.audit.check.OwnFile;
 import holdfast.audit.check.PresentFiles;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
+import holdfast.base.template.Snippet;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.MatchCriteria;
 import holdfast.base.text.Plural;
@@ -109,6 +110,11 @@ public final class SshRootLogin implements Check.WithFiles<SshRootLogin.Facts> {
     /** Whether this content of {@link #DROP_IN} disables root login from outside the cluster. */
     public static boolean disablesRoot(String text) {
         return text.lines().anyMatch("PermitRootLogin no"::equals);
+    }
+
+    @Override
+    public List<Snippet> templates() {
+        return List.of(new Snippet("sshd/root-login.conf", DROP_IN, id(), DropIn.class));
     }
 
     @Override

@@ -12,6 +12,7 @@ import holdfast.audit.check.OwnFile;
 import holdfast.audit.check.PresentFiles;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
+import holdfast.base.template.Snippet;
 import holdfast.base.text.Plural;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyKeys;
@@ -55,6 +56,11 @@ public final class Synchronized implements Check.WithFiles<Synchronized.Facts> {
      * @param clock needed only for the fix, where chrony cannot measure the offset
      */
     record Facts(TimeState state, Reading<ClockOffset> clock, Reading<TimeSources> sources) {}
+
+    @Override
+    public List<Snippet> templates() {
+        return List.of(new Snippet("time/holdfast.sources", ChronyFix.FILE, id(), ChronyFix.Sources.class));
+    }
 
     @Override
     public Probe<Facts> probe(Policy policy) {

@@ -11,6 +11,7 @@ import holdfast.audit.check.Faults;
 import holdfast.audit.check.Headline;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
+import holdfast.base.template.Snippet;
 import holdfast.base.text.Plural;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyKeys;
@@ -73,6 +74,13 @@ public final class Possible implements Check.OfNode<Possible.State> {
     private record Fault(FaultId id, String message, Severity severity, String advice) {}
 
     private static final String UPDATE = "show apt's errors and update its lists: apt-get update";
+
+    @Override
+    public List<Snippet> templates() {
+        return List.of(
+                new Snippet("updates/proxmox.list", RepositoryFix.LIST, id(), RepositoryFix.Sources.class),
+                new Snippet("updates/proxmox.sources", RepositoryFix.SOURCES, id(), RepositoryFix.Sources.class));
+    }
 
     @Override
     public Probe<State> probe(Policy policy) {

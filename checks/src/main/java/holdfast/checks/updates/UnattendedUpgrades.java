@@ -3,6 +3,7 @@ package holdfast.checks.updates;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.ExtendedCheck;
 import holdfast.audit.check.Verdict;
+import holdfast.base.template.Snippet;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Printable;
 import holdfast.model.fact.linux.PackageFact;
@@ -42,6 +43,8 @@ public final class UnattendedUpgrades extends ExtendedCheck {
 
     private static final String PACKAGE = "unattended-upgrades";
     private static final List<String> TIMERS = List.of("apt-daily.timer", "apt-daily-upgrade.timer");
+    public static final Snippet TEMPLATE = new Snippet("updates/unattended-upgrades.conf", FILE, ID, Settings.class);
+
     private static final String FUNCTIONS = ScriptFile.beside(UnattendedUpgrades.class, "unattended-upgrades.sh");
     private static final Duration LIMIT = Duration.ofSeconds(30);
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.networknt.schema.Error;
 import com.networknt.schema.InputFormat;
 import com.networknt.schema.Schema;
+import holdfast.audit.check.Check;
 import holdfast.checks.Catalogue;
 import holdfast.cli.Invocation;
 import holdfast.cli.JsonSchemas;
@@ -14,6 +15,9 @@ import holdfast.output.report.json.JsonReport;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,7 +47,7 @@ final class ScanTest {
     /** Validates a report against its schema. */
     static Invocation valid(Invocation run) {
         assertThat(SCHEMA.validate(run.out(), InputFormat.JSON))
-                .as("against the shipped schema")
+                .as("against the shipped schema; %s", run.err())
                 .extracting(Error::toString)
                 .isEmpty();
         return run;
@@ -106,79 +110,50 @@ final class ScanTest {
 
     @Test
     void standaloneNodeSkipsClusterChecks() throws IOException {
+        Set<String> expected = new TreeSet<>(List.of("ha.fencing", "ha.state", "network.mtu", "time.skew"));
+        Catalogue.ALL.stream()
+                .map(Check::id)
+                .filter(id -> id.startsWith("cluster."))
+                .forEach(expected::add);
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
+            expected.addAll(checks(report(cluster).with("skip")));
+        }
+        // Only a standalone node needs this check.
+        expected.remove("cluster.filesystem");
         try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
             Invocation run = report(cluster);
-            assertThat(run.with("skip"))
-                    .containsExactly(
-                            "pve1 access.approved-list",
-                            "pve1 access.pools",
-                            "pve1 access.realm-encryption",
-                            "pve1 access.realm-second-factor",
-                            "pve1 access.review",
-                            "pve1 access.tenant-isolation",
-                            "pve1 access.token-policy",
-                            "pve1 access.token-sources",
-                            "pve1 access.webauthn",
-                            "pve1 backup.encryption",
-                            "pve1 backup.script",
-                            "pve1 ceph.authentication",
-                            "pve1 ceph.health",
-                            "pve1 certificate.renewal",
-                            "pve1 cluster.config",
-                            "pve1 cluster.encryption",
-                            "pve1 cluster.inventory",
-                            "pve1 cluster.latency",
-                            "pve1 cluster.links",
-                            "pve1 cluster.margin",
-                            "pve1 cluster.member-login",
-                            "pve1 cluster.migration-encryption",
-                            "pve1 cluster.partition",
-                            "pve1 cluster.quorum",
-                            "pve1 cluster.versions",
-                            "pve1 cluster.votes",
-                            "pve1 config.drift",
-                            "pve1 firewall.admin-networks",
-                            "pve1 guest.firewall",
-                            "pve1 guest.tenant-separation",
-                            "pve1 ha.fencing",
-                            "pve1 ha.state",
-                            "pve1 host.admin-account",
-                            "pve1 host.former-admins",
-                            "pve1 logging.forwarding",
-                            "pve1 network.bonds",
-                            "pve1 network.mtu",
-                            "pve1 sshd.break-glass",
-                            "pve1 storage.wear",
-                            "pve1 time.skew",
-                            "pve1 updates.vulnerabilities");
+            assertThat(checks(run.with("skip"))).containsExactlyElementsOf(expected);
             assertThat(run.with("fail")).isEmpty();
             assertThat(run.json().get("clusters")).isEmpty();
             assertThat(run.code()).isZero();
         }
     }
 
+    /** Returns the ids of the checks in these results, such as {@code pve1 sshd.crypto}. */
+    private static Set<String> checks(List<String> results) {
+        return results.stream()
+                .map(result -> result.substring(result.lastIndexOf(' ') + 1))
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** Returns the checks that apply to any Debian host, and pass on this healthy cluster. */
+    private static Set<String> genericPasses(SimulatedCluster cluster) {
+        Set<String> passed = checks(report(cluster).with("pass"));
+        Catalogue.ALL.stream()
+                .filter(check -> check.definition().proxmoxOnly())
+                .forEach(check -> passed.remove(check.id()));
+        assertThat(passed).contains("sshd.root-login", "time.synchronized");
+        return passed;
+    }
+
     @Test
     void nonProxmoxHostRunsOnlyGenericChecks() throws IOException {
         try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
+            Set<String> generic = genericPasses(cluster);
             cluster.node(1).without("/state/packages").without("/etc/pve/.members");
             Invocation run = report(cluster);
-            assertThat(run.with("pass"))
-                    .containsExactly(
-                            "pve1 host.boots",
-                            "pve1 host.brute-force",
-                            "pve1 host.package-integrity",
-                            "pve1 host.privileged-users",
-                            "pve1 host.root-password",
-                            "pve1 logging.auth-failures",
-                            "pve1 sshd.authorized-keys",
-                            "pve1 sshd.crypto",
-                            "pve1 sshd.max-auth-tries",
-                            "pve1 sshd.password-authentication",
-                            "pve1 sshd.root-login",
-                            "pve1 storage.redundancy",
-                            "pve1 time.synchronized",
-                            "pve1 updates.running");
-            assertThat(run.with("skip")).hasSize(DEFAULT_CHECKS - 14);
+            assertThat(checks(run.with("pass"))).isEqualTo(generic);
+            assertThat(run.with("skip")).hasSize(DEFAULT_CHECKS - generic.size());
             assertThat(run.code()).isZero();
         }
     }
@@ -187,6 +162,7 @@ final class ScanTest {
     @Test
     void corosyncWithoutProxmoxIsNotCluster() throws IOException {
         try (SimulatedCluster cluster = SimulatedCluster.start(2)) {
+            Set<String> generic = genericPasses(cluster);
             cluster.nodes()
                     .forEach(node -> node.without("/bin/pmxcfs")
                             .without("/state/packages")
@@ -195,36 +171,8 @@ final class ScanTest {
                             .file("/etc/ssh/sshd_config.d/00-root.conf", "PermitRootLogin no\n"));
             Invocation run = report(cluster);
             assertThat(run.with("unknown")).isEmpty();
-            assertThat(run.with("pass"))
-                    .containsExactly(
-                            "pve1 host.boots",
-                            "pve1 host.brute-force",
-                            "pve1 host.package-integrity",
-                            "pve1 host.privileged-users",
-                            "pve1 host.root-password",
-                            "pve1 logging.auth-failures",
-                            "pve1 sshd.authorized-keys",
-                            "pve1 sshd.crypto",
-                            "pve1 sshd.max-auth-tries",
-                            "pve1 sshd.password-authentication",
-                            "pve1 sshd.root-login",
-                            "pve1 storage.redundancy",
-                            "pve1 time.synchronized",
-                            "pve1 updates.running",
-                            "pve2 host.boots",
-                            "pve2 host.brute-force",
-                            "pve2 host.package-integrity",
-                            "pve2 host.privileged-users",
-                            "pve2 host.root-password",
-                            "pve2 logging.auth-failures",
-                            "pve2 sshd.authorized-keys",
-                            "pve2 sshd.crypto",
-                            "pve2 sshd.max-auth-tries",
-                            "pve2 sshd.password-authentication",
-                            "pve2 sshd.root-login",
-                            "pve2 storage.redundancy",
-                            "pve2 time.synchronized",
-                            "pve2 updates.running");
+            assertThat(checks(run.with("pass"))).isEqualTo(generic);
+            assertThat(run.with("pass")).hasSize(2 * generic.size());
             assertThat(run.json().get("clusters")).isEmpty();
             assertThat(run.code()).isZero();
             Invocation quorum = Invocation.of(

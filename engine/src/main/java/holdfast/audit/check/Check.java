@@ -1,5 +1,6 @@
 package holdfast.audit.check;
 
+import holdfast.base.template.Snippet;
 import holdfast.model.policy.Policy;
 import holdfast.remote.cached.ConfigSnapshot;
 import holdfast.remote.probe.Probe;
@@ -32,6 +33,11 @@ public sealed interface Check<F> {
     /** False if it runs only when its exact id is selected. */
     default boolean runsByDefault() {
         return true;
+    }
+
+    /** Returns the templates that its fix can write, which users can list and override. */
+    default List<Snippet> templates() {
+        return List.of();
     }
 
     /** A check that is evaluated on each node separately. */

@@ -31,10 +31,7 @@ public record AcmeOrders(Optional<Order> last, List<String> missing) {
     }
 
     /** Empty where no ACME service is set up. */
-    public static final Probe<Optional<AcmeOrders>> PROBE = Probe.any(
-            Certificates.NAME,
-            Certificates.COMMAND,
-            Certificates.LIMIT,
+    public static final Probe<Optional<AcmeOrders>> PROBE = Certificates.probe(
             output -> output.ok() ? of(Sections.parse(output.stdout())) : Reading.unknown("%s", output.errorMessage()));
 
     private static Reading<Optional<AcmeOrders>> of(Sections sections) {

@@ -2,6 +2,7 @@ package holdfast.model.proxmox;
 
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Digests;
+import holdfast.remote.probe.Output;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
@@ -21,6 +22,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -68,16 +70,17 @@ public record Certificates(
     static final Duration LIMIT = Duration.ofSeconds(8);
 
     /** {@code /etc/pve/local} is missing while pmxcfs is not mounted; the result is then unknown. */
-    public static final Probe<Certificates> PROBE = Probe.any(
-                    NAME,
-                    COMMAND,
-                    LIMIT,
-                    output -> output.ok()
-                            ? Reading.known(of(Sections.parse(output.stdout())))
-                            : Reading.unknown("%s", output.errorMessage()))
-            .withSources("Certificates: `pve-ssl.pem`, `pveproxy-ssl.pem` and `config` in `/etc/pve/local`,"
-                    + " `/etc/pve/pve-root-ca.pem`, `/etc/ssl/certs`, and the renewal tasks in"
-                    + " `/var/log/pve/tasks`");
+    public static final Probe<Certificates> PROBE = probe(output -> output.ok()
+            ? Reading.known(of(Sections.parse(output.stdout())))
+            : Reading.unknown("%s", output.errorMessage()));
+
+    /** Returns a probe that shares its command with {@link #PROBE}. */
+    static <T> Probe<T> probe(Function<Output, Reading<T>> parse) {
+        return Probe.any(NAME, COMMAND, LIMIT, parse)
+                .withSources("Certificates: `pve-ssl.pem`, `pveproxy-ssl.pem` and `config` in `/etc/pve/local`,"
+                        + " `/etc/pve/pve-root-ca.pem`, `/etc/ssl/certs`, and the renewal tasks in"
+                        + " `/var/log/pve/tasks`");
+    }
 
     static Certificates of(Sections sections) {
         Reading<Membership.Members> members = sections.text("members").then(NodeNames::members);

@@ -85,7 +85,7 @@ public record ProbeCommand(
         Map<String, ProbeCommand> byName = new LinkedHashMap<>();
         Map<String, Set<String>> arguments = new HashMap<>();
         for (ProbeCommand one : commands) {
-            ProbeCommand bare = one.subjects.isEmpty() ? one : one.reading(List.of());
+            ProbeCommand bare = new ProbeCommand(one.name, one.command, one.limit, one.recall, one.before);
             if (!byName.computeIfAbsent(one.name, name -> bare).equals(bare)) {
                 throw new IllegalStateException("two commands share the probe name " + one.name);
             }

@@ -1,5 +1,8 @@
 package holdfast.output.report;
 
+import holdfast.audit.check.CheckDefinition;
+import holdfast.audit.check.CheckInfo;
+import holdfast.audit.check.Headline;
 import holdfast.audit.check.Severity;
 import holdfast.audit.drift.Drift;
 import holdfast.audit.result.ClusterResult;
@@ -126,12 +129,24 @@ public final class ReportSamples {
         return pages;
     }
 
+    /** Has the headlines of the sample check that can find several kinds of fault. */
+    @CheckInfo(
+            id = "firewall.enabled",
+            title = "",
+            problem = "",
+            severity = Severity.CRITICAL,
+            references = {},
+            headlines = @Headline(subject = "host-disabled", text = "The firewall is disabled"))
+    private static final class SeveralFaults {}
+
     private static CheckPage page(String id, String title, Severity severity, boolean cluster, String... references) {
+        CheckDefinition several = CheckDefinition.of(SeveralFaults.class);
+        List<Headline> headlines = id.equals(several.id()) ? several.headlines() : List.of();
         return new CheckPage(
                 id,
                 title,
                 "Not so: " + title,
-                List.of(),
+                headlines,
                 severity,
                 cluster,
                 List.of("sample"),
