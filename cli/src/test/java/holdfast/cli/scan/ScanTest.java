@@ -118,7 +118,7 @@ final class ScanTest {
         try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
             expected.addAll(checks(report(cluster).with("skip")));
         }
-        // Only a standalone node needs this check.
+        // Only the simulated members, which run no corosync, skip this check.
         expected.remove("cluster.filesystem");
         try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
             Invocation run = report(cluster);
