@@ -107,7 +107,7 @@ public final class SshdFact implements Fact<SshdFact.State> {
                 new ProbeCommand(
                         "fact.sshd", Perl.command(SCRIPT, arguments.toArray(String[]::new)), Duration.ofSeconds(25)),
                 output -> output.ok()
-                        ? Sshd.parse(Sections.parse(output.stdout()), sections -> NO_KEYS)
+                        ? SshdParser.parse(Sections.parse(output.stdout()), sections -> NO_KEYS)
                                 .map(State::new)
                         : Reading.unknown("sshd could not be queried: %s", output.errorMessage()));
     }
