@@ -1,5 +1,6 @@
 package holdfast.checks.sshd;
 
+import holdfast.audit.check.FaultMessage;
 import holdfast.checks.sshd.LoginKeys.KeyFile;
 import holdfast.checks.sshd.LoginKeys.LoginKey;
 import holdfast.checks.sshd.LoginKeys.State;
@@ -53,38 +54,42 @@ public final class AdminLogin {
         }
         EmergencyLogin login = found.get();
         List<KeyFile> files = sshd.keys().of(account.name());
+        List<KeyAccess.Key> keys = files.stream().flatMap(AdminLogin::keysIn).toList();
+        Stream<String> unreadable =
+                files.stream().filter(file -> file.state() == State.HANGS).map(file -> file.path() + " cannot be read");
         return new KeyAccess(
-                files.stream()
-                        .flatMap(file -> file.keys().stream()
-                                .map(key -> new KeyAccess.Key(file.path(), key.fingerprint(), key.describe())))
-                        .toList(),
+                keys,
                 fingerprints(login.usableKeys()),
                 fingerprints(login.keysForOtherSources()),
-                Stream.concat(login.accountFaults().stream(), login.sshdFault().stream())
-                        .filter(fault -> !FIXED.contains(fault.id().key()))
-                        .filter(fault -> !fault.id().key().equals(EmergencyLogin.KEY_OPTION)
-                                || login.keysForOtherSources().findAny().isEmpty())
-                        .map(fault -> fault.text())
-                        .findFirst(),
-                Stream.concat(
-                                sshd.keys().error().stream(),
-                                files.stream()
-                                        .filter(file -> file.state() == State.HANGS)
-                                        .map(file -> file.path() + " cannot be read"))
-                        .toList());
+                remainingFault(login),
+                Stream.concat(sshd.keys().error().stream(), unreadable).toList());
+    }
+
+    private static Stream<KeyAccess.Key> keysIn(KeyFile file) {
+        return file.keys().stream().map(key -> new KeyAccess.Key(file.path(), key.fingerprint(), key.describe()));
+    }
+
+    /** Returns the first fault that the account's fix does not remove. A key for other sources is no fault. */
+    private static Optional<String> remainingFault(EmergencyLogin login) {
+        return Stream.concat(login.accountFaults().stream(), login.sshdFault().stream())
+                .filter(fault -> !FIXED.contains(fault.id().key()))
+                .filter(fault -> !fault.id().key().equals(EmergencyLogin.KEY_OPTION)
+                        || login.keysForOtherSources().findAny().isEmpty())
+                .map(FaultMessage::text)
+                .findFirst();
     }
 
     /** The user "nobody" represents every user that no Match block names. */
     private static KeyAccess predicted(String user, Sshd sshd) {
-        Optional<String> obstacle = Stream.of(user, "nobody")
-                .flatMap(name ->
-                        sshd.callers().stream()
-                                .filter(caller -> caller.user().equals(name))
-                                .min(CONTROLLER_FIRST)
-                                .stream())
-                .findFirst()
-                .flatMap(caller -> obstacle(user, caller));
+        Optional<String> obstacle =
+                connection(user, sshd).or(() -> connection("nobody", sshd)).flatMap(caller -> obstacle(user, caller));
         return new KeyAccess(List.of(), Set.of(), Set.of(), obstacle, List.of());
+    }
+
+    private static Optional<Sshd.Caller> connection(String user, Sshd sshd) {
+        return sshd.callers().stream()
+                .filter(caller -> caller.user().equals(user))
+                .min(CONTROLLER_FIRST);
     }
 
     private static Optional<String> obstacle(String user, Sshd.Caller caller) {

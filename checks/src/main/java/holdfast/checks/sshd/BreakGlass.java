@@ -8,10 +8,8 @@ import static holdfast.audit.check.Verdict.unknown;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
-import holdfast.audit.check.FaultMessage;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
-import holdfast.base.text.Cidr;
 import holdfast.model.accounts.Account;
 import holdfast.model.accounts.Accounts;
 import holdfast.model.policy.Admin;
@@ -24,12 +22,9 @@ import holdfast.remote.probe.LoginTest.Result;
 import holdfast.remote.probe.Partial;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -82,7 +77,7 @@ public final class BreakGlass implements Check.OfNode<BreakGlass.Facts> {
             return accounts.all().stream()
                     .filter(account -> !isThisRun(account.name()))
                     .flatMap(account -> logins(account).stream())
-                    .filter(login -> login.caller().kind() == Sshd.Kind.CLIENT)
+                    .filter(EmergencyLogin::isFromController)
                     .flatMap(login -> login.test().stream())
                     .toList();
         }
@@ -93,27 +88,13 @@ public final class BreakGlass implements Check.OfNode<BreakGlass.Facts> {
      *
      * @param results the results of real logins, by user
      */
-    record Facts(Configuration configuration, Map<String, Result> results) {}
+    record Facts(Configuration configuration, Map<String, Result> results) {
 
-    /**
-     * What is known about one user.
-     *
-     * @param isCertain whether the faults apply regardless of the configuration that the running sshd has loaded
-     */
-    private record Assessment(
-            String user,
-            List<FaultMessage> faults,
-            boolean isCertain,
-            List<String> uncertainties,
-            boolean isVerified,
-            boolean isIndependent) {
-
-        static Assessment failed(String user, List<FaultMessage> faults, boolean isCertain) {
-            return new Assessment(user, faults, isCertain, List.of(), false, false);
-        }
-
-        static Assessment uncertain(String user, String uncertainty) {
-            return new Assessment(user, List.of(), false, List.of(uncertainty), false, false);
+        /** The login of this run counts as a test. */
+        Optional<Result> testResult(String user) {
+            return configuration.isThisRun(user)
+                    ? Optional.of(new Result(Outcome.ROOT, ""))
+                    : Optional.ofNullable(results.get(user));
         }
     }
 
@@ -121,86 +102,98 @@ public final class BreakGlass implements Check.OfNode<BreakGlass.Facts> {
     public Probe<Facts> probe(Policy policy) {
         Probe<Configuration> configuration = Probe.both(Sshd.probe(policy), Accounts.probe(policy), Configuration::new);
         return policy.loginUsers().isEmpty()
-                ? Probe.both(configuration, new Probe.Login(), (known, login) -> new Facts(known, Map.of()))
+                ? Probe.both(configuration, new Probe.Login(), (known, _) -> new Facts(known, Map.of()))
                 : Probe.both(configuration, new Probe.Logins<>(configuration, Configuration::tests), Facts::new);
     }
 
     @Override
     public Verdict evaluate(Facts facts, Policy policy) {
-        Verdict written = evaluateWritten(facts, policy);
-        return written instanceof Verdict.NotApplicable
-                        || users(facts, policy).stream()
-                                .anyMatch(user -> assess(user, facts, policy).isCertain())
-                ? written
-                : facts.configuration().sshd().ifLoaded(written);
+        List<BreakGlassUser> users = assess(facts, policy);
+        Verdict written = verdict(users, facts);
+        boolean isCertain = users.isEmpty() || users.stream().anyMatch(BreakGlassUser::isCertain);
+        return isCertain ? written : facts.configuration().sshd().unknownIfNotLoaded(written);
     }
 
     @Override
     public Verdict evaluateWritten(Facts facts, Policy policy) {
-        List<String> users = users(facts, policy);
+        return verdict(assess(facts, policy), facts);
+    }
+
+    private static List<BreakGlassUser> assess(Facts facts, Policy policy) {
+        return users(facts, policy).stream()
+                .map(user -> BreakGlassUser.assess(user, facts, policy))
+                .toList();
+    }
+
+    private static Verdict verdict(List<BreakGlassUser> users, Facts facts) {
         if (users.isEmpty()) {
             return notConfigured("the policy lists no users in sshd.break_glass");
         }
-        List<Assessment> all =
-                users.stream().map(user -> assess(user, facts, policy)).toList();
-        List<Assessment> failed =
-                all.stream().filter(one -> !one.faults().isEmpty()).toList();
-        List<String> evidence = failed.stream()
-                .map(one -> "%s: %s"
-                        .formatted(
-                                one.user(),
-                                one.faults().stream().map(FaultMessage::text).collect(Collectors.joining("; "))))
-                .toList();
-        if (failed.size() == users.size()) {
-            return FaultId.addTo(
-                            fail("no break-glass user can log in and become root: %s", String.join("; ", evidence)),
-                            ids(failed))
-                    .severity(Severity.CRITICAL)
-                    .expected("at least one of %s".formatted(String.join(", ", users)))
-                    .actual("none")
-                    .evidence(evidence)
-                    .advice("restore the login of at least one break-glass user while you still have access");
-        }
+        List<BreakGlassUser> failed =
+                users.stream().filter(BreakGlassUser::hasFaults).toList();
         if (!failed.isEmpty()) {
-            return FaultId.addTo(fail("%s", String.join("; ", evidence)), ids(failed))
-                    .comparedOn("user", users)
-                    .expected("all of %s".formatted(String.join(", ", users)))
-                    .actual("not working: " + names(failed.stream()))
-                    .evidence(evidence)
-                    .advice("repair the account, or remove it from sshd.break_glass");
+            Verdict.Fail failure = failed.size() == users.size() ? allFailed(users) : someFailed(failed, users);
+            return FaultId.addTo(failure, failed.stream().flatMap(BreakGlassUser::faultIds));
         }
-        List<String> uncertainties = all.stream()
-                .filter(one -> !one.uncertainties().isEmpty())
-                .map(one -> "cannot determine whether %s can log in and become root: %s"
-                        .formatted(one.user(), String.join("; ", one.uncertainties())))
+        List<String> uncertainties = users.stream()
+                .filter(user -> !user.uncertainties().isEmpty())
+                .map(BreakGlassUser::describeUncertainties)
                 .toList();
         if (!uncertainties.isEmpty()) {
             return unknown("%s", String.join("; ", uncertainties));
         }
-        if (all.stream().noneMatch(Assessment::isIndependent)) {
-            if (users.stream()
-                    .anyMatch(user ->
-                            !facts.configuration().sshd().keys().commands(user).isEmpty())) {
-                return unknown(
-                        "cannot determine whether AuthorizedKeysCommand returns a working key while /etc/pve hangs");
-            }
-            return fail("no break-glass user can log in while /etc/pve hangs, because all their keys are stored there")
-                    .comparedOn("keys-only-in-pmxcfs", users)
-                    .expected("keys that are stored on the node itself")
-                    .actual("keys under /etc/pve only")
-                    .advice(
-                            "add a key to a local file listed in AuthorizedKeysFile, by default /root/.ssh/authorized_keys2",
-                            PolicyEntry.add(PolicyKeys.SSHD_BREAK_GLASS, PolicyEntry.Placeholder.USER)
-                                    .alternative("add another break-glass user to the policy"));
+        if (users.stream().anyMatch(BreakGlassUser::isIndependent)) {
+            return passed(users);
         }
-        String unverified = names(all.stream().filter(one -> !one.isVerified()));
-        return pass(
-                        "%s can log in with a key and become root%s",
-                        String.join(", ", users),
-                        unverified.isEmpty()
-                                ? ", verified by a login"
-                                : "; for %s this is inferred from the configuration".formatted(unverified))
-                .evidence("accounts with a usable key and root access", users, "sshd -T -C user=NAME; sudo -l -U NAME");
+        LoginKeys keys = facts.configuration().sshd().keys();
+        if (users.stream().anyMatch(user -> !keys.commands(user.name()).isEmpty())) {
+            return unknown("cannot determine whether AuthorizedKeysCommand returns a working key while /etc/pve hangs");
+        }
+        return keysOnlyInPmxcfs(users);
+    }
+
+    private static Verdict.Fail allFailed(List<BreakGlassUser> users) {
+        List<String> evidence =
+                users.stream().map(BreakGlassUser::describeFaults).toList();
+        return fail("no break-glass user can log in and become root: %s", String.join("; ", evidence))
+                .severity(Severity.CRITICAL)
+                .expected("at least one of " + String.join(", ", names(users)))
+                .actual("none")
+                .evidence(evidence)
+                .advice("restore the login of at least one break-glass user while you still have access");
+    }
+
+    private static Verdict.Fail someFailed(List<BreakGlassUser> failed, List<BreakGlassUser> users) {
+        List<String> evidence =
+                failed.stream().map(BreakGlassUser::describeFaults).toList();
+        return fail("%s", String.join("; ", evidence))
+                .comparedOn("user", names(users))
+                .expected("all of " + String.join(", ", names(users)))
+                .actual("not working: " + String.join(", ", names(failed)))
+                .evidence(evidence)
+                .advice("repair the account, or remove it from sshd.break_glass");
+    }
+
+    private static Verdict keysOnlyInPmxcfs(List<BreakGlassUser> users) {
+        return fail("no break-glass user can log in while /etc/pve hangs, because all their keys are stored there")
+                .comparedOn("keys-only-in-pmxcfs", names(users))
+                .expected("keys that are stored on the node itself")
+                .actual("keys under /etc/pve only")
+                .advice(
+                        "add a key to a local file listed in AuthorizedKeysFile, by default /root/.ssh/authorized_keys2",
+                        PolicyEntry.add(PolicyKeys.SSHD_BREAK_GLASS, PolicyEntry.Placeholder.USER)
+                                .alternative("add another break-glass user to the policy"));
+    }
+
+    private static Verdict passed(List<BreakGlassUser> users) {
+        List<String> names = names(users);
+        List<String> unverified =
+                names(users.stream().filter(user -> !user.isVerified()).toList());
+        String basis = unverified.isEmpty()
+                ? ", verified by a login"
+                : "; for %s this is inferred from the configuration".formatted(String.join(", ", unverified));
+        return pass("%s can log in with a key and become root%s", String.join(", ", names), basis)
+                .evidence("accounts with a usable key and root access", names, "sshd -T -C user=NAME; sudo -l -U NAME");
     }
 
     /**
@@ -217,108 +210,7 @@ public final class BreakGlass implements Check.OfNode<BreakGlass.Facts> {
                 .toList();
     }
 
-    private static String names(Stream<Assessment> assessments) {
-        return assessments.map(Assessment::user).collect(Collectors.joining(", "));
-    }
-
-    private static Assessment assess(String user, Facts facts, Policy policy) {
-        Configuration configuration = facts.configuration();
-        if (!(configuration.accounts().named(user) instanceof Reading.Known<Optional<Account>>(var account))) {
-            return Assessment.uncertain(user, "the account lookup timed out");
-        }
-        if (account.isEmpty()) {
-            return Assessment.failed(
-                    user, List.of(new FaultMessage(FaultId.of("no-account"), "the user does not exist")), true);
-        }
-        Optional<Result> result = configuration.isThisRun(user)
-                ? Optional.of(new Result(Outcome.ROOT, ""))
-                : Optional.ofNullable(facts.results().get(user));
-        List<EmergencyLogin> logins = configuration.logins(account.get());
-        boolean hasAdminNetworks =
-                logins.stream().anyMatch(login -> login.caller().kind() == Sshd.Kind.ADMIN);
-        // pam_access decides by address, so a login from outside the admin networks does not verify access from them.
-        boolean isOtherAddress = hasAdminNetworks
-                && logins.stream()
-                        .anyMatch(login -> login.caller().kind() == Sshd.Kind.CLIENT
-                                && login.dependsOnAddress()
-                                && Cidr.address(login.caller().address())
-                                        .filter(address -> policy.get(PolicyKeys.FIREWALL_ADMIN_NETWORKS).stream()
-                                                .anyMatch(network -> network.contains(address)))
-                                        .isEmpty());
-        if (isOtherAddress) {
-            result = Optional.of(new Result(Outcome.INCOMPLETE, "this machine is not in firewall.admin_networks"));
-        }
-        if (result.isPresent() && result.get().outcome() == Outcome.FAILED) {
-            return Assessment.failed(
-                    user,
-                    List.of(new FaultMessage(
-                            FaultId.of("test-login-failed"), result.get().detail())),
-                    true);
-        }
-        Optional<String> keyError = configuration.sshd().keys().error();
-        if (keyError.isPresent()) {
-            return Assessment.uncertain(user, keyError.get());
-        }
-        Optional<Result> applicable = result;
-        // One admin network is enough. The controller's own address counts where the policy names none.
-        return logins.stream()
-                .filter(login -> !hasAdminNetworks
-                        || login.caller().kind() == Sshd.Kind.ADMIN
-                        || isAdmittedPartOfAdminNetwork(login, logins, policy))
-                .map(login -> assess(login, applicable))
-                .min(Comparator.comparingInt((Assessment one) -> one.faults().size())
-                        .thenComparingInt(one -> one.uncertainties().size()))
-                .orElseGet(() -> Assessment.uncertain(user, "sshd's settings for this user were not queried"));
-    }
-
-    /** One address represents each admin network, and a key's {@code from=} can admit other addresses of it. */
-    private static boolean isAdmittedPartOfAdminNetwork(EmergencyLogin login, List<EmergencyLogin> all, Policy policy) {
-        return Cidr.parse(login.caller().address())
-                        .filter(address -> address.isWithin(policy.get(PolicyKeys.FIREWALL_ADMIN_NETWORKS)))
-                        .isPresent()
-                && all.stream()
-                        .flatMap(EmergencyLogin::keysForOtherSources)
-                        .anyMatch(key -> login.usableKeys().anyMatch(key::equals));
-    }
-
-    private static Assessment assess(EmergencyLogin login, Optional<Result> result) {
-        String user = login.account().name();
-        List<FaultMessage> faults = login.accountFaults();
-        Outcome outcome = result.map(Result::outcome).orElse(Outcome.INCOMPLETE);
-        boolean loginSucceeded = outcome == Outcome.ROOT && login.caller().kind() == Sshd.Kind.CLIENT;
-        if (!loginSucceeded && (!faults.isEmpty() || login.sshdFault().isPresent())) {
-            return Assessment.failed(
-                    user,
-                    Stream.concat(faults.stream(), login.sshdFault().stream()).toList(),
-                    !faults.isEmpty());
-        }
-        List<String> uncertainties = new ArrayList<>();
-        if (outcome == Outcome.INCOMPLETE) {
-            uncertainties.addAll(login.loginUncertainties());
-        }
-        if (login.mayHaveUsedSharedKeyOnly()) {
-            uncertainties.add("RevokedKeys may list the user's keys");
-        }
-        if (outcome != Outcome.ROOT) {
-            uncertainties.addAll(login.sudoUncertainties());
-        }
-        if (outcome == Outcome.INCOMPLETE && (result.isPresent() || !uncertainties.isEmpty())) {
-            uncertainties.add(result.map(incomplete -> "the test login did not complete: " + incomplete.detail())
-                    .orElse("no test login was possible with the keys on this machine"));
-        }
-        return new Assessment(
-                user,
-                List.of(),
-                false,
-                uncertainties.stream().distinct().toList(),
-                outcome == Outcome.ROOT,
-                login.isIndependentOfCluster());
-    }
-
-    private static Stream<FaultId> ids(List<Assessment> failed) {
-        return failed.stream()
-                .flatMap(one -> one.faults().stream()
-                        .map(fault -> FaultId.of(
-                                fault.id().key(), one.user(), fault.id().value())));
+    private static List<String> names(List<BreakGlassUser> users) {
+        return users.stream().map(BreakGlassUser::name).toList();
     }
 }

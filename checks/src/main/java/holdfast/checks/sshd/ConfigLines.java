@@ -21,6 +21,19 @@ import java.util.stream.Stream;
  * The relevant lines of sshd's files, in reading order. They explain a result, and determine it only in {@link
  * #excludesByGroup}.
  *
+ * <p>For example, sshd reads these lines:
+ *
+ * <pre>
+ * sshd_config:1    Include /etc/ssh/sshd_config.d/*.conf
+ * 10-site.conf:1   PermitRootLogin no
+ * sshd_config:2    PermitRootLogin yes
+ * sshd_config:3    Match Address 10.0.0.0/24
+ * sshd_config:4    PermitRootLogin prohibit-password
+ * </pre>
+ *
+ * For a connection from 10.0.0.5, the {@link #winner} is sshd_config:4, because a Match block overrides the global
+ * section. For any other address it is 10-site.conf:1, because sshd uses the first value that it reads.
+ *
  * @param main the first file that sshd reads
  * @param lines every setting, with its Match block
  * @param include the line of the main file that includes the drop-ins, if there is one
@@ -36,7 +49,26 @@ record ConfigLines(String main, List<Line> lines, Optional<Line> include, List<L
     private record Row(
             String file,
             @FieldSyntax("\\d{1,7}") int number,
-            @FieldSyntax(".*") String setting) {}
+            @FieldSyntax(".*") String setting) {
+
+        static Row parse(String printed) {
+            return RowFormat.tabsAndRest(Row.class)
+                    .parse(printed)
+                    .orElseThrow(
+                            () -> new IllegalArgumentException("unrecognized sshd configuration line: " + printed));
+        }
+
+        Line toLine(String match) {
+            String[] words = SEPARATOR.split(setting.strip(), 2);
+            String value = words.length > 1 ? COMMENT.matcher(words[1]).replaceFirst("") : "";
+            return new Line(
+                    file,
+                    number,
+                    words[0].toLowerCase(Locale.ROOT),
+                    value.replace("\"", "").strip(),
+                    match);
+        }
+    }
 
     private static final Pattern SEPARATOR = Pattern.compile("[\\s=]+");
     private static final Pattern COMMENT = Pattern.compile("\\s+#.*$");
@@ -53,7 +85,7 @@ record ConfigLines(String main, List<Line> lines, Optional<Line> include, List<L
     /** Returns the line that sets a keyword for the connections that no Match block changes. */
     Optional<Line> global(String keyword) {
         return lines.stream()
-                .filter(line -> line.keyword().equals(keyword) && line.match().isEmpty())
+                .filter(line -> line.keyword().equals(keyword) && line.isGlobal())
                 .findFirst();
     }
 
@@ -65,9 +97,9 @@ record ConfigLines(String main, List<Line> lines, Optional<Line> include, List<L
             List<String> words =
                     Globs.words(block.value().toLowerCase(Locale.ROOT)).toList();
             for (int i = 1; i < words.size(); i++) {
-                if (words.get(i - 1).equals("address") || words.get(i - 1).equals("host")) {
-                    results.add(
-                            Globs.list(words.get(i), address, words.get(i - 1).equals("address")));
+                String criterion = words.get(i - 1);
+                if (criterion.equals("address") || criterion.equals("host")) {
+                    results.add(Globs.list(words.get(i), address, criterion.equals("address")));
                 }
             }
         }
@@ -103,6 +135,14 @@ record ConfigLines(String main, List<Line> lines, Optional<Line> include, List<L
      * @param match the criteria of its Match block; empty for the global section
      */
     record Line(String file, int number, String keyword, String value, String match) {
+        boolean isInMatchBlock() {
+            return !match.isEmpty();
+        }
+
+        boolean isGlobal() {
+            return match.isEmpty();
+        }
+
         String place() {
             return file + ":" + number;
         }
@@ -113,50 +153,42 @@ record ConfigLines(String main, List<Line> lines, Optional<Line> include, List<L
         List<Line> blocks = new ArrayList<>();
         Optional<Line> include = Optional.empty();
         // A Match block ends with its file, and an Include inside a block inherits its condition.
-        Deque<String> files = new ArrayDeque<>();
-        Deque<String> matches = new ArrayDeque<>();
+        Deque<String> openFiles = new ArrayDeque<>();
+        Deque<String> outerMatches = new ArrayDeque<>();
         String match = "";
         String main = "";
         for (String printed : text.split("\n", -1)) {
             if (printed.isEmpty()) {
                 continue;
             }
-            Row row = RowFormat.tabsAndRest(Row.class)
-                    .parse(printed)
-                    .orElseThrow(
-                            () -> new IllegalArgumentException("unrecognized sshd configuration line: " + printed));
+            Row row = Row.parse(printed);
             String file = row.file();
             main = main.isEmpty() ? file : main;
-            if (files.isEmpty() || !files.peek().equals(file)) {
-                if (!files.isEmpty()) {
-                    matches.push(match);
+            if (openFiles.isEmpty() || !openFiles.peek().equals(file)) {
+                if (!openFiles.isEmpty()) {
+                    outerMatches.push(match);
                 }
-                files.push(file);
+                openFiles.push(file);
             }
             if (row.number() == 0) {
-                files.pop();
-                match = matches.isEmpty() ? "" : matches.pop();
+                openFiles.pop();
+                match = outerMatches.isEmpty() ? "" : outerMatches.pop();
                 continue;
             }
-            String setting = row.setting().strip();
-            String[] words = SEPARATOR.split(setting, 2);
-            String keyword = words[0].toLowerCase(Locale.ROOT);
-            String value = words.length > 1
-                    ? COMMENT.matcher(words[1])
-                            .replaceFirst("")
-                            .replace("\"", "")
-                            .strip()
-                    : "";
-            Line line = new Line(file, row.number(), keyword, value, match);
-            if (keyword.equals("match")) {
-                match = value;
-                blocks.add(line);
-            } else if (keyword.equals("include")) {
-                if (files.size() == 1 && include.isEmpty() && value.contains("sshd_config.d")) {
-                    include = Optional.of(line);
+            Line line = row.toLine(match);
+            switch (line.keyword()) {
+                case "match" -> {
+                    match = line.value();
+                    blocks.add(line);
                 }
-            } else {
-                lines.add(line);
+                case "include" -> {
+                    if (openFiles.size() == 1
+                            && include.isEmpty()
+                            && line.value().contains("sshd_config.d")) {
+                        include = Optional.of(line);
+                    }
+                }
+                default -> lines.add(line);
             }
         }
         return new ConfigLines(main, lines, include, blocks);
@@ -181,11 +213,9 @@ record ConfigLines(String main, List<Line> lines, Optional<Line> include, List<L
         Globs.requireShort(
                 candidates.stream().mapToLong(line -> line.match().length()).sum(), caller.user() + caller.address());
         return candidates.stream()
-                .filter(line -> !line.match().isEmpty() && mayApply(line.match(), caller))
+                .filter(line -> line.isInMatchBlock() && mayApply(line.match(), caller))
                 .findFirst()
-                .or(() -> candidates.stream()
-                        .filter(line -> line.match().isEmpty())
-                        .findFirst());
+                .or(() -> candidates.stream().filter(Line::isGlobal).findFirst());
     }
 
     /**
@@ -200,8 +230,9 @@ record ConfigLines(String main, List<Line> lines, Optional<Line> include, List<L
     private boolean isOutside(String group, Sshd.Caller caller) {
         String effective = caller.settings().getOrDefault("authenticationmethods", "any");
         for (Line line : lines) {
-            boolean isInBlock = !line.match().isEmpty();
-            if (isInBlock && line.keyword().equals("authenticationmethods") && mayApply(line.match(), caller)) {
+            if (line.isInMatchBlock()
+                    && line.keyword().equals("authenticationmethods")
+                    && mayApply(line.match(), caller)) {
                 if (same(line.value().replaceAll("\\s+", " "), effective)) {
                     return false;
                 }
@@ -215,7 +246,7 @@ record ConfigLines(String main, List<Line> lines, Optional<Line> include, List<L
 
     /** A file that is included within a Match block also has that block's condition. */
     private boolean isAlwaysRead(String file) {
-        boolean includesDropIns = include.filter(line -> line.match().isEmpty()).isPresent();
+        boolean includesDropIns = include.filter(Line::isGlobal).isPresent();
         return file.equals(main) || (includesDropIns && file.matches("/etc/ssh/sshd_config\\.d/[^/]+\\.conf"));
     }
 
@@ -231,29 +262,26 @@ record ConfigLines(String main, List<Line> lines, Optional<Line> include, List<L
     String explain(String keyword, Sshd.Caller caller) {
         String effective = caller.setting(keyword);
         return winner(keyword, effective, caller)
-                .map(line -> {
-                    String block = line.match().isEmpty() ? "" : " (under Match " + line.match() + ")";
-                    return "%s %s is set in %s%s%s"
-                            .formatted(
-                                    canonicalName(line.keyword()),
-                                    line.value(),
-                                    line.file() + ":" + line.number(),
-                                    block,
-                                    dropIns(line));
-                })
+                .map(this::describe)
                 .orElseGet(() -> "no file sets %s, so the value %s is the default or a command-line option"
                         .formatted(canonicalName(keyword), effective));
+    }
+
+    private String describe(Line line) {
+        String block = line.isGlobal() ? "" : " (under Match " + line.match() + ")";
+        return "%s %s is set in %s%s%s"
+                .formatted(canonicalName(line.keyword()), line.value(), line.place(), block, whyNoDropInApplies(line));
     }
 
     /** Whether a global setting takes effect because the Include of the drop-ins is missing or comes later. */
     private boolean precedesDropIns(Line line) {
         return line.file().equals(main)
-                && line.match().isEmpty()
+                && line.isGlobal()
                 && include.filter(first -> first.number() < line.number()).isEmpty();
     }
 
-    private String dropIns(Line winner) {
-        if (winner.file().contains("sshd_config.d") || !winner.match().isEmpty()) {
+    private String whyNoDropInApplies(Line winner) {
+        if (winner.file().contains("sshd_config.d") || winner.isInMatchBlock()) {
             return "";
         }
         if (include.isEmpty()) {
@@ -278,8 +306,8 @@ record ConfigLines(String main, List<Line> lines, Optional<Line> include, List<L
         List<String> words = Globs.words(match).toList();
         for (int i = 0; i + 1 < words.size(); i += 2) {
             boolean holds = switch (words.get(i).toLowerCase(Locale.ROOT)) {
-                case "user" -> Globs.list(words.get(i + 1), caller.user(), false);
-                case "address", "host" -> Globs.list(words.get(i + 1), caller.address(), true);
+                case "user" -> Globs.list(words.get(i + 1), caller.user(), /* addresses= */ false);
+                case "address", "host" -> Globs.list(words.get(i + 1), caller.address(), /* addresses= */ true);
                 default -> true;
             };
             if (!holds) {

@@ -12,6 +12,7 @@ import holdfast.audit.check.PresentFiles;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.AlgorithmSetting;
+import holdfast.base.text.Plural;
 import holdfast.model.accounts.AccessEffect;
 import holdfast.model.accounts.Globs;
 import holdfast.model.policy.Policy;
@@ -55,23 +56,63 @@ public final class Crypto implements Check.WithFiles<Sshd> {
         }
     }
 
+    /** The weak algorithms that sshd offers, by the keyword of their list. */
+    private record WeakAlgorithms(Map<String, List<String>> byKeyword) {
+
+        private static final int MAX_NAMED = 3;
+
+        List<String> of(String keyword) {
+            return byKeyword.getOrDefault(keyword, List.of());
+        }
+
+        List<String> all() {
+            return byKeyword.values().stream().flatMap(List::stream).toList();
+        }
+
+        List<String> broken() {
+            return all().stream().filter(StrongAlgorithms::isBroken).toList();
+        }
+
+        Stream<FaultId> ids() {
+            return byKeyword.keySet().stream().map(keyword -> FaultId.of("weak-algorithms", keyword, of(keyword)));
+        }
+
+        Severity severity() {
+            return broken().isEmpty() ? Severity.LOW : Severity.MEDIUM;
+        }
+
+        /** Names only broken algorithms if there are any. */
+        String text() {
+            List<String> worst = broken().isEmpty() ? all() : broken();
+            List<String> named = worst.stream().limit(MAX_NAMED).toList();
+            return "sshd offers weak algorithms: " + String.join(", ", named)
+                    + Plural.moreClauses(all().size(), named.size());
+        }
+
+        List<String> evidence() {
+            return byKeyword.keySet().stream()
+                    .map(keyword -> keyword + ": " + String.join(", ", of(keyword)))
+                    .toList();
+        }
+    }
+
     @Override
     public Probe<Sshd> probe(Policy policy) {
         return Sshd.probe(policy);
     }
 
     @Override
-    public Verdict evaluate(Sshd facts, Policy policy) {
-        return facts.ofOnlyServer(HostKeySizes.added(evaluateFixed(facts, policy), facts));
+    public Verdict evaluate(Sshd sshd, Policy policy) {
+        return sshd.unknownIfOtherServer(HostKeySizes.addTo(evaluateFixed(sshd, policy), sshd));
     }
 
     /** The fix changes algorithms only. */
     @Override
-    public Verdict evaluateFixed(Sshd facts, Policy policy) {
-        Optional<OfferedAlgorithms> offered = facts.login().offered();
-        if (offered.isEmpty() || facts.login().otherServer().isPresent()) {
+    public Verdict evaluateFixed(Sshd sshd, Policy policy) {
+        Optional<OfferedAlgorithms> offered = sshd.login().offered();
+        if (offered.isEmpty() || sshd.login().otherServer().isPresent()) {
             // This run had no key exchange with sshd.
-            return facts.ifLoaded(evaluateWritten(facts, policy));
+            return sshd.unknownIfNotLoaded(evaluateWritten(sshd, policy));
         }
         Map<String, List<String>> lists = new LinkedHashMap<>();
         lists.put("KexAlgorithms", offered.get().keyExchanges());
@@ -81,27 +122,27 @@ public final class Crypto implements Check.WithFiles<Sshd> {
         if (lists.values().stream().anyMatch(List::isEmpty)) {
             return unknown("the SSH server did not report all of its algorithms");
         }
-        StrongAlgorithms allowed = allowed(facts, policy);
+        StrongAlgorithms allowed = allowed(sshd, policy);
         Map<String, List<String>> weak = weak(lists, allowed);
         boolean isStrict = offered.get().keyExchanges().contains("kex-strict-s-v00@openssh.com");
         if (!isStrict && offered.get().ciphers().contains(TERRAPIN)) {
-            weak.computeIfAbsent("Ciphers", keyword -> new ArrayList<>()).add(TERRAPIN);
+            weak.computeIfAbsent("Ciphers", _ -> new ArrayList<>()).add(TERRAPIN);
         }
-        return verdict(facts, lists, weak, allowed);
+        return verdict(sshd, lists, new WeakAlgorithms(weak), allowed);
     }
 
     @Override
-    public Verdict evaluateWritten(Sshd facts, Policy policy) {
+    public Verdict evaluateWritten(Sshd sshd, Policy policy) {
         Map<String, List<String>> lists = new LinkedHashMap<>();
         for (String keyword : StrongAlgorithms.KEYWORDS) {
-            List<String> names = names(facts, keyword);
+            List<String> names = names(sshd, keyword);
             if (names.isEmpty()) {
                 return unknown("sshd -T did not report %s", keyword);
             }
             lists.put(keyword, names);
         }
-        StrongAlgorithms allowed = allowed(facts, policy);
-        return verdict(facts, lists, weak(lists, allowed), allowed);
+        StrongAlgorithms allowed = allowed(sshd, policy);
+        return verdict(sshd, lists, new WeakAlgorithms(weak(lists, allowed)), allowed);
     }
 
     @Override
@@ -111,51 +152,55 @@ public final class Crypto implements Check.WithFiles<Sshd> {
 
     /** Only the MACs for older clients depend on the policy. */
     @Override
-    public Optional<Remedy> reconcile(Sshd facts, Policy policy, PresentFiles present) {
+    public Optional<Remedy> reconcile(Sshd sshd, Policy policy, PresentFiles present) {
         if (!present.has(DROP_IN)) {
             return Optional.empty();
         }
         List<String> restored = StrongAlgorithms.COMPATIBLE_MACS.stream()
-                .filter(mac -> allowed(facts, policy).has(MACS, mac)
-                        && !names(facts, MACS).contains(mac))
-                .filter(mac -> isAllowedByOtherFiles(facts, mac))
+                .filter(mac -> allowed(sshd, policy).has(MACS, mac)
+                        && !names(sshd, MACS).contains(mac))
+                .filter(mac -> isAllowedByOtherFiles(sshd, mac))
                 .toList();
         List<AlgorithmSetting> settings = new ArrayList<>();
         for (String keyword : StrongAlgorithms.KEYWORDS) {
-            lines(facts, keyword)
+            lines(sshd, keyword)
                     .filter(line -> line.file().equals(DROP_IN))
                     .findFirst()
                     .flatMap(line -> allowing(keyword, line.value(), keyword.equals(MACS) ? restored : List.of()))
                     .ifPresent(settings::add);
         }
-        Remedy.Steps steps = steps(facts, settings, Map.of());
-        return Optional.of(
-                restored.isEmpty()
-                        ? steps
-                        : steps.describing(olderClients(restored))
-                                .given(Change.Precondition.ends(
-                                        "the exclusion of the SSH MACs " + String.join(" and ", restored), "")));
+        Remedy.Steps steps = steps(sshd, settings, List.of());
+        if (restored.isEmpty()) {
+            return Optional.of(steps);
+        }
+        String exclusion = "the exclusion of the SSH MACs " + String.join(" and ", restored);
+        return Optional.of(steps.describing(olderClients(restored)).given(Change.Precondition.ends(exclusion, "")));
     }
 
-    private static boolean isAllowedByOtherFiles(Sshd facts, String mac) {
-        String value = lines(facts, MACS)
+    private static boolean isAllowedByOtherFiles(Sshd sshd, String mac) {
+        String value = lines(sshd, MACS)
                 .filter(line -> !line.file().equals(DROP_IN))
                 .map(ConfigLines.Line::value)
                 .findFirst()
                 .orElse("+");
-        return value.matches("[+^].*") || value.startsWith("-") != Globs.list(value.replaceFirst("^-", ""), mac, false);
+        if (value.matches("[+^].*")) {
+            // The line extends sshd's default list.
+            return true;
+        }
+        boolean isListed = Globs.list(value.replaceFirst("^-", ""), mac, /* addresses= */ false);
+        return value.startsWith("-") ? !isListed : isListed;
     }
 
     /** Returns a line of the drop-in that also allows these algorithms; empty if it then has no effect. */
     private static Optional<AlgorithmSetting> allowing(String keyword, String value, List<String> restored) {
-        boolean isWithout = value.startsWith("-");
+        boolean isSubtraction = value.startsWith("-");
         List<String> names =
-                new ArrayList<>(List.of(value.substring(isWithout ? 1 : 0).split(",")));
+                new ArrayList<>(List.of(value.substring(isSubtraction ? 1 : 0).split(",")));
         names.removeAll(restored);
-        if (!isWithout) {
+        if (!isSubtraction) {
             names.addAll(restored);
         }
-        return names.isEmpty() ? Optional.empty() : Optional.of(new AlgorithmSetting(keyword, names, isWithout));
+        return names.isEmpty() ? Optional.empty() : Optional.of(new AlgorithmSetting(keyword, names, isSubtraction));
     }
 
     private static AccessEffect olderClients(List<String> macs) {
@@ -163,14 +208,14 @@ public final class Crypto implements Check.WithFiles<Sshd> {
                 + ": programs that use libssh2 before 1.11, such as curl on Debian 12");
     }
 
-    private static StrongAlgorithms allowed(Sshd facts, Policy policy) {
+    private static StrongAlgorithms allowed(Sshd sshd, Policy policy) {
         return StrongAlgorithms.of(
-                        facts.login().offered().map(OfferedAlgorithms::software).orElse(""))
+                        sshd.login().offered().map(OfferedAlgorithms::software).orElse(""))
                 .under(policy);
     }
 
-    static List<String> names(Sshd facts, String keyword) {
-        return Stream.of(facts.algorithms()
+    static List<String> names(Sshd sshd, String keyword) {
+        return Stream.of(sshd.algorithms()
                         .getOrDefault(keyword.toLowerCase(Locale.ROOT), "")
                         .split(","))
                 .filter(name -> !name.isEmpty())
@@ -190,98 +235,89 @@ public final class Crypto implements Check.WithFiles<Sshd> {
     }
 
     private static Verdict verdict(
-            Sshd facts, Map<String, List<String>> lists, Map<String, List<String>> weak, StrongAlgorithms allowed) {
-        List<String> all = weak.values().stream().flatMap(List::stream).toList();
-        if (all.isEmpty()) {
-            Verdict.Pass strong = pass("the SSH key exchange algorithms, host keys, ciphers and MACs are strong");
-            for (Map.Entry<String, List<String>> list : lists.entrySet()) {
-                strong = strong.evidence(list.getKey(), list.getValue(), "ssh -vv NODE; sshd -T");
-            }
-            return strong;
+            Sshd sshd, Map<String, List<String>> lists, WeakAlgorithms weak, StrongAlgorithms allowed) {
+        if (weak.all().isEmpty()) {
+            return passed(lists);
         }
-        List<String> broken = all.stream().filter(StrongAlgorithms::isBroken).toList();
-        List<String> shown = broken.isEmpty() ? all : broken;
-        return FaultId.addTo(
-                        fail(
-                                "sshd offers weak algorithms: %s%s",
-                                String.join(", ", shown.subList(0, Math.min(3, shown.size()))),
-                                all.size() > Math.min(3, shown.size())
-                                        ? ", and %d more".formatted(all.size() - Math.min(3, shown.size()))
-                                        : ""),
-                        weak.entrySet().stream()
-                                .map(entry -> FaultId.of("weak-algorithms", entry.getKey(), entry.getValue())))
-                .severity(broken.isEmpty() ? Severity.LOW : Severity.MEDIUM)
+        return FaultId.addTo(fail("%s", weak.text()), weak.ids())
+                .severity(weak.severity())
                 .expected("strong algorithms only")
-                .actual("weak algorithms: %d".formatted(all.size()))
-                .evidence(weak.entrySet().stream()
-                        .map(entry -> "%s: %s".formatted(entry.getKey(), String.join(", ", entry.getValue())))
-                        .toList())
-                .remedy(remedy(facts, weak, allowed));
+                .actual("weak algorithms: %d".formatted(weak.all().size()))
+                .evidence(weak.evidence())
+                .remedy(remedy(sshd, weak, allowed));
     }
 
-    private static Remedy remedy(Sshd facts, Map<String, List<String>> weak, StrongAlgorithms strong) {
+    private static Verdict passed(Map<String, List<String>> lists) {
+        Verdict.Pass pass = pass("the SSH key exchange algorithms, host keys, ciphers and MACs are strong");
+        for (Map.Entry<String, List<String>> list : lists.entrySet()) {
+            pass = pass.evidence(list.getKey(), list.getValue(), "ssh -vv NODE; sshd -T");
+        }
+        return pass;
+    }
+
+    private static Remedy remedy(Sshd sshd, WeakAlgorithms weak, StrongAlgorithms strong) {
         List<AlgorithmSetting> settings = new ArrayList<>();
         List<DropInFix.Cause> causes = new ArrayList<>();
-        Sshd.Caller anyClient = new Sshd.Caller("root", "", "", Sshd.Kind.OUTSIDE, facts.algorithms(), List.of());
+        Sshd.Caller anyClient = new Sshd.Caller("root", "", "", Sshd.Kind.OUTSIDE, sshd.algorithms(), List.of());
         for (String keyword : StrongAlgorithms.KEYWORDS) {
-            List<String> offered = weak.getOrDefault(keyword, List.of());
-            List<String> now = names(facts, keyword);
-            List<String> out = now.stream()
+            List<String> offered = weak.of(keyword);
+            List<String> configured = names(sshd, keyword);
+            List<String> removed = configured.stream()
                     .filter(name -> offered.contains(name) || !strong.has(keyword, name))
                     .toList();
-            if (out.isEmpty() && offered.isEmpty()) {
+            if (removed.isEmpty() && offered.isEmpty()) {
                 // The fix replaces the whole file, so it repeats the earlier removals.
-                if (!now.isEmpty()
-                        && lines(facts, keyword).anyMatch(line -> line.file().equals(DROP_IN))) {
-                    settings.add(setting(facts, keyword, out, now));
+                if (!configured.isEmpty()
+                        && lines(sshd, keyword).anyMatch(line -> line.file().equals(DROP_IN))) {
+                    settings.add(setting(sshd, keyword, removed, configured));
                 }
                 continue;
             }
-            if (out.isEmpty()) {
+            if (removed.isEmpty()) {
                 return Remedy.refused(
                         "the sshd configuration no longer allows these algorithms, but sshd has not been reloaded",
                         Advice.onNode("", "systemctl reload ssh").loading(Service.SSHD.reload()));
             }
-            List<String> left = now.stream().filter(name -> !out.contains(name)).toList();
-            if (left.isEmpty()) {
+            List<String> remaining =
+                    configured.stream().filter(name -> !removed.contains(name)).toList();
+            if (remaining.isEmpty()) {
                 return Remedy.refused(
                         "no strong algorithm would remain in %s".formatted(keyword),
                         "enable at least one strong algorithm in the sshd configuration: see man sshd_config");
             }
-            settings.add(setting(facts, keyword, out, left));
+            settings.add(setting(sshd, keyword, removed, remaining));
             causes.add(new DropInFix.Cause(keyword.toLowerCase(Locale.ROOT), anyClient));
         }
-        return DropInFix.refusal(facts, DROP_IN, causes).orElseGet(() -> steps(facts, settings, weak));
+        return DropInFix.refusal(sshd, DROP_IN, causes).orElseGet(() -> steps(sshd, settings, weak.of(MACS)));
     }
 
-    private static Remedy.Steps steps(Sshd facts, List<AlgorithmSetting> settings, Map<String, List<String>> weak) {
-        Remedy.Steps steps = DropInFix.steps(
-                        facts,
-                        new Change.WriteFile(DROP_IN, "sshd/crypto.conf", new DropIn(settings)),
-                        settings.stream()
-                                .map(setting -> setting.keyword().toLowerCase(Locale.ROOT))
-                                .toList())
+    private static Remedy.Steps steps(Sshd sshd, List<AlgorithmSetting> settings, List<String> weakMacs) {
+        Change dropIn = new Change.WriteFile(DROP_IN, "sshd/crypto.conf", new DropIn(settings));
+        List<String> keywords = settings.stream()
+                .map(setting -> setting.keyword().toLowerCase(Locale.ROOT))
+                .toList();
+        Remedy.Steps steps = DropInFix.steps(sshd, dropIn, keywords)
                 .caveat("appliances and programs with old SSH libraries may not support the remaining algorithms");
-        List<String> ended = weak.getOrDefault("MACs", List.of()).stream()
+        List<String> ended = weakMacs.stream()
                 .filter(StrongAlgorithms.COMPATIBLE_MACS::contains)
                 .toList();
         return ended.isEmpty() ? steps : steps.describing(olderClients(ended).reversed());
     }
 
     /** If a custom list is effective, subtracting names from sshd's default list would enable other algorithms again. */
-    private static AlgorithmSetting setting(Sshd facts, String keyword, List<String> out, List<String> left) {
-        Optional<ConfigLines.Line> first = lines(facts, keyword).findFirst();
+    private static AlgorithmSetting setting(Sshd sshd, String keyword, List<String> removed, List<String> remaining) {
+        Optional<ConfigLines.Line> first = lines(sshd, keyword).findFirst();
         if (first.isPresent()
                 && !(first.get().file().equals(DROP_IN) && first.get().value().matches("-[a-z0-9@.,-]+"))) {
-            return new AlgorithmSetting(keyword, left, false);
+            return new AlgorithmSetting(keyword, remaining, false);
         }
         Stream<String> earlier = first.stream()
                 .flatMap(line -> Stream.of(line.value().substring(1).split(",")));
         return new AlgorithmSetting(
-                keyword, Stream.concat(earlier, out.stream()).distinct().toList(), true);
+                keyword, Stream.concat(earlier, removed.stream()).distinct().toList(), true);
     }
 
-    private static Stream<ConfigLines.Line> lines(Sshd facts, String keyword) {
-        return facts.written().lines().stream().filter(line -> line.keyword().equalsIgnoreCase(keyword));
+    private static Stream<ConfigLines.Line> lines(Sshd sshd, String keyword) {
+        return sshd.written().lines().stream().filter(line -> line.keyword().equalsIgnoreCase(keyword));
     }
 }

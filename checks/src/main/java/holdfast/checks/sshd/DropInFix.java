@@ -31,51 +31,69 @@ final class DropInFix {
      * @param path the drop-in's path
      * @param failing the connections for which the check fails, each with the responsible keyword
      */
-    static Optional<Remedy> refusal(Sshd facts, String path, List<Cause> failing) {
-        ConfigLines written = facts.written();
-        if (facts.otherServer().isPresent()) {
-            return Optional.of(
-                    Remedy.refused(
-                            facts.otherServer().get(),
-                            "stop the second SSH server once a login through the first one works, or apply the same settings to it manually"));
+    static Optional<Remedy> refusal(Sshd sshd, String path, List<Cause> failing) {
+        ConfigLines written = sshd.written();
+        if (sshd.otherServer().isPresent()) {
+            return sshd.otherServer().map(DropInFix::secondServer);
         }
         if (!written.main().equals(MAIN)) {
-            return Optional.of(Remedy.refused(
-                    written.main().isEmpty()
-                            ? "the sshd configuration files could not be found"
-                            : "sshd was started with the configuration file %s, so a drop-in file may have no effect"
-                                    .formatted(written.main()),
-                    "make the change in that file, or start sshd without -f"));
+            return Optional.of(otherMainFile(written.main()));
         }
-        for (Cause cause : failing) {
-            Optional<ConfigLines.Line> winner = cause.winner(written);
-            if (winner.isPresent() && isEarlier(winner.get(), path)) {
-                return Optional.of(Remedy.refused(
-                        "%s %s in %s is read before holdfast's drop-in file, and sshd uses the first value"
-                                .formatted(
-                                        ConfigLines.canonicalName(winner.get().keyword()),
-                                        winner.get().value(),
-                                        winner.get().place()),
-                        "remove that line from %s, or rename the file so that it sorts after %s"
-                                .formatted(winner.get().file(), path.substring(DIRECTORY.length()))));
-            }
-        }
-        return Optional.empty();
+        return failing.stream()
+                .flatMap(cause -> cause.winner(written).stream())
+                .filter(line -> isEarlier(line, path))
+                .findFirst()
+                .map(line -> earlierFile(line, path));
     }
 
-    /** As above, also for blocked connections. The drop-in admits them in a Match block, which precedes any global line. */
-    static Optional<Remedy> refusal(Sshd facts, String path, List<Cause> tooOpen, List<Cause> blocked) {
-        Stream<Cause> inBlocks = blocked.stream()
-                .filter(cause -> cause.winner(facts.written())
-                        .filter(line -> !line.match().isEmpty())
-                        .isPresent());
-        return refusal(facts, path, Stream.concat(tooOpen.stream(), inBlocks).toList());
+    private static Remedy secondServer(String reason) {
+        return Remedy.refused(
+                reason,
+                "stop the second SSH server once a login through the first one works, or apply the same settings to it manually");
+    }
+
+    private static Remedy otherMainFile(String main) {
+        String reason = main.isEmpty()
+                ? "the sshd configuration files could not be found"
+                : "sshd was started with the configuration file %s, so a drop-in file may have no effect"
+                        .formatted(main);
+        return Remedy.refused(reason, "make the change in that file, or start sshd without -f");
+    }
+
+    private static Remedy earlierFile(ConfigLines.Line line, String path) {
+        return Remedy.refused(
+                "%s %s in %s is read before holdfast's drop-in file, and sshd uses the first value"
+                        .formatted(ConfigLines.canonicalName(line.keyword()), line.value(), line.place()),
+                "remove that line from %s, or rename the file so that it sorts after %s"
+                        .formatted(line.file(), path.substring(DIRECTORY.length())));
+    }
+
+    /** Returns the refusal for a line that {@link #laterMatch} has found, if the drop-in must not override it. */
+    static Remedy notOverridden(ConfigLines.Line line) {
+        return Remedy.refused(
+                "%s %s in %s is in the block 'Match %s', which a drop-in file does not override"
+                        .formatted(ConfigLines.canonicalName(line.keyword()), line.value(), line.place(), line.match()),
+                "edit that line manually");
+    }
+
+    /** Also considers blocked connections. The drop-in admits them in a Match block, which precedes any global line. */
+    static Optional<Remedy> refusal(Sshd sshd, String path, List<Cause> tooOpen, List<Cause> blocked) {
+        Stream<Cause> inBlocks = blocked.stream().filter(cause -> cause.isInMatchBlock(sshd.written()));
+        return refusal(sshd, path, Stream.concat(tooOpen.stream(), inBlocks).toList());
     }
 
     /** A connection for which a check fails, and the responsible keyword. */
     record Cause(String keyword, Sshd.Caller caller) {
+        static List<Cause> of(String keyword, List<Sshd.Caller> callers) {
+            return callers.stream().map(caller -> new Cause(keyword, caller)).toList();
+        }
+
         Optional<ConfigLines.Line> winner(ConfigLines written) {
             return written.winner(keyword, caller.setting(keyword), caller);
+        }
+
+        boolean isInMatchBlock(ConfigLines written) {
+            return winner(written).filter(ConfigLines.Line::isInMatchBlock).isPresent();
         }
     }
 
@@ -83,12 +101,10 @@ final class DropInFix {
      * Returns the responsible line if it is in a Match block of a later file, which only another Match block can
      * override.
      */
-    static Optional<ConfigLines.Line> laterMatch(Sshd facts, String path, List<Cause> failing) {
+    static Optional<ConfigLines.Line> laterMatch(Sshd sshd, String path, List<Cause> failing) {
         return failing.stream()
-                .flatMap(cause -> cause.winner(facts.written()).stream())
-                .filter(line -> !line.match().isEmpty()
-                        && !isEarlier(line, path)
-                        && !line.file().equals(path))
+                .flatMap(cause -> cause.winner(sshd.written()).stream())
+                .filter(line -> isInLaterMatchBlock(line, path))
                 .findFirst();
     }
 
@@ -97,19 +113,22 @@ final class DropInFix {
      * It causes no failure while the drop-in overrides it, but the next drop-in must do so too.
      */
     static Optional<ConfigLines.Line> overriddenMatch(
-            Sshd facts, String path, String keyword, Predicate<Sshd.Caller> fails) {
-        return facts.callers().stream()
-                .flatMap(caller -> facts
-                        .written()
-                        .winner(
-                                line -> SshdKeyword.of(line.keyword()).equals(keyword)
-                                        && !line.match().isEmpty()
-                                        && !isEarlier(line, path)
-                                        && !line.file().equals(path)
-                                        && fails.test(caller.with(keyword, line.value())),
-                                caller)
-                        .stream())
-                .findFirst();
+            Sshd sshd, String path, String keyword, Predicate<Sshd.Caller> fails) {
+        for (Sshd.Caller caller : sshd.callers()) {
+            Predicate<ConfigLines.Line> wouldFail =
+                    line -> SshdKeyword.of(line.keyword()).equals(keyword)
+                            && isInLaterMatchBlock(line, path)
+                            && fails.test(caller.with(keyword, line.value()));
+            Optional<ConfigLines.Line> overridden = sshd.written().winner(wouldFail, caller);
+            if (overridden.isPresent()) {
+                return overridden;
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static boolean isInLaterMatchBlock(ConfigLines.Line line, String path) {
+        return line.isInMatchBlock() && !isEarlier(line, path) && !line.file().equals(path);
     }
 
     /** sshd reads the files of the directory in the order of the C locale. */
@@ -122,34 +141,33 @@ final class DropInFix {
      *
      * @param keywords the keywords that the drop-in sets, in lower case
      */
-    static Remedy.Steps steps(Sshd facts, Change dropIn, List<String> keywords) {
-        return steps(facts, dropIn, !includeComesFirst(facts.written(), keywords), keywords);
+    static Remedy.Steps steps(Sshd sshd, Change dropIn, List<String> keywords) {
+        if (includeComesFirst(sshd.written(), keywords)) {
+            return withReload(sshd, dropIn);
+        }
+        Change moveInclude = new Change.EditFile(MAIN, new IncludeFirst(), /* live= */ false);
+        return withReload(sshd, dropIn, moveInclude).given(dormantSettings(sshd.written(), keywords));
     }
 
-    private static Remedy.Steps steps(Sshd facts, Change dropIn, boolean moved, List<String> keywords) {
-        List<Change> changes = new ArrayList<>();
-        changes.add(dropIn);
-        if (moved) {
-            changes.add(new Change.EditFile(MAIN, new IncludeFirst(), false));
-        }
+    private static Remedy.Steps withReload(Sshd sshd, Change... edits) {
+        List<Change> changes = new ArrayList<>(List.of(edits));
         changes.add(SshdService.VALIDATE);
-        changes.add(SshdService.RELOAD.manual(facts.reloadCommand()));
-        Remedy.Steps steps = Remedy.steps(changes.toArray(Change[]::new))
+        changes.add(SshdService.RELOAD.manual(sshd.reloadCommand()));
+        return Remedy.steps(changes.toArray(Change[]::new))
                 .guarded()
                 .needing(Remedy.Need.BREAK_GLASS)
                 .evaluatedFirst();
-        return moved ? steps.given(dormantSettings(facts.written(), keywords)) : steps;
     }
 
     /** Returns the steps that remove a drop-in. */
-    static Remedy.Steps removal(Sshd facts, String path, String purpose) {
-        return steps(facts, new RemoveFile(purpose).at(path), /* moved= */ false, List.of());
+    static Remedy.Steps removal(Sshd sshd, String path, String purpose) {
+        return withReload(sshd, new RemoveFile(purpose).at(path));
     }
 
     /** A setting that has had no effect so far, such as AllowUsers, can lock out anyone. */
     private static Change.Precondition dormantSettings(ConfigLines written, List<String> keywords) {
         int included = written.include()
-                .filter(include -> include.match().isEmpty())
+                .filter(ConfigLines.Line::isGlobal)
                 .map(ConfigLines.Line::number)
                 .orElse(0);
         return Change.Precondition.unused(
@@ -160,13 +178,13 @@ final class DropInFix {
     }
 
     private static boolean includeComesFirst(ConfigLines written, List<String> keywords) {
-        return written.include()
-                .filter(include -> include.match().isEmpty())
-                .filter(include -> written.lines().stream()
-                        .noneMatch(line -> line.file().equals(written.main())
-                                && line.match().isEmpty()
-                                && keywords.contains(line.keyword())
-                                && line.number() < include.number()))
-                .isPresent();
+        Optional<ConfigLines.Line> include = written.include().filter(ConfigLines.Line::isGlobal);
+        if (include.isEmpty()) {
+            return false;
+        }
+        return written.lines().stream()
+                .filter(line -> line.file().equals(written.main()) && line.isGlobal())
+                .filter(line -> keywords.contains(line.keyword()))
+                .noneMatch(line -> line.number() < include.get().number());
     }
 }

@@ -48,65 +48,83 @@ record EmergencyLogin(Account account, Sshd.Caller caller, LoginKeys keys, Accou
             faults.add(whyNoKey());
         }
         if (!account.isRoot() && accounts.sudo().isKnown(account)) {
-            if (sudo().isEmpty()) {
-                faults.add(new FaultMessage(FaultId.of("no-sudo"), "the user cannot become root with sudo"));
-            }
-            sudo().flatMap(Rule::passwordOf)
-                    .filter(this::isLocked)
-                    .ifPresent(owner -> faults.add(new FaultMessage(
-                            FaultId.of("sudo-password-locked", owner),
-                            owner.equals(account.name())
-                                    ? "sudo requires the user's password, but none is set"
-                                    : "sudo requires the password of %s, but none is set".formatted(owner))));
+            sudoFault().ifPresent(faults::add);
         }
         return faults;
     }
 
+    private Optional<FaultMessage> sudoFault() {
+        if (sudo().isEmpty()) {
+            return fault(FaultId.of("no-sudo"), "the user cannot become root with sudo");
+        }
+        return sudo().flatMap(Rule::passwordOf).filter(this::isLocked).map(this::sudoPasswordLocked);
+    }
+
+    private FaultMessage sudoPasswordLocked(String owner) {
+        String text = owner.equals(account.name())
+                ? "sudo requires the user's password, but none is set"
+                : "sudo requires the password of %s, but none is set".formatted(owner);
+        return new FaultMessage(FaultId.of("sudo-password-locked", owner), text);
+    }
+
     /** Returns the sshd setting that prevents the account from getting a shell. */
     Optional<FaultMessage> sshdFault() {
+        return authenticationFault().or(this::sessionFault);
+    }
+
+    private Optional<FaultMessage> authenticationFault() {
         String rootLogin = caller.setting("permitrootlogin");
         String methods = caller.setting("authenticationmethods");
-        String from = " from " + caller.from();
         if (!caller.setting("pubkeyauthentication").equals("yes")) {
-            return Optional.of(new FaultMessage(
-                    FaultId.of("pubkey-disabled", caller.origin()), "sshd does not accept public keys" + from));
+            return fault(
+                    FaultId.of("pubkey-disabled", caller.origin()),
+                    "sshd does not accept public keys from " + caller.from());
         }
         if (!AllowLists.allows(caller.settings(), account.name(), caller.address(), account.groups())) {
-            return Optional.of(new FaultMessage(
+            return fault(
                     FaultId.of("not-allowed", caller.origin()),
-                    "AllowUsers, DenyUsers, AllowGroups or DenyGroups blocks the login" + from));
+                    "AllowUsers, DenyUsers, AllowGroups or DenyGroups blocks the login from " + caller.from());
         }
         if (account.isRoot() && (rootLogin.equals("no") || rootLogin.equals("forced-commands-only"))) {
-            return Optional.of(new FaultMessage(
+            return fault(
                     FaultId.of("permit-root-login", rootLogin, caller.origin()),
-                    "PermitRootLogin %s blocks the login%s".formatted(rootLogin, from)));
+                    "PermitRootLogin %s blocks the login from %s".formatted(rootLogin, caller.from()));
         }
         if (Stream.of(methods.split(" ")).noneMatch(this::canAuthenticate)) {
-            return Optional.of(new FaultMessage(
-                    FaultId.of("authentication-methods", methods), caller.whyKeyIsNotEnough("the user's key")));
+            return fault(FaultId.of("authentication-methods", methods), caller.whyKeyIsNotEnough("the user's key"));
         }
         if (!usesPam() && account.password() == Password.LOCKED) {
-            return Optional.of(
-                    new FaultMessage(
-                            FaultId.of("locked-without-pam"),
-                            "with UsePAM no, sshd rejects an account whose password is locked; usermod -p '*' unlocks it without setting a password"));
+            return fault(
+                    FaultId.of("locked-without-pam"),
+                    "with UsePAM no, sshd rejects an account whose password is locked; usermod -p '*' unlocks it without setting a password");
         }
+        return Optional.empty();
+    }
+
+    private Optional<FaultMessage> sessionFault() {
         if (optional("refuseconnection").equals("yes")
                 || caller.setting("maxsessions").equals("0")) {
-            return Optional.of(new FaultMessage(
+            return fault(
                     FaultId.of("connection-refused", caller.origin()),
-                    "RefuseConnection or MaxSessions 0 blocks the login" + from));
+                    "RefuseConnection or MaxSessions 0 blocks the login from " + caller.from());
         }
-        if (!caller.setting("chrootdirectory").matches("none|/")) {
-            return Optional.of(new FaultMessage(
-                    FaultId.of("chroot", caller.setting("chrootdirectory"), caller.origin()),
-                    "ChrootDirectory %s confines logins%s".formatted(caller.setting("chrootdirectory"), from)));
+        String chroot = caller.setting("chrootdirectory");
+        if (!chroot.matches("none|/")) {
+            return fault(
+                    FaultId.of("chroot", chroot, caller.origin()),
+                    "ChrootDirectory %s confines logins from %s".formatted(chroot, caller.from()));
         }
-        return Optional.of(caller.setting("forcecommand"))
-                .filter(command -> !command.equals("none"))
-                .map(command -> new FaultMessage(
-                        FaultId.of("force-command", command, caller.origin()),
-                        "ForceCommand %s replaces the shell for logins%s".formatted(command, from)));
+        String command = caller.setting("forcecommand");
+        if (!command.equals("none")) {
+            return fault(
+                    FaultId.of("force-command", command, caller.origin()),
+                    "ForceCommand %s replaces the shell for logins from %s".formatted(command, caller.from()));
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<FaultMessage> fault(FaultId id, String text) {
+        return Optional.of(new FaultMessage(id, text));
     }
 
     /** Returns what might reject the login, which only a real login can show. */
@@ -132,11 +150,19 @@ record EmergencyLogin(Account account, Sshd.Caller caller, LoginKeys keys, Accou
         return uncertainties;
     }
 
+    boolean isFromController() {
+        return caller.kind() == Sshd.Kind.CLIENT;
+    }
+
+    boolean isFromAdminNetwork() {
+        return caller.kind() == Sshd.Kind.ADMIN;
+    }
+
     boolean dependsOnAddress() {
         return usesPam()
                 && accounts.pam().stream()
-                        .anyMatch(module ->
-                                module.service().equals("sshd") && module.name().equals("pam_access"));
+                        .filter(module -> module.service().equals("sshd"))
+                        .anyMatch(module -> module.name().equals("pam_access"));
     }
 
     /** Whether a login can succeed with a key from /etc/pve although the local keys are revoked. */
@@ -163,12 +189,13 @@ record EmergencyLogin(Account account, Sshd.Caller caller, LoginKeys keys, Accou
 
     /** Whether the login works while /etc/pve hangs. */
     boolean isIndependentOfCluster() {
-        return (usesKeysCommand() && usableKeys().findAny().isEmpty())
-                || Stream.concat(files(account.name()), files(LoginKeys.AUTHORITIES))
-                        .filter(file -> !file.isShared() && file.state() == State.READ)
-                        .flatMap(file -> file.keys().stream())
-                        .anyMatch(key ->
-                                Stream.concat(usableKeys(), authorities()).anyMatch(key::equals));
+        if (usesKeysCommand() && usableKeys().findAny().isEmpty()) {
+            return true;
+        }
+        return Stream.concat(files(account.name()), files(LoginKeys.AUTHORITIES))
+                .filter(file -> !file.isShared() && file.state() == State.READ)
+                .flatMap(file -> file.keys().stream())
+                .anyMatch(key -> Stream.concat(usableKeys(), authorities()).anyMatch(key::equals));
     }
 
     /**
@@ -243,7 +270,8 @@ record EmergencyLogin(Account account, Sshd.Caller caller, LoginKeys keys, Accou
 
     Stream<LoginKey> usableKeys() {
         return listed(account.name())
-                .filter(key -> !key.marks().contains("authority") && fault(key).isEmpty());
+                .filter(key ->
+                        !key.marks().contains("authority") && keyFault(key).isEmpty());
     }
 
     /** Returns the keys that only {@code from=} keeps from giving a shell for this address. */
@@ -251,13 +279,13 @@ record EmergencyLogin(Account account, Sshd.Caller caller, LoginKeys keys, Accou
         String excluded = "not-from=" + caller.address();
         return listed(account.name())
                 .filter(key -> key.marks().contains(excluded) && !key.marks().contains("authority"))
-                .filter(key -> fault(key.withoutMark(excluded)).isEmpty());
+                .filter(key -> keyFault(key.withoutMark(excluded)).isEmpty());
     }
 
     /** Returns the authorities whose certificates sshd accepts for the account. */
     private Stream<LoginKey> authorities() {
         return Stream.concat(
-                listed(LoginKeys.AUTHORITIES).filter(key -> !principals().isEmpty()),
+                listed(LoginKeys.AUTHORITIES).filter(_ -> !principals().isEmpty()),
                 listed(account.name())
                         .filter(key -> key.marks().contains("authority")
                                 && optionFault(key).isEmpty()));
@@ -270,34 +298,45 @@ record EmergencyLogin(Account account, Sshd.Caller caller, LoginKeys keys, Accou
     }
 
     private FaultMessage whyNoKey() {
-        return files(account.name())
-                .filter(file -> file.state() != State.READ)
-                .map(file -> new FaultMessage(
-                        FaultId.of("key-file", file.state(), file.culprit()),
-                        file.state().messagePrefix + file.culprit()))
-                .findFirst()
-                .or(() -> listed(account.name())
-                        .filter(key -> !key.marks().contains("member"))
-                        .flatMap(key -> fault(key).stream())
-                        .findFirst()
-                        .map(fault ->
-                                new FaultMessage(fault.id(), "sshd accepts none of the user's keys: " + fault.text())))
-                .or(() -> listed(LoginKeys.AUTHORITIES)
-                        .findAny()
-                        .map(key -> new FaultMessage(
-                                FaultId.of("no-principal"),
-                                "the user has no key, and no principal in AuthorizedPrincipalsFile")))
-                .orElse(new FaultMessage(FaultId.of("no-key"), "the user has no authorized key"));
+        Optional<KeyFile> unusable =
+                files(account.name()).filter(file -> file.state() != State.READ).findFirst();
+        if (unusable.isPresent()) {
+            KeyFile file = unusable.get();
+            return new FaultMessage(
+                    FaultId.of("key-file", file.state(), file.culprit()), file.state().messagePrefix + file.culprit());
+        }
+        Optional<FaultMessage> rejected = listed(account.name())
+                .filter(key -> !key.marks().contains("member"))
+                .flatMap(key -> keyFault(key).stream())
+                .findFirst();
+        if (rejected.isPresent()) {
+            return new FaultMessage(
+                    rejected.get().id(),
+                    "sshd accepts none of the user's keys: " + rejected.get().text());
+        }
+        if (listed(LoginKeys.AUTHORITIES).findAny().isPresent()) {
+            return new FaultMessage(
+                    FaultId.of("no-principal"), "the user has no key, and no principal in AuthorizedPrincipalsFile");
+        }
+        return new FaultMessage(FaultId.of("no-key"), "the user has no authorized key");
     }
 
     /** Returns why a key does not give a shell. */
-    private Optional<FaultMessage> fault(LoginKey key) {
-        if (key.type().equals("RSA")
-                && key.bits() < Integer.parseInt(caller.settings().getOrDefault("requiredrsasize", "1024"))) {
-            return Optional.of(new FaultMessage(
-                    FaultId.of("rsa-too-small", optional("requiredrsasize"), key.bits()),
-                    "RequiredRSASize %s excludes a %d-bit RSA key".formatted(optional("requiredrsasize"), key.bits())));
+    private Optional<FaultMessage> keyFault(LoginKey key) {
+        if (key.isRsa() && key.bits() < Integer.parseInt(caller.settings().getOrDefault("requiredrsasize", "1024"))) {
+            String required = optional("requiredrsasize");
+            return fault(
+                    FaultId.of("rsa-too-small", required, key.bits()),
+                    "RequiredRSASize %s excludes a %d-bit RSA key".formatted(required, key.bits()));
         }
+        if (!acceptsAlgorithmOf(key)) {
+            return fault(
+                    FaultId.of("algorithm-excluded", key.type()), "PubkeyAcceptedAlgorithms excludes " + key.type());
+        }
+        return optionFault(key);
+    }
+
+    private boolean acceptsAlgorithmOf(LoginKey key) {
         String algorithm = switch (key.type()) {
             case "RSA" -> "rsa-sha2-(256|512)|ssh-rsa";
             case "DSA" -> "ssh-dss";
@@ -308,15 +347,10 @@ record EmergencyLogin(Account account, Sshd.Caller caller, LoginKeys keys, Accou
             default -> "";
         };
         // OpenSSH 8.5 renamed the keyword.
-        String accepted = caller.setting(
-                caller.settings().containsKey("pubkeyacceptedkeytypes")
-                        ? "pubkeyacceptedkeytypes"
-                        : "pubkeyacceptedalgorithms");
-        return Stream.of(accepted.split(",")).anyMatch(name -> name.matches(algorithm))
-                ? optionFault(key)
-                : Optional.of(new FaultMessage(
-                        FaultId.of("algorithm-excluded", key.type()),
-                        "PubkeyAcceptedAlgorithms excludes " + key.type()));
+        String keyword = caller.settings().containsKey("pubkeyacceptedkeytypes")
+                ? "pubkeyacceptedkeytypes"
+                : "pubkeyacceptedalgorithms";
+        return Stream.of(caller.setting(keyword).split(",")).anyMatch(name -> name.matches(algorithm));
     }
 
     private Optional<FaultMessage> optionFault(LoginKey key) {

@@ -8,6 +8,7 @@ import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Shell;
 import holdfast.checks.sshd.LoginKeys.KeyFile;
+import holdfast.checks.sshd.LoginKeys.LoginKey;
 import holdfast.remote.probe.OfferedAlgorithms;
 import holdfast.remote.remedy.Advice;
 import java.util.List;
@@ -17,53 +18,72 @@ final class HostKeySizes {
 
     private HostKeySizes() {}
 
+    private record WeakKey(String path, int bits) {
+
+        String id() {
+            return path + ":" + bits;
+        }
+
+        boolean isVeryShort() {
+            return bits < 2048;
+        }
+
+        String text() {
+            return "the host key %s is weak: RSA with %d bits".formatted(path, bits);
+        }
+
+        List<CharSequence> advice(Sshd sshd) {
+            String generate = "ssh-keygen -t rsa -b 4096 -N '' -f " + Shell.quote(path);
+            return List.of(
+                    "replace the key (clients will warn that the host key has changed): " + generate,
+                    Advice.onNode("", sshd.reloadCommand()).loading(sshd.reloadLoads()),
+                    "on a cluster member, publish the new key: pvecm updatecerts");
+        }
+    }
+
     /** Combines the result for the algorithms with the result for the host keys. */
-    static Verdict added(Verdict algorithms, Sshd facts) {
-        List<String> offered = facts.login()
+    static Verdict addTo(Verdict algorithms, Sshd sshd) {
+        List<String> offered = sshd.login()
                 .offered()
                 .map(OfferedAlgorithms::hostKeys)
-                .orElseGet(() -> Crypto.names(facts, "HostKeyAlgorithms"));
+                .orElseGet(() -> Crypto.names(sshd, "HostKeyAlgorithms"));
         if (offered.stream().noneMatch(name -> name.contains("rsa"))) {
             return algorithms;
         }
-        List<KeyFile> files = facts.keys().of(LoginKeys.HOST);
+        List<KeyFile> files = sshd.keys().of(LoginKeys.HOST);
         List<KeyFile> rsa = files.stream()
-                .filter(file -> file.keys().stream().anyMatch(key -> key.type().equals("RSA")))
+                .filter(file -> file.keys().stream().anyMatch(LoginKey::isRsa))
                 .toList();
-        List<KeyFile> weak = rsa.stream()
+        List<WeakKey> weak = rsa.stream()
                 .filter(file -> file.keys().getFirst().weakness().isPresent())
+                .map(file -> new WeakKey(file.path(), file.keys().getFirst().bits()))
                 .toList();
-        if (weak.isEmpty()) {
-            // sshd -T lists RSA algorithms even without such a key.
-            boolean isKnown = files.stream().noneMatch(file -> file.keys().isEmpty())
-                    && (!rsa.isEmpty() || facts.login().offered().isEmpty());
-            return isKnown || !(algorithms instanceof Verdict.Pass)
-                    ? algorithms
-                    : unknown("the size of the RSA host key could not be determined");
+        if (!weak.isEmpty()) {
+            return failure(weak, algorithms, sshd);
         }
-        String path = weak.getFirst().path();
-        int bits = weak.getFirst().keys().getFirst().bits();
-        List<String> weakKeys = weak.stream()
-                .map(file -> file.path() + ":" + file.keys().getFirst().bits())
-                .toList();
-        String fault = "the host key %s is weak: RSA with %d bits".formatted(path, bits);
-        Verdict.Fail key = fail("%s%s", fault, algorithms instanceof Verdict.Fail ? " [manual fix]" : "")
-                .evidence(List.of(fault))
-                .comparedOn("weak-host-key", weakKeys)
-                .severity(bits < 2048 ? Severity.MEDIUM : Severity.LOW)
+        // sshd -T lists RSA algorithms even without such a key.
+        boolean isKnown = files.stream().noneMatch(file -> file.keys().isEmpty())
+                && (!rsa.isEmpty() || sshd.login().offered().isEmpty());
+        return algorithms instanceof Verdict.Pass && !isKnown
+                ? unknown("the size of the RSA host key could not be determined")
+                : algorithms;
+    }
+
+    private static Verdict failure(List<WeakKey> weak, Verdict algorithms, Sshd sshd) {
+        WeakKey first = weak.getFirst();
+        Verdict.Fail hostKeys = fail("%s", first.text())
+                .evidence(List.of(first.text()))
+                .comparedOn("weak-host-key", weak.stream().map(WeakKey::id).toList())
+                .severity(first.isVeryShort() ? Severity.MEDIUM : Severity.LOW)
                 .expected("RSA with at least 3072 bits")
-                .actual("%d bits".formatted(bits))
-                .advice(
-                        "replace the key (clients will warn that the host key has changed): ssh-keygen -t rsa -b 4096 -N '' -f "
-                                + Shell.quote(path),
-                        Advice.onNode("", facts.reloadCommand()).loading(facts.reloadLoads()),
-                        "on a cluster member, publish the new key: pvecm updatecerts");
-        if (!(algorithms instanceof Verdict.Fail fail)) {
-            return key;
+                .actual("%d bits".formatted(first.bits()))
+                .advice(first.advice(sshd));
+        if (!(algorithms instanceof Verdict.Fail weakAlgorithms)) {
+            return hostKeys;
         }
-        Verdict.Fail both = Faults.merged(List.of(fail, key));
-        return bits < 2048
+        Verdict.Fail both = Faults.merged(List.of(weakAlgorithms, hostKeys.and(" [manual fix]")));
+        return first.isVeryShort()
                 ? both.severity(Severity.MEDIUM)
-                : fail.severity().map(both::severity).orElse(both);
+                : weakAlgorithms.severity().map(both::severity).orElse(both);
     }
 }

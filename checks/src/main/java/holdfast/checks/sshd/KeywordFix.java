@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** Sets an sshd keyword in the drop-in that all check files share. */
 final class KeywordFix {
@@ -100,20 +99,18 @@ final class KeywordFix {
                 .or(() -> causes.stream()
                         .flatMap(line -> overriding(name, line).stream())
                         .findFirst())
-                .orElseGet(() -> noted(
-                        DropInFix.steps(
-                                sshd,
-                                new Change.EditFile(
-                                        DROP_IN,
-                                        new SetKeyword(name, value, removed(deviation, keyword, value)),
-                                        false),
-                                List.of(SshdKeyword.withFormerName(keyword).split("\\|", -1))),
-                        name,
-                        causes));
+                .orElseGet(() -> withOverriddenLine(steps(sshd, name, value, deviation), name, causes));
+    }
+
+    private static Remedy.Steps steps(Sshd sshd, String name, String value, Deviation deviation) {
+        String keyword = SshdKeyword.of(name);
+        Edit edit = new SetKeyword(name, value, removed(deviation, keyword, value));
+        List<String> spellings = List.of(SshdKeyword.withFormerName(keyword).split("\\|", -1));
+        return DropInFix.steps(sshd, new Change.EditFile(DROP_IN, edit, /* live= */ false), spellings);
     }
 
     /** The administrator's line stays in its file, where it would mislead. */
-    private static Remedy noted(Remedy.Steps steps, String name, List<ConfigLines.Line> causes) {
+    private static Remedy withOverriddenLine(Remedy.Steps steps, String name, List<ConfigLines.Line> causes) {
         return causes.stream()
                 .filter(line -> !line.file().equals(DROP_IN))
                 .findFirst()
@@ -139,10 +136,16 @@ final class KeywordFix {
         if (!wanted.matches(STARTUPS) || !found.matches(STARTUPS)) {
             return false;
         }
-        int[] then =
-                Stream.of(wanted.split(":", -1)).mapToInt(Integer::parseInt).toArray();
-        int[] now = Stream.of(found.split(":", -1)).mapToInt(Integer::parseInt).toArray();
-        return then[0] > now[0] || then[1] < now[1] || then[2] > now[2];
+        Startups next = Startups.parse(wanted);
+        Startups present = Startups.parse(found);
+        return next.start() > present.start() || next.rate() < present.rate() || next.full() > present.full();
+    }
+
+    private record Startups(int start, int rate, int full) {
+        static Startups parse(String value) {
+            String[] parts = value.split(":", -1);
+            return new Startups(Integer.parseInt(parts[0]), Integer.parseInt(parts[1]), Integer.parseInt(parts[2]));
+        }
     }
 
     private static boolean isFixable(String keyword, String value) {
@@ -151,7 +154,7 @@ final class KeywordFix {
     }
 
     private static Optional<Remedy> overriding(String name, ConfigLines.Line line) {
-        if (!line.match().isEmpty()) {
+        if (line.isInMatchBlock()) {
             return Optional.of(Remedy.refused(
                     "%s in %s is in the block 'Match %s', which a drop-in file does not override"
                             .formatted(name, line.place(), line.match()),
@@ -163,21 +166,22 @@ final class KeywordFix {
                             .formatted(name, line.place()),
                     Advice.of("change or remove that line, then reload sshd").loading(Service.SSHD.reload())));
         }
-        return DropInFix.isEarlier(line, DROP_IN)
-                ? Optional.of(Remedy.refused(
-                        "%s in %s is read before %s, and sshd uses the first value"
-                                .formatted(name, line.place(), DROP_IN),
-                        line.file().startsWith(DropInFix.DIRECTORY + "00-holdfast-")
-                                ? "a built-in check wrote that file: make the policy and this check agree"
-                                : "change or remove that line"))
-                : Optional.empty();
+        if (!DropInFix.isEarlier(line, DROP_IN)) {
+            return Optional.empty();
+        }
+        String advice = line.file().startsWith(DropInFix.DIRECTORY + "00-holdfast-")
+                ? "a built-in check wrote that file: make the policy and this check agree"
+                : "change or remove that line";
+        return Optional.of(Remedy.refused(
+                "%s in %s is read before %s, and sshd uses the first value".formatted(name, line.place(), DROP_IN),
+                advice));
     }
 
     /** The algorithms that the fix removes, if it does nothing else. */
     private static List<String> removed(Deviation deviation, String keyword, String value) {
         if (!ALGORITHMS.contains(keyword)
                 || deviation.found().isEmpty()
-                || !(deviation.found().get().value("words") instanceof Reading.Known<String>(var found))) {
+                || !(deviation.found().get().value("words") instanceof Reading.Known(var found))) {
             return List.of();
         }
         List<String> kept = ValueType.words(value);

@@ -16,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -42,6 +44,9 @@ record LoginKeys(
 
     /** The host keys. */
     static final String HOST = "/";
+
+    /** The comment that Proxmox VE gives to the key of a member's root. */
+    private static final Pattern NODE_COMMENT = Pattern.compile("root@([A-Za-z0-9-]{1,63})(?:\\..*)?");
 
     /** Whether sshd can use a file. */
     enum State {
@@ -107,6 +112,16 @@ record LoginKeys(
             return fingerprint + (comment.isEmpty() ? "" : " (" + Clean.line(comment, 60) + ")");
         }
 
+        boolean isRsa() {
+            return type.equals("RSA");
+        }
+
+        /** Returns the node that a comment such as {@code root@pve1} names. */
+        Optional<String> nodeInComment() {
+            Matcher node = NODE_COMMENT.matcher(comment);
+            return node.matches() ? Optional.of(node.group(1)) : Optional.empty();
+        }
+
         LoginKey withoutMark(String mark) {
             Set<String> rest = new HashSet<>(marks);
             rest.remove(mark);
@@ -120,11 +135,12 @@ record LoginKeys(
 
         /** Empty for a strong key. NIST SP 800-57 Part 1 equates 3072 bits of RSA with 128 bits of security. */
         Optional<String> weakness() {
-            return type.startsWith("DSA")
-                    ? Optional.of("DSA")
-                    : type.startsWith("RSA") && bits < 3072
-                            ? Optional.of("RSA with %d bits".formatted(bits))
-                            : Optional.empty();
+            if (type.startsWith("DSA")) {
+                return Optional.of("DSA");
+            }
+            return type.startsWith("RSA") && bits < 3072
+                    ? Optional.of("RSA with %d bits".formatted(bits))
+                    : Optional.empty();
         }
     }
 
@@ -163,29 +179,21 @@ record LoginKeys(
                 commands.put(owner, programs.stream().distinct().toList());
             } else if (title.getFirst().equals("login")) {
                 LoginTitle login = RowFormat.ofLeading(LoginTitle.class, title);
-                logins.add(new Sshd.Caller(
-                        login.user(),
-                        login.address(),
-                        "",
-                        login.kind(),
-                        SshdSettings.parse(section.text()),
-                        List.of()));
+                Map<String, String> settings = SshdSettings.parse(section.text());
+                logins.add(new Sshd.Caller(login.user(), login.address(), "", login.kind(), settings, List.of()));
             }
         });
         logins.sort(Comparator.comparing(Sshd.Caller::user)
                 .thenComparing(Sshd.Caller::kind)
                 .thenComparing(Sshd.Caller::address));
         Sections.Section accounts = required(sections, "people");
-        return new LoginKeys(
-                files,
-                commands,
-                logins,
-                Optional.of(required(sections, "fingerprints"))
-                        .filter(section -> !section.ok() || !section.text().isEmpty())
-                        .map(section -> "ssh-keygen failed: " + section.error()),
-                accounts.ok()
-                        && files.containsKey(AUTHORITIES)
-                        && Stream.of(accounts.text().split(" ")).allMatch(files::containsKey));
+        Optional<String> error = Optional.of(required(sections, "fingerprints"))
+                .filter(section -> !section.ok() || !section.text().isEmpty())
+                .map(section -> "ssh-keygen failed: " + section.error());
+        boolean isComplete = accounts.ok()
+                && files.containsKey(AUTHORITIES)
+                && Stream.of(accounts.text().split(" ")).allMatch(files::containsKey);
+        return new LoginKeys(files, commands, logins, error, isComplete);
     }
 
     private static Sections.Section required(Sections sections, String name) {
@@ -229,6 +237,11 @@ record LoginKeys(
         return files.getOrDefault(user, List.of());
     }
 
+    /** Returns the fingerprints of all keys in a user's files, including those that sshd does not accept. */
+    Stream<String> fingerprints(String user) {
+        return of(user).stream().flatMap(file -> file.keys().stream()).map(LoginKey::fingerprint);
+    }
+
     /** Returns the keys that sshd accepts for a user. */
     Stream<LoginKey> usable(String user) {
         return of(user).stream()
@@ -243,11 +256,11 @@ record LoginKeys(
      */
     Stream<LoginKey> personal(String user) {
         return usable(user)
-                .filter(key -> !(key.marks().contains("member") && key.type().equals("RSA") && opensRoot(key)))
+                .filter(key -> !(key.marks().contains("member") && key.isRsa() && isAuthorizedForRoot(key)))
                 .filter(key -> usable(OWN).noneMatch(own -> own.fingerprint().equals(key.fingerprint())));
     }
 
-    private boolean opensRoot(LoginKey key) {
+    private boolean isAuthorizedForRoot(LoginKey key) {
         return usable("root").anyMatch(listed -> listed.fingerprint().equals(key.fingerprint()));
     }
 
@@ -261,13 +274,10 @@ record LoginKeys(
             commands(user).forEach(command -> keys.put(command, "the keys from " + Clean.line(command, 80)));
             byUser.put(user, keys);
         }
-        return new AccessEffect.Keys(
-                byUser,
-                error.isEmpty()
-                        && commands.values().stream().allMatch(List::isEmpty)
-                        && files.values().stream()
-                                .flatMap(List::stream)
-                                .noneMatch(file -> file.state() == State.HANGS));
+        boolean hasCommand = commands.values().stream().anyMatch(programs -> !programs.isEmpty());
+        boolean hasHangingFile =
+                files.values().stream().flatMap(List::stream).anyMatch(file -> file.state() == State.HANGS);
+        return new AccessEffect.Keys(byUser, error.isEmpty() && !hasCommand && !hasHangingFile);
     }
 
     List<String> commands(String user) {

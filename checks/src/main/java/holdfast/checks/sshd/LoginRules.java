@@ -9,14 +9,23 @@ import holdfast.model.accounts.AccessRule.Layer;
 import holdfast.model.accounts.SourceAddresses;
 import holdfast.remote.remedy.Remedy;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** Determines from where each user can log in, with sshd's present settings and with those after a fix. */
+/**
+ * Determines from where each user can log in, with sshd's present settings and with those after a fix.
+ *
+ * <p>The networks in sshd's files and in the fix divide all addresses into ranges that have the same settings. For
+ * example, root can now log in with a key from any address, and the fix allows that only from 10.0.0.0/24. There are
+ * then two ranges: that network, and all other addresses. The rule for root's key has both ranges before the fix, and
+ * only the first afterward. A range for which sshd was not queried is marked as doubtful.
+ */
 final class LoginRules {
     private static final String ROOT = "permitrootlogin";
 
@@ -26,7 +35,7 @@ final class LoginRules {
     private final Sshd sshd;
     private final Layer changed;
     private final UnaryOperator<Sshd.Caller> fixed;
-    private final Map<Cidr, SourceAddresses> parts;
+    private final Map<Cidr, SourceAddresses> ranges;
 
     /**
      * Prepares the comparison.
@@ -38,13 +47,12 @@ final class LoginRules {
         this.sshd = sshd;
         this.changed = changed;
         this.fixed = fixed;
-        Stream<Cidr> written = Stream.concat(sshd.written().matches().stream(), sshd.written().lines().stream())
+        List<Cidr> networks = new ArrayList<>(listed);
+        Stream.concat(sshd.written().matches().stream(), sshd.written().lines().stream())
                 .flatMap(line -> Stream.of(line.value().split("[\\s,!@=]+")))
-                .flatMap(word -> network(word).stream());
-        this.parts = SourceAddresses.partition(
-                Stream.of(listed.stream(), written, sshd.callers().stream().flatMap(caller -> caller.source().stream()))
-                        .flatMap(part -> part)
-                        .toList());
+                .forEach(word -> network(word).ifPresent(networks::add));
+        sshd.callers().forEach(caller -> caller.source().ifPresent(networks::add));
+        this.ranges = SourceAddresses.partition(networks);
     }
 
     /** Also reads a pattern such as {@code 10.5.*}. */
@@ -59,53 +67,72 @@ final class LoginRules {
 
     /** Adds the comparison for root and these users to a fix. */
     Remedy.Steps addTo(Remedy.Steps steps, List<String> users, List<Cidr> members) {
-        List<AccessRule> rules = new ArrayList<>();
-        rules.add(rule(
-                Layer.ROOT_LOGIN,
-                "root",
-                AccessPath.KEY,
-                caller -> caller.isRootAllowed()
-                        && caller.acceptsKeys()
-                        && !caller.hasOnlyMethodNone()
-                        && !caller.setting(ROOT).equals("no")));
-        rules.add(rule(
-                Layer.ROOT_LOGIN,
-                "root",
-                AccessPath.PASSWORD,
-                caller -> caller.isRootAllowed() && caller.setting(ROOT).equals("yes")));
-        Stream.of(Stream.of("root"), users.stream(), sshd.callers().stream().map(Sshd.Caller::user))
-                .flatMap(part -> part)
-                .distinct()
-                .forEach(user -> rules.add(rule(Layer.PASSWORDS, user, AccessPath.PASSWORD, this::admitsPassword)));
-        // Only some members of a group are queried, so any other user may have the login that they lose.
-        if (sshd.written().matches().stream()
-                .anyMatch(line -> line.value().matches("(?i).*\\b(group\\b|user\\W+\\S*[*?]).*"))) {
-            SourceAddresses lost = rules.stream()
-                    .filter(rule -> !rule.path().user().equals("root"))
-                    .map(AccessRule::lost)
-                    .reduce(SourceAddresses.NONE, SourceAddresses::or);
-            rules.replaceAll(rule -> rule.path().user().equals(AccessPath.OTHERS)
-                    ? new AccessRule(
-                            rule.layer(),
-                            rule.path(),
-                            rule.before(),
-                            rule.after(),
-                            rule.doubtful().or(lost.minus(rule.before())))
-                    : rule);
+        List<AccessRule> rules = rules(users);
+        if (hasBlockForSeveralUsers()) {
+            rules = withDoubtForOtherUsers(rules);
         }
-        AccessEffect change =
-                new AccessEffect(rules, SourceAddresses.of(members), sshd.keys().forPlan(), false);
+        AccessEffect effect =
+                new AccessEffect(rules, SourceAddresses.of(members), sshd.keys().forPlan(), /* isItemized= */ false);
         // A block for a host name has no addresses.
         for (Sshd.Caller caller : sshd.callers()) {
             if (caller.source().isEmpty() && losesLogin(caller)) {
-                change = change.with(AccessEffect.granting("SSH %slogins from hosts such as %s"
-                                .formatted(
-                                        changed == Layer.ROOT_LOGIN ? "root " : "password ",
-                                        Clean.line(caller.address().replaceFirst(".*@", ""), 80)))
-                        .reversed());
+                effect = effect.with(lossForHostName(caller));
             }
         }
-        return steps.describing(change);
+        return steps.describing(effect);
+    }
+
+    private List<AccessRule> rules(List<String> users) {
+        List<AccessRule> rules = new ArrayList<>();
+        rules.add(rule(Layer.ROOT_LOGIN, "root", AccessPath.KEY, LoginRules::admitsRootKey));
+        rules.add(rule(Layer.ROOT_LOGIN, "root", AccessPath.PASSWORD, LoginRules::admitsRootPassword));
+        Set<String> allUsers = new LinkedHashSet<>(List.of("root"));
+        allUsers.addAll(users);
+        sshd.callers().forEach(caller -> allUsers.add(caller.user()));
+        for (String user : allUsers) {
+            rules.add(rule(Layer.PASSWORDS, user, AccessPath.PASSWORD, this::admitsPassword));
+        }
+        return rules;
+    }
+
+    /** Whether a Match block names a group, or users by a pattern. */
+    private boolean hasBlockForSeveralUsers() {
+        return sshd.written().matches().stream()
+                .anyMatch(line -> line.value().matches("(?i).*\\b(group\\b|user\\W+\\S*[*?]).*"));
+    }
+
+    /** Only some members of a group are queried, so any other user may have the login that they lose. */
+    private static List<AccessRule> withDoubtForOtherUsers(List<AccessRule> rules) {
+        SourceAddresses lost = rules.stream()
+                .filter(rule -> !rule.path().user().equals("root"))
+                .map(AccessRule::lost)
+                .reduce(SourceAddresses.NONE, SourceAddresses::or);
+        return rules.stream()
+                .map(rule -> rule.path().user().equals(AccessPath.OTHERS) ? withDoubt(rule, lost) : rule)
+                .toList();
+    }
+
+    private static AccessRule withDoubt(AccessRule rule, SourceAddresses lost) {
+        SourceAddresses doubtful = rule.doubtful().or(lost.minus(rule.before()));
+        return new AccessRule(rule.layer(), rule.path(), rule.before(), rule.after(), doubtful);
+    }
+
+    private AccessEffect lossForHostName(Sshd.Caller caller) {
+        String kind = changed == Layer.ROOT_LOGIN ? "root" : "password";
+        String host = Clean.line(caller.address().replaceFirst(".*@", ""), 80);
+        return AccessEffect.granting("SSH %s logins from hosts such as %s".formatted(kind, host))
+                .reversed();
+    }
+
+    private static boolean admitsRootKey(Sshd.Caller caller) {
+        return caller.isRootAllowed()
+                && caller.acceptsKeys()
+                && !caller.hasOnlyMethodNone()
+                && !caller.setting(ROOT).equals("no");
+    }
+
+    private static boolean admitsRootPassword(Sshd.Caller caller) {
+        return caller.isRootAllowed() && caller.setting(ROOT).equals("yes");
     }
 
     private boolean losesLogin(Sshd.Caller caller) {
@@ -123,32 +150,26 @@ final class LoginRules {
         SourceAddresses before = SourceAddresses.NONE;
         SourceAddresses after = SourceAddresses.NONE;
         SourceAddresses doubtful = SourceAddresses.NONE;
-        for (Map.Entry<Cidr, SourceAddresses> part : parts.entrySet()) {
-            List<Sshd.Caller> callers = sshd.from(user, part.getKey(), Sshd.Kind.OUTSIDE);
-            boolean now = callers.stream().anyMatch(admits);
-            boolean then = callers.stream().map(fixed).anyMatch(admits);
+        for (Map.Entry<Cidr, SourceAddresses> range : ranges.entrySet()) {
+            List<Sshd.Caller> callers = sshd.from(user, range.getKey(), Sshd.Kind.OUTSIDE);
+            boolean admitsBefore = callers.stream().anyMatch(admits);
+            boolean admitsAfter = callers.stream().map(fixed).anyMatch(admits);
             if (callers.isEmpty()) {
                 // Unknown settings must hide neither a loss nor a grant.
-                Sshd.Caller like = sshd.callers().getLast();
-                then = layer != changed
-                        || admits.test(fixed.apply(new Sshd.Caller(
-                                user,
-                                part.getKey().text(),
-                                "",
-                                Sshd.Kind.OUTSIDE,
-                                like.settings(),
-                                like.rootGroups())));
-                now = layer != changed || !then;
-                doubtful = doubtful.or(part.getValue());
+                admitsAfter = layer != changed || admits.test(fixed.apply(assumedCaller(user, range.getKey())));
+                admitsBefore = layer != changed || !admitsAfter;
+                doubtful = doubtful.or(range.getValue());
             }
-            before = now ? before.or(part.getValue()) : before;
-            after = then ? after.or(part.getValue()) : after;
+            before = admitsBefore ? before.or(range.getValue()) : before;
+            after = admitsAfter ? after.or(range.getValue()) : after;
         }
-        return new AccessRule(
-                layer,
-                AccessPath.login(user.equals(NOBODY) ? AccessPath.OTHERS : user, method),
-                before,
-                after,
-                doubtful);
+        AccessPath login = AccessPath.login(user.equals(NOBODY) ? AccessPath.OTHERS : user, method);
+        return new AccessRule(layer, login, before, after, doubtful);
+    }
+
+    /** Returns a connection for which sshd was not queried, with the settings of one for which it was. */
+    private Sshd.Caller assumedCaller(String user, Cidr address) {
+        Sshd.Caller queried = sshd.callers().getLast();
+        return new Sshd.Caller(user, address.text(), "", Sshd.Kind.OUTSIDE, queried.settings(), queried.rootGroups());
     }
 }

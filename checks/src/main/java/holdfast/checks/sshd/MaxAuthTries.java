@@ -2,7 +2,6 @@ package holdfast.checks.sshd;
 
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.pass;
-import static holdfast.audit.check.Verdict.unknown;
 
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
@@ -21,6 +20,7 @@ import holdfast.remote.remedy.Remedy;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Checks that sshd closes a connection after a few failed password or key attempts. */
 @CheckInfo(
@@ -38,81 +38,87 @@ public final class MaxAuthTries implements Check.WithFiles<Sshd> {
 
     public record DropIn(int maxAuthTries) {}
 
+    /** The connections with more attempts than the policy's limit, the worst first. */
+    private record TooManyAttempts(Sshd sshd, List<Sshd.Caller> callers, int limit) {
+
+        int attempts() {
+            return tries(callers.getFirst());
+        }
+
+        Stream<FaultId> ids() {
+            return Stream.concat(
+                    sshd.faultIds(callers, KEYWORD, KEYWORD), Stream.of(FaultId.of("too-many-attempts", limit)));
+        }
+
+        String text() {
+            String cause = sshd.written().explain(KEYWORD, callers.getFirst());
+            return "sshd allows %s per connection instead of %d: %s"
+                    .formatted(Plural.count(attempts(), "login attempt"), limit, cause);
+        }
+
+        List<String> evidence() {
+            return Sshd.evidence(callers, KEYWORD);
+        }
+    }
+
     @Override
     public Probe<Sshd> probe(Policy policy) {
         return Sshd.probe(policy);
     }
 
     @Override
-    public Verdict evaluate(Sshd facts, Policy policy) {
-        return facts.ifLoaded(evaluateWritten(facts, policy));
+    public Verdict evaluate(Sshd sshd, Policy policy) {
+        return sshd.unknownIfNotLoaded(evaluateWritten(sshd, policy));
     }
 
     @Override
-    public Verdict evaluateWritten(Sshd facts, Policy policy) {
+    public Verdict evaluateWritten(Sshd sshd, Policy policy) {
         int limit = policy.get(PolicyKeys.SSHD_MAX_AUTH_TRIES);
-        List<Sshd.Caller> failing = facts.callers().stream()
+        List<Sshd.Caller> failing = sshd.callers().stream()
                 .filter(caller -> tries(caller) > limit)
                 .sorted(Comparator.comparingInt(MaxAuthTries::tries).reversed())
                 .toList();
         if (failing.isEmpty()) {
-            return facts.otherServer().isPresent()
-                    ? unknown("%s", facts.otherServer().get())
-                    : pass("sshd allows at most %s per connection", Plural.count(limit, "login attempt"))
-                            .evidence("MaxAuthTries " + most(facts), "sshd -T");
+            Verdict pass = pass("sshd allows at most %s per connection", Plural.count(limit, "login attempt"))
+                    .evidence("MaxAuthTries " + highestLimit(sshd), "sshd -T");
+            return sshd.unknownIfOtherServer(pass);
         }
-        Sshd.Caller first = failing.get(0);
-        return FaultId.addTo(
-                        fail(
-                                "sshd allows %s per connection instead of %d: %s",
-                                Plural.count(tries(first), "login attempt"),
-                                limit,
-                                facts.written().explain(KEYWORD, first)),
-                        facts.ids(failing, KEYWORD, KEYWORD))
-                .comparedOn("too-many-attempts", limit)
+        TooManyAttempts fault = new TooManyAttempts(sshd, failing, limit);
+        return FaultId.addTo(fail("%s", fault.text()), fault.ids())
                 .expected("max_auth_tries: %d".formatted(limit))
-                .actual("MaxAuthTries %d".formatted(tries(first)))
-                .evidence(Sshd.evidence(failing, KEYWORD))
-                .remedy(remedy(facts, failing, limit));
+                .actual("MaxAuthTries %d".formatted(fault.attempts()))
+                .evidence(fault.evidence())
+                .remedy(remedy(sshd, failing, limit));
     }
 
     private static int tries(Sshd.Caller caller) {
         return Integer.parseInt(caller.setting(KEYWORD));
     }
 
-    private static Remedy remedy(Sshd facts, List<Sshd.Caller> failing, int limit) {
-        List<DropInFix.Cause> causes = failing.stream()
-                .map(caller -> new DropInFix.Cause(KEYWORD, caller))
-                .toList();
-        return DropInFix.refusal(facts, DROP_IN, causes)
+    private static Remedy remedy(Sshd sshd, List<Sshd.Caller> failing, int limit) {
+        List<DropInFix.Cause> causes = DropInFix.Cause.of(KEYWORD, failing);
+        Optional<Remedy> refusal = DropInFix.refusal(sshd, DROP_IN, causes)
                 // Overriding every block would raise the limit for those that set a lower one.
-                .or(() -> DropInFix.laterMatch(facts, DROP_IN, causes)
-                        .map(line -> Remedy.refused(
-                                "MaxAuthTries %s in %s is in the block 'Match %s', which a drop-in file does not override"
-                                        .formatted(line.value(), line.place(), line.match()),
-                                "edit that line manually")))
-                .orElseGet(() -> general(facts) < limit
-                        ? steps(facts, general(facts)).describing(new Change.KeepsStricter())
-                        : steps(facts, limit));
+                .or(() -> DropInFix.laterMatch(sshd, DROP_IN, causes).map(DropInFix::notOverridden));
+        if (refusal.isPresent()) {
+            return refusal.get();
+        }
+        int present = globalLimit(sshd);
+        return present < limit ? steps(sshd, present).describing(new Change.KeepsStricter()) : steps(sshd, limit);
     }
 
     /** Returns the limit outside the Match blocks. */
-    private static int general(Sshd facts) {
-        return facts.callers().stream()
-                .filter(caller -> new DropInFix.Cause(KEYWORD, caller)
-                        .winner(facts.written())
-                        .filter(line -> !line.match().isEmpty())
-                        .isEmpty())
+    private static int globalLimit(Sshd sshd) {
+        return sshd.callers().stream()
+                .filter(caller -> !new DropInFix.Cause(KEYWORD, caller).isInMatchBlock(sshd.written()))
                 .mapToInt(MaxAuthTries::tries)
                 .max()
-                .orElseGet(() -> most(facts));
+                .orElseGet(() -> highestLimit(sshd));
     }
 
-    private static Remedy.Steps steps(Sshd facts, int limit) {
-        return DropInFix.steps(
-                        facts,
-                        new Change.WriteFile(DROP_IN, "sshd/max-auth-tries.conf", new DropIn(limit)),
-                        List.of(KEYWORD))
+    private static Remedy.Steps steps(Sshd sshd, int limit) {
+        Change dropIn = new Change.WriteFile(DROP_IN, "sshd/max-auth-tries.conf", new DropIn(limit));
+        return DropInFix.steps(sshd, dropIn, List.of(KEYWORD))
                 .noting("an SSH client that offers more than %d keys needs 'IdentitiesOnly yes' for this node", limit);
     }
 
@@ -122,36 +128,34 @@ public final class MaxAuthTries implements Check.WithFiles<Sshd> {
     }
 
     @Override
-    public Optional<Remedy> reconcile(Sshd facts, Policy policy, PresentFiles present) {
+    public Optional<Remedy> reconcile(Sshd sshd, Policy policy, PresentFiles present) {
         if (!present.has(DROP_IN)) {
             return Optional.empty();
         }
         int limit = policy.get(PolicyKeys.SSHD_MAX_AUTH_TRIES);
-        WithoutDropIn without = new WithoutDropIn(facts, DROP_IN);
-        int ofOtherFiles = most(without.sshd());
+        WithoutDropIn without = new WithoutDropIn(sshd, DROP_IN);
+        int ofOtherFiles = highestLimit(without.sshd());
         boolean isObsolete =
                 !without.sets(KEYWORD, Integer.toString(limit)) && without.isCertain(KEYWORD) && ofOtherFiles <= limit;
-        int then = isObsolete ? ofOtherFiles : limit;
-        Remedy.Steps steps = isObsolete
-                ? DropInFix.removal(
-                        facts,
-                        DROP_IN,
-                        "remove the limit of %d login attempts, because sshd's own limit of %d meets the policy"
-                                .formatted(most(facts), then))
-                : steps(facts, limit);
-        int now = general(facts);
-        return Optional.of(
-                then > now
-                        ? steps.describing(AccessEffect.granting(
-                                        "%d SSH login attempts per connection instead of %d".formatted(then, now)))
-                                .given(Change.Precondition.ends(
-                                        "the limit of %s per connection"
-                                                .formatted(Plural.count(now, "SSH login attempt")),
-                                        ""))
-                        : steps);
+        if (!isObsolete) {
+            return Optional.of(notingRaise(steps(sshd, limit), globalLimit(sshd), limit));
+        }
+        String purpose = "remove the limit of %d login attempts, because sshd's own limit of %d meets the policy"
+                .formatted(highestLimit(sshd), ofOtherFiles);
+        return Optional.of(notingRaise(DropInFix.removal(sshd, DROP_IN, purpose), globalLimit(sshd), ofOtherFiles));
     }
 
-    private static int most(Sshd facts) {
-        return facts.callers().stream().mapToInt(MaxAuthTries::tries).max().orElse(0);
+    /** The plan shows a higher limit as a grant of access. */
+    private static Remedy notingRaise(Remedy.Steps steps, int before, int after) {
+        if (after <= before) {
+            return steps;
+        }
+        String granted = "%d SSH login attempts per connection instead of %d".formatted(after, before);
+        String ended = "the limit of %s per connection".formatted(Plural.count(before, "SSH login attempt"));
+        return steps.describing(AccessEffect.granting(granted)).given(Change.Precondition.ends(ended, ""));
+    }
+
+    private static int highestLimit(Sshd sshd) {
+        return sshd.callers().stream().mapToInt(MaxAuthTries::tries).max().orElse(0);
     }
 }

@@ -2,6 +2,7 @@ package holdfast.checks.sshd;
 
 import static holdfast.checks.sshd.PasswordAuthentication.DROP_IN;
 
+import holdfast.base.text.Cidr;
 import holdfast.base.text.MatchCriteria;
 import holdfast.base.text.Shell;
 import holdfast.base.text.UserName;
@@ -9,6 +10,8 @@ import holdfast.model.accounts.AccessRule;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEntry;
 import holdfast.model.policy.PolicyKeys;
+import holdfast.model.policy.RootLogin;
+import holdfast.remote.probe.LoginUsed;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Lockout;
@@ -34,69 +37,73 @@ record PasswordFix(PasswordSources sources, Policy policy) {
             exit 1""", "that root gets no password login", "");
 
     Remedy remedy(List<Sshd.Caller> open, List<Sshd.Caller> blocked) {
-        Sshd facts = sources.sshd();
+        Sshd sshd = sources.sshd();
         List<DropInFix.Cause> causes = open.stream()
                 .map(caller -> new DropInFix.Cause(caller.passwordSetting(), caller))
                 .toList();
-        Optional<Remedy> refusal = Restriction.refusal(
-                        facts,
-                        blocked.stream()
-                                .flatMap(caller -> sources.restrictions(caller).stream())
-                                .toList(),
-                        sources.sources())
+        List<Restriction> restrictions = blocked.stream()
+                .flatMap(caller -> sources.restrictions(caller).stream())
+                .toList();
+        Optional<Remedy> refusal = Restriction.refusal(sshd, restrictions, sources.sources())
                 .or(this::allowedForAll)
-                .or(() -> DropInFix.refusal(
-                        facts,
-                        DROP_IN,
-                        causes,
-                        blocked.stream()
-                                .map(caller -> new DropInFix.Cause(PLAIN, caller))
-                                .toList()))
-                .or(() -> secondFactor(facts));
+                .or(() -> DropInFix.refusal(sshd, DROP_IN, causes, DropInFix.Cause.of(PLAIN, blocked)))
+                .or(this::secondFactor);
         if (refusal.isPresent()) {
             return refusal.get();
         }
-        Remedy.Steps steps = steps(DropInFix.laterMatch(facts, DROP_IN, causes)
+        Optional<ConfigLines.Line> laterMatch = DropInFix.laterMatch(sshd, DROP_IN, causes)
                 .or(() -> overridden(PLAIN))
-                .or(() -> overridden(INTERACTIVE)));
-        if (facts.login().byKey()
-                || facts.client()
-                        .filter(client -> client.isFrom(
-                                sources.exceptions().passwordFrom(facts.login().user())))
-                        .isPresent()) {
-            return ends(steps, open);
+                .or(() -> overridden(INTERACTIVE));
+        Remedy.Steps steps = steps(laterMatch);
+        LoginUsed login = sshd.login();
+        if (keepsOwnLogin()) {
+            return withEndedLogins(steps, open);
         }
-        // The run continues with the operator's account, which logs in with a key.
-        return facts.login().user().equals("root")
-                        && policy.adminAccountOf(facts.login()).isPresent()
-                ? ends(steps.needing(Remedy.Need.ADMIN_LOGIN), open)
-                : Remedy.refused(
-                                "holdfast logged in with a password, so this fix would lock it out",
-                                facts.login().user().equals("root")
-                                        ? Lockout.ADD_ACCOUNT
-                                        : "add this machine's SSH key to the authorized_keys of %s, then run again without -k"
-                                                .formatted(facts.login().user()))
-                        .then(steps);
+        if (login.user().equals("root") && policy.adminAccountOf(login).isPresent()) {
+            // The run continues with the operator's account, which logs in with a key.
+            return withEndedLogins(steps.needing(Remedy.Need.ADMIN_LOGIN), open);
+        }
+        return lockout(login.user()).then(steps);
+    }
+
+    /** Whether this run uses a key, or a password login that the policy lists. */
+    private boolean keepsOwnLogin() {
+        LoginUsed login = sources.sshd().login();
+        List<Cidr> listed = sources.exceptions().passwordFrom(login.user());
+        return login.byKey()
+                || sources.sshd()
+                        .client()
+                        .filter(client -> client.isFrom(listed))
+                        .isPresent();
+    }
+
+    private static Remedy.Refused lockout(String user) {
+        CharSequence advice = user.equals("root")
+                ? Lockout.ADD_ACCOUNT
+                : "add this machine's SSH key to the authorized_keys of %s, then run again without -k".formatted(user);
+        return Remedy.refused("holdfast logged in with a password, so this fix would lock it out", advice);
     }
 
     /** For a policy that allows passwords. sshd's other files can still block a listed login, as on a new node. */
     Remedy removal() {
-        Sshd facts = sources.sshd();
-        Remedy.Steps steps = DropInFix.removal(facts, DROP_IN, "let sshd's other files decide on password logins")
+        Sshd sshd = sources.sshd();
+        Remedy.Steps steps = DropInFix.removal(sshd, DROP_IN, "let sshd's other files decide on password logins")
                 .describing(new Change.Incomplete(Optional.empty()));
-        if (policy.get(PolicyKeys.SSHD_ROOT_LOGIN) != holdfast.model.policy.RootLogin.YES) {
+        if (policy.get(PolicyKeys.SSHD_ROOT_LOGIN) != RootLogin.YES) {
             steps = steps.part(
                     Stream.concat(steps.changes().stream(), Stream.of(ROOT_WITHOUT_PASSWORD))
                             .toList(),
                     steps.needs());
         }
-        WithoutDropIn without = new WithoutDropIn(facts, DROP_IN);
-        if (facts.callers().stream()
-                .anyMatch(caller ->
-                        !caller.allowsPassword() && without.caller(caller).allowsPassword())) {
+        WithoutDropIn without = new WithoutDropIn(sshd, DROP_IN);
+        boolean allowsMorePasswords = sshd.callers().stream()
+                .filter(caller -> !caller.allowsPassword())
+                .map(without::caller)
+                .anyMatch(Sshd.Caller::allowsPassword);
+        if (allowsMorePasswords) {
             steps = steps.given(Change.Precondition.ends("the restriction of SSH logins to keys", ""));
         }
-        return new LoginRules(facts, AccessRule.Layer.PASSWORDS, List.of(), without::caller)
+        return new LoginRules(sshd, AccessRule.Layer.PASSWORDS, List.of(), without::caller)
                 .addTo(steps, sources.exceptions().passwordUsers(), List.of());
     }
 
@@ -106,14 +113,12 @@ record PasswordFix(PasswordSources sources, Policy policy) {
         }
         boolean hasDropIn = sources.sshd().written().lines().stream()
                 .anyMatch(line -> line.file().equals(DROP_IN));
-        return Optional.of(
-                Remedy.refused(
-                        "the fix admits only the listed logins, but the policy also allows all others",
-                        PolicyEntry.set(PolicyKeys.SSHD_PASSWORD_AUTHENTICATION, false)
-                                .step(
-                                        hasDropIn
-                                                ? "allow all password logins again with 'holdfast fix --reconcile', or end the others in the policy"
-                                                : "remove the entries of sshd.password_logins, or end the other password logins in the policy")));
+        String instruction = hasDropIn
+                ? "allow all password logins again with 'holdfast fix --reconcile', or end the others in the policy"
+                : "remove the entries of sshd.password_logins, or end the other password logins in the policy";
+        return Optional.of(Remedy.refused(
+                "the fix admits only the listed logins, but the policy also allows all others",
+                PolicyEntry.set(PolicyKeys.SSHD_PASSWORD_AUTHENTICATION, false).step(instruction)));
     }
 
     private Optional<ConfigLines.Line> overridden(String keyword) {
@@ -125,29 +130,33 @@ record PasswordFix(PasswordSources sources, Policy policy) {
     }
 
     private Remedy.Steps steps(Optional<ConfigLines.Line> laterMatch) {
-        List<MatchCriteria> logins = sources.exceptions().passwordUsers().stream()
+        List<String> users = sources.exceptions().passwordUsers();
+        List<MatchCriteria> logins = users.stream()
                 .map(user -> new MatchCriteria(
                         new UserName(user), sources.exceptions().passwordFrom(user)))
                 .toList();
+        var model = new PasswordAuthentication.DropIn(laterMatch.isPresent(), logins);
         Remedy.Steps steps = DropInFix.steps(
                 sources.sshd(),
-                new Change.WriteFile(
-                        DROP_IN,
-                        "sshd/password-authentication.conf",
-                        new PasswordAuthentication.DropIn(laterMatch.isPresent(), logins)),
+                new Change.WriteFile(DROP_IN, "sshd/password-authentication.conf", model),
                 List.of(PLAIN, INTERACTIVE, "challengeresponseauthentication"));
-        steps = new LoginRules(
-                        sources.sshd(),
-                        AccessRule.Layer.PASSWORDS,
-                        sources.sources(),
-                        caller -> caller.with(INTERACTIVE, "no").with(PLAIN, sources.isListed(caller) ? "yes" : "no"))
-                .addTo(steps, sources.exceptions().passwordUsers(), List.of());
+        LoginRules rules = new LoginRules(sources.sshd(), AccessRule.Layer.PASSWORDS, sources.sources(), this::fixed);
+        return withNotes(rules.addTo(steps, users, List.of()), laterMatch);
+    }
+
+    /** Returns a connection with the values that the drop-in gives it. */
+    private Sshd.Caller fixed(Sshd.Caller caller) {
+        return caller.with(INTERACTIVE, "no").with(PLAIN, sources.isListed(caller) ? "yes" : "no");
+    }
+
+    private Remedy.Steps withNotes(Remedy.Steps plain, Optional<ConfigLines.Line> laterMatch) {
+        Remedy.Steps steps = plain;
         for (String user : sources.exceptions().passwordUsers()) {
-            if (!sources.groups().containsKey(user)) {
+            if (!sources.hasAccount(user)) {
                 steps = steps.noting("sshd.password_logins lists %s, but the node has no such account", user);
             }
         }
-        for (String warning : sources.sshd().sharedSources(sources.sources())) {
+        for (String warning : sources.sshd().sharedSourceWarnings(sources.sources())) {
             steps = steps.noting("%s", warning);
         }
         return laterMatch.isEmpty()
@@ -158,44 +167,48 @@ record PasswordFix(PasswordSources sources, Policy policy) {
     }
 
     /** Names the accounts that have no other login, unless only entries of the policy end. */
-    private Remedy.Steps ends(Remedy.Steps steps, List<Sshd.Caller> open) {
-        if (open.stream()
-                .allMatch(caller -> new DropInFix.Cause(PLAIN, caller)
-                        .winner(sources.sshd().written())
-                        .filter(line -> line.file().equals(DROP_IN))
-                        .isPresent())) {
+    private Remedy.Steps withEndedLogins(Remedy.Steps steps, List<Sshd.Caller> open) {
+        if (open.stream().allMatch(this::isAdmittedByDropIn)) {
             return steps;
         }
         LoginKeys keys = sources.sshd().keys();
-        String kept = Stream.concat(
-                        keys.files().keySet().stream()
-                                .filter(user -> keys.personal(user).findAny().isPresent()),
-                        sources.exceptions().passwordUsers().stream())
+        Stream<String> withKey = keys.files().keySet().stream()
+                .filter(user -> keys.personal(user).findAny().isPresent());
+        String keepLogin = Stream.concat(withKey, sources.exceptions().passwordUsers().stream())
                 .sorted()
                 .collect(Collectors.joining(" "));
-        return steps.given(Change.Precondition.ends(
-                        "SSH password logins", "keyed=%s\n%s".formatted(Shell.quote(kept), PASSWORD_USERS)))
+        String query = "keyed=%s\n%s".formatted(Shell.quote(keepLogin), PASSWORD_USERS);
+        return steps.given(Change.Precondition.ends("SSH password logins", query))
                 .caveat(
                         "users who log in with a password will need an SSH key; 'pvecm add --use_ssh' and 'pvecm qdevice setup' also prompt once for a password");
     }
 
+    /** Whether the present drop-in has a block for this connection. */
+    private boolean isAdmittedByDropIn(Sshd.Caller caller) {
+        return new DropInFix.Cause(PLAIN, caller)
+                .winner(sources.sshd().written())
+                .filter(line -> line.file().equals(DROP_IN))
+                .isPresent();
+    }
+
     /** Refuses if users need a password or code in addition to a key, because they would be locked out. */
-    private static Optional<Remedy> secondFactor(Sshd facts) {
-        return facts.callers().stream()
-                .filter(caller -> !caller.settings()
-                        .getOrDefault("authenticationmethods", "any")
-                        .equals("any"))
-                .filter(caller -> Stream.of(caller.settings()
-                                .getOrDefault("authenticationmethods", "any")
-                                .split("\\s+"))
-                        .allMatch(list -> list.contains("password") || list.contains("keyboard-interactive")))
+    private Optional<Remedy> secondFactor() {
+        return sources.sshd().callers().stream()
+                .filter(PasswordFix::requiresPasswordOrCode)
                 .findFirst()
-                .map(
-                        caller -> Remedy.refused(
-                                "AuthenticationMethods %s requires a password or code from %s, so disabling those methods would block the login"
-                                        .formatted(
-                                                caller.settings().get("authenticationmethods"),
-                                                caller.user().equals("nobody") ? "users" : caller.user()),
-                                "manually set PasswordAuthentication no, and KbdInteractiveAuthentication no for users who need no second factor"));
+                .map(PasswordFix::secondFactorRefusal);
+    }
+
+    private static boolean requiresPasswordOrCode(Sshd.Caller caller) {
+        return caller.methodLists().stream()
+                .allMatch(list -> list.contains("password") || list.contains("keyboard-interactive"));
+    }
+
+    private static Remedy secondFactorRefusal(Sshd.Caller caller) {
+        String users = caller.user().equals("nobody") ? "users" : caller.user();
+        return Remedy.refused(
+                "AuthenticationMethods %s requires a password or code from %s, so disabling those methods would block the login"
+                        .formatted(caller.setting("authenticationmethods"), users),
+                "manually set PasswordAuthentication no, and KbdInteractiveAuthentication no for users who need no second factor");
     }
 }

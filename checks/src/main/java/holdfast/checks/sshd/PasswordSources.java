@@ -23,17 +23,19 @@ record PasswordSources(Sshd sshd, LoginExceptions exceptions, Map<String, List<S
     static Probe<PasswordSources> probe(Policy policy) {
         LoginExceptions exceptions = policy.loginExceptions();
         List<String> users = exceptions.passwordUsers();
-        Probe<Map<String, List<String>>> groups = users.isEmpty()
-                ? Probe.constant(Map.of())
-                : Probe.command(
-                        "sshd.password-users",
-                        users.stream()
-                                .map(user -> "section %s id -Gn -- %s\n"
-                                        .formatted(Shell.quote("user " + user), Shell.quote(user)))
-                                .collect(Collectors.joining("", Sections.SHELL, Sections.LAST)),
-                        Duration.ofSeconds(10),
-                        output -> groups(Sections.parse(output.stdout()).finished(), users));
+        Probe<Map<String, List<String>>> groups = users.isEmpty() ? Probe.constant(Map.of()) : groupsProbe(users);
         return Probe.both(Sshd.probe(policy), groups, (sshd, found) -> new PasswordSources(sshd, exceptions, found));
+    }
+
+    private static Probe<Map<String, List<String>>> groupsProbe(List<String> users) {
+        String script = users.stream()
+                .map(user -> "section %s id -Gn -- %s\n".formatted(Shell.quote("user " + user), Shell.quote(user)))
+                .collect(Collectors.joining("", Sections.SHELL, Sections.LAST));
+        return Probe.command(
+                "sshd.password-users",
+                script,
+                Duration.ofSeconds(10),
+                output -> groups(Sections.parse(output.stdout()).finished(), users));
     }
 
     private static Map<String, List<String>> groups(Sections sections, List<String> users) {
@@ -56,6 +58,10 @@ record PasswordSources(Sshd sshd, LoginExceptions exceptions, Map<String, List<S
                         || caller.setting("permitrootlogin").equals("yes"));
     }
 
+    boolean hasAccount(String user) {
+        return groups.containsKey(user);
+    }
+
     boolean isListed(Sshd.Caller caller) {
         return caller.isFrom(exceptions.passwordFrom(caller.user()));
     }
@@ -64,21 +70,21 @@ record PasswordSources(Sshd sshd, LoginExceptions exceptions, Map<String, List<S
         return acceptsPassword(caller) && !isListed(caller) && !sshd.written().excludesByGroup(caller);
     }
 
-    private Stream<Sshd.Caller> aroundListed() {
+    private Stream<Sshd.Caller> atListedBoundaries() {
         return exceptions.passwordUsers().stream()
-                .flatMap(user -> sshd.around(user, exceptions.passwordFrom(user), Sshd.Kind.LISTED));
+                .flatMap(user -> sshd.atBoundaries(user, exceptions.passwordFrom(user), Sshd.Kind.LISTED));
     }
 
     List<Sshd.Caller> tooOpen() {
         List<Sshd.Caller> queried =
                 sshd.callers().stream().filter(this::isTooOpen).toList();
-        return queried.isEmpty() ? aroundListed().filter(this::isTooOpen).toList() : queried;
+        return queried.isEmpty() ? atListedBoundaries().filter(this::isTooOpen).toList() : queried;
     }
 
     /** Returns the listed logins that sshd blocks. */
     List<Sshd.Caller> blocked() {
         return Sshd.blockedEverywhere(
-                Stream.concat(aroundListed(), sshd.callers().stream())
+                Stream.concat(atListedBoundaries(), sshd.callers().stream())
                         .filter(this::isListed)
                         .toList(),
                 caller -> !caller.allowsPassword() || !restrictions(caller).isEmpty());
@@ -87,21 +93,21 @@ record PasswordSources(Sshd sshd, LoginExceptions exceptions, Map<String, List<S
     /** One policy can list a user that only some nodes have. */
     List<Restriction> restrictions(Sshd.Caller caller) {
         List<String> own = groups.get(caller.user());
-        return own == null ? List.of() : Restriction.of(caller, own, true);
+        return own == null ? List.of() : Restriction.ofPasswordLogin(caller, own);
     }
 
     /** Returns the policy's entries, reduced to these connections. */
     List<LoginExceptions.Password> entriesOf(List<Sshd.Caller> callers) {
         return exceptions.passwordUsers().stream()
-                .map(user -> new LoginExceptions.Password(
-                        user,
-                        Sshd.sourcesOf(
-                                callers.stream()
-                                        .filter(caller -> caller.user().equals(user))
-                                        .toList(),
-                                exceptions.passwordFrom(user))))
+                .map(user -> entryOf(user, callers))
                 .filter(entry -> !entry.from().isEmpty())
                 .toList();
+    }
+
+    private LoginExceptions.Password entryOf(String user, List<Sshd.Caller> callers) {
+        List<Sshd.Caller> ofUser =
+                callers.stream().filter(caller -> caller.user().equals(user)).toList();
+        return new LoginExceptions.Password(user, Sshd.sourcesOf(ofUser, exceptions.passwordFrom(user)));
     }
 
     List<Cidr> sources() {

@@ -9,6 +9,7 @@ import holdfast.remote.probe.RowFormat;
 import holdfast.remote.probe.Sections;
 import java.time.Duration;
 import java.time.LocalDate;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -86,16 +87,13 @@ public final class RecentLogins {
             Cidr.parse(age.address())
                     .ifPresent(source -> ages.put(List.of(age.user(), source, age.method()), age.sinceFirst()));
         }
-        return NodeUse.logins(sections).stream()
-                .map(client -> new Login(
-                        client.path().user(),
-                        client.from(),
-                        client.path().method(),
-                        client.last().orElseThrow(),
-                        Optional.ofNullable(ages.get(List.of(
-                                client.path().user(),
-                                client.from(),
-                                client.path().method())))))
-                .toList();
+        List<Login> logins = new ArrayList<>();
+        for (var client : NodeUse.logins(sections)) {
+            String user = client.path().user();
+            String method = client.path().method();
+            Optional<Duration> age = Optional.ofNullable(ages.get(List.of(user, client.from(), method)));
+            logins.add(new Login(user, client.from(), method, client.last().orElseThrow(), age));
+        }
+        return List.copyOf(logins);
     }
 }

@@ -12,38 +12,42 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** A setting that blocks a required login, and that no drop-in of holdfast changes. */
 record Restriction(String keyword, Sshd.Caller caller) {
 
-    static List<Restriction> of(Sshd.Caller caller, List<String> groups, boolean byPassword) {
-        List<String> keywords =
-                new ArrayList<>(AllowLists.blocking(caller.settings(), caller.user(), caller.address(), groups));
-        if (!byPassword && !caller.acceptsKeys()) {
-            keywords.add("pubkeyauthentication");
+    static List<Restriction> ofKeyLogin(Sshd.Caller caller, List<String> groups) {
+        List<Restriction> restrictions = new ArrayList<>(ofAllowLists(caller, groups));
+        if (!caller.acceptsKeys()) {
+            restrictions.add(new Restriction("pubkeyauthentication", caller));
         }
-        boolean suffices = byPassword
-                ? caller.with("passwordauthentication", "yes").allowsPassword()
-                : Stream.of(caller.settings()
-                                .getOrDefault("authenticationmethods", "any")
-                                .split("\\s+"))
-                        .anyMatch(List.of("any", "publickey", "hostbased")::contains);
-        if (!suffices) {
-            keywords.add("authenticationmethods");
+        if (caller.methodLists().stream().noneMatch(List.of("any", "publickey", "hostbased")::contains)) {
+            restrictions.add(new Restriction("authenticationmethods", caller));
         }
-        return keywords.stream()
+        return restrictions;
+    }
+
+    static List<Restriction> ofPasswordLogin(Sshd.Caller caller, List<String> groups) {
+        List<Restriction> restrictions = new ArrayList<>(ofAllowLists(caller, groups));
+        if (!caller.with("passwordauthentication", "yes").allowsPassword()) {
+            restrictions.add(new Restriction("authenticationmethods", caller));
+        }
+        return restrictions;
+    }
+
+    private static List<Restriction> ofAllowLists(Sshd.Caller caller, List<String> groups) {
+        return AllowLists.blocking(caller.settings(), caller.user(), caller.address(), groups).stream()
                 .map(keyword -> new Restriction(keyword, caller))
                 .toList();
     }
 
-    String describe(Sshd facts) {
-        return "%s blocks %s".formatted(setting(facts), caller.user());
+    String describe(Sshd sshd) {
+        return "%s blocks %s".formatted(setting(sshd), caller.user());
     }
 
-    private String setting(Sshd facts) {
+    private String setting(Sshd sshd) {
         return ConfigLines.canonicalName(keyword)
-                + facts.written()
+                + sshd.written()
                         .winner(line -> line.keyword().equals(keyword), caller)
                         .map(line -> " in " + line.place())
                         .orElse("");
@@ -54,47 +58,48 @@ record Restriction(String keyword, Sshd.Caller caller) {
      *
      * @param sources the networks that the blocked addresses represent
      */
-    static Optional<Remedy> refusal(Sshd facts, List<Restriction> all, List<Cidr> sources) {
+    static Optional<Remedy> refusal(Sshd sshd, List<Restriction> all, List<Cidr> sources) {
+        if (all.isEmpty()) {
+            return Optional.empty();
+        }
         Map<String, List<Restriction>> byCause = all.stream()
-                .collect(Collectors.groupingBy(one -> one.describe(facts), LinkedHashMap::new, Collectors.toList()));
+                .collect(Collectors.groupingBy(one -> one.describe(sshd), LinkedHashMap::new, Collectors.toList()));
         List<String> reasons = new ArrayList<>();
         List<CharSequence> advice = new ArrayList<>();
         byCause.forEach((cause, same) -> {
-            List<String> from = same.stream()
-                    .map(one -> sources.stream()
-                            .filter(network -> one.caller.isFrom(List.of(network)))
-                            .max(Comparator.comparingInt(Cidr::prefix))
-                            .map(Cidr::text)
-                            .orElse(one.caller.address()))
-                    .distinct()
-                    .toList();
+            List<String> from =
+                    same.stream().map(one -> one.source(sources)).distinct().toList();
             reasons.add(cause + " from " + Plural.list(from, 5));
-            advice.add(same.getFirst().advice(facts, String.join(",", from)));
+            advice.add(same.getFirst().advice(sshd, String.join(",", from)));
         });
-        advice.add(Advice.onNode("then reload sshd, and run the fix again", "sshd -t && " + facts.reloadCommand())
-                .loading(facts.reloadLoads()));
-        return all.isEmpty()
-                ? Optional.empty()
-                : Optional.of(Remedy.refused(
-                        String.join("; ", reasons) + "; holdfast does not remove a restriction that may be intentional",
-                        advice.toArray(CharSequence[]::new)));
+        advice.add(Advice.onNode("then reload sshd, and run the fix again", "sshd -t && " + sshd.reloadCommand())
+                .loading(sshd.reloadLoads()));
+        String reason = String.join("; ", reasons) + "; holdfast does not remove a restriction that may be intentional";
+        return Optional.of(Remedy.refused(reason, advice.toArray(CharSequence[]::new)));
     }
 
-    private String advice(Sshd facts, String from) {
+    /** Returns the narrowest of the networks that the connection comes from, or else its address. */
+    private String source(List<Cidr> networks) {
+        return networks.stream()
+                .filter(network -> caller.isFrom(List.of(network)))
+                .max(Comparator.comparingInt(Cidr::prefix))
+                .map(Cidr::text)
+                .orElse(caller.address());
+    }
+
+    private String advice(Sshd sshd, String from) {
         String user = caller.user();
         return switch (keyword) {
-            case "allowusers" -> "append this to %s: %s@%s".formatted(setting(facts), user, from);
-            case "allowgroups" -> "append a group of %s to %s".formatted(user, setting(facts));
-            case "denyusers", "denygroups" -> "remove what matches %s from %s".formatted(user, setting(facts));
-            default ->
-                "if one factor is enough for this login, add the lines 'Match User %s Address %s' and '%s' to %s01-logins.conf"
-                        .formatted(
-                                user,
-                                from,
-                                keyword.equals("pubkeyauthentication")
-                                        ? "PubkeyAuthentication yes"
-                                        : "AuthenticationMethods any",
-                                DropInFix.DIRECTORY);
+            case "allowusers" -> "append this to %s: %s@%s".formatted(setting(sshd), user, from);
+            case "allowgroups" -> "append a group of %s to %s".formatted(user, setting(sshd));
+            case "denyusers", "denygroups" -> "remove what matches %s from %s".formatted(user, setting(sshd));
+            case "pubkeyauthentication" -> matchBlockAdvice(from, "PubkeyAuthentication yes");
+            default -> matchBlockAdvice(from, "AuthenticationMethods any");
         };
+    }
+
+    private String matchBlockAdvice(String from, String setting) {
+        return "if one factor is enough for this login, add the lines 'Match User %s Address %s' and '%s' to %s01-logins.conf"
+                .formatted(caller.user(), from, setting, DropInFix.DIRECTORY);
     }
 }

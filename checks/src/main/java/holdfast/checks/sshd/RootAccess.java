@@ -25,11 +25,16 @@ public record RootAccess(List<Key> keys, List<String> users, Optional<Cidr> clie
     }
 
     /** A key, and the account that accepts it. */
-    public record Key(String fingerprint, String comment, String user, boolean isWeak) {}
+    public record Key(String fingerprint, String comment, String user, boolean isWeak) {
+        static Key of(FailingKey failing) {
+            String user = failing.isAuthority() ? "certificate authority" : failing.user();
+            return new Key(failing.fingerprint(), failing.key().comment(), user, failing.isWeak());
+        }
+    }
 
     /** Uses the probes of {@link AuthorizedKeys}. An incomplete list is unknown, because a fix removes unlisted keys. */
     public static Probe<Reading<RootAccess>> probe(Policy policy) {
-        return Probe.both(new AuthorizedKeys().probe(policy), new Probe.Login(), (facts, login) -> of(facts));
+        return Probe.both(new AuthorizedKeys().probe(policy), new Probe.Login(), (facts, _) -> of(facts));
     }
 
     private static Reading<RootAccess> of(AuthorizedKeys.Facts facts) {
@@ -42,18 +47,18 @@ public record RootAccess(List<Key> keys, List<String> users, Optional<Cidr> clie
             return Reading.unknown("the list of accounts, keys or sudo rules is incomplete");
         }
         Set<String> privileged = accounts.privileged();
+        List<String> users = accounts.all().stream()
+                .filter(account -> !account.isExpired() || account.isSystem())
+                .map(Account::name)
+                .filter(name -> privileged.contains(name) && !name.equals("root"))
+                .toList();
+        Optional<Cidr> client = facts.sshd().callers().stream()
+                .filter(caller -> caller.kind() == Sshd.Kind.CLIENT)
+                .flatMap(caller -> caller.source().stream())
+                .filter(address -> !address.isLoopback())
+                .findFirst();
         return facts.membership()
-                .map(membership -> new RootAccess(
-                        AuthorizedKeys.withoutMemberKeys(facts, membership),
-                        accounts.all().stream()
-                                .filter(account -> !account.isExpired() || account.isSystem())
-                                .map(Account::name)
-                                .filter(name -> privileged.contains(name) && !name.equals("root"))
-                                .toList(),
-                        facts.sshd().callers().stream()
-                                .filter(caller -> caller.kind() == Sshd.Kind.CLIENT)
-                                .flatMap(caller -> Cidr.parse(caller.address()).stream())
-                                .filter(address -> !address.isLoopback())
-                                .findFirst()));
+                .map(membership -> AuthorizedKeys.withoutMemberKeys(facts, membership))
+                .map(personalKeys -> new RootAccess(personalKeys, users, client));
     }
 }

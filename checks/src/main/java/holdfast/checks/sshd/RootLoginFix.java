@@ -15,6 +15,8 @@ import holdfast.model.policy.LoginExceptions;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEntry;
 import holdfast.model.policy.PolicyKeys;
+import holdfast.model.policy.RootLogin;
+import holdfast.remote.probe.LoginUsed;
 import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Lockout;
@@ -34,7 +36,7 @@ final class RootLoginFix {
     static final String TUNNEL_ADVICE =
             "run the tunnel on each node with the destination 127.0.0.1, or on a machine that is not a member";
 
-    private final Sshd facts;
+    private final Sshd sshd;
     private final Policy policy;
     private final LoginExceptions exceptions;
     private final RootSources sources;
@@ -45,13 +47,13 @@ final class RootLoginFix {
     /** The sources of the drop-in's block for logins with a key. */
     private final List<Cidr> keySources;
 
-    RootLoginFix(SshRootLogin.Facts facts, Policy policy, RootSources sources, PermitRootLogin general) {
+    RootLoginFix(SshRootLogin.Facts node, Policy policy, RootSources sources, PermitRootLogin general) {
         this.general = general;
-        this.facts = facts.sshd();
+        this.sshd = node.sshd();
         this.policy = policy;
         this.exceptions = policy.loginExceptions();
         this.sources = sources;
-        this.keySources = keySources(facts);
+        this.keySources = keySources(node);
     }
 
     /** The drop-in's blocks for the policy's sources name the user first. */
@@ -60,70 +62,67 @@ final class RootLoginFix {
     }
 
     Remedy remedy() {
-        List<Sshd.Caller> tooOpen = sources.tooOpen();
-        List<Sshd.Caller> blocked = Stream.concat(sources.blockedMembers().stream(), sources.blockedSources().stream())
-                .toList();
-        Optional<ConfigLines.Line> laterMatch = DropInFix.laterMatch(facts, DROP_IN, causes(tooOpen.stream()))
-                .or(() -> DropInFix.overriddenMatch(
-                        facts, DROP_IN, KEYWORD, caller -> sources.isTooOpen(caller) && !hasOwnBlock(caller)));
-        // Without the override, the blocks of later files would admit root again.
-        boolean keepsOverride =
-                isStricterThanPolicy() && PermitRootLogin.ownOverride(facts).isPresent();
-        boolean overrides = laterMatch.isPresent() || keepsOverride;
-        Optional<Remedy> refusal = Restriction.refusal(
-                        facts,
-                        blocked.stream()
-                                .flatMap(caller -> sources.restrictions(caller).stream())
-                                .toList(),
-                        Stream.concat(sources.members().stream(), exceptions.rootSources().stream())
-                                .toList())
-                .or(() -> DropInFix.refusal(facts, DROP_IN, causes(tooOpen.stream()), causes(blocked.stream())))
-                .or(this::clusterBreaks)
-                .or(this::membersNeedPasswords)
-                // Overriding every later block with anything but "no" could allow logins that other blocks deny.
-                .or(() -> laterMatch
-                        .filter(line -> policy.get(PolicyKeys.SSHD_ROOT_LOGIN) != NO && !keepsOverride)
-                        .map(RootLoginFix::notOverridden));
+        List<DropInFix.Cause> tooOpen = DropInFix.Cause.of(KEYWORD, sources.tooOpen());
+        Optional<ConfigLines.Line> laterMatch =
+                DropInFix.laterMatch(sshd, DROP_IN, tooOpen).or(this::overriddenMatch);
+        Optional<Remedy> refusal = refusal(tooOpen, laterMatch);
         if (refusal.isPresent()) {
             return refusal.get();
         }
-        Remedy.Steps change = notes(
-                compared(
-                        DropInFix.steps(
-                                facts,
-                                new Change.WriteFile(DROP_IN, "sshd/root-login.conf", dropIn(overrides)),
-                                List.of(KEYWORD)),
-                        overrides),
-                laterMatch);
-        Remedy.Steps steps =
-                sources.allowedForController() == NO ? change.needing(Remedy.Need.ROOT_NOT_FORCED) : change;
-        if (facts.login().user().equals("root")
-                && sources.allowedForController() == NO
-                && policy.adminAccountOf(facts.login()).isPresent()) {
-            return steps.needing(Remedy.Need.ADMIN_LOGIN);
-        }
-        return ownLogin().<Remedy>map(refused -> refused.then(steps)).orElse(steps);
+        SshRootLogin.DropIn dropIn = dropIn(laterMatch);
+        Change write = new Change.WriteFile(DROP_IN, "sshd/root-login.conf", dropIn);
+        Remedy.Steps steps = DropInFix.steps(sshd, write, List.of(KEYWORD));
+        return keepingOwnLogin(withNotes(withAccessChanges(steps, dropIn), laterMatch));
+    }
+
+    private Optional<ConfigLines.Line> overriddenMatch() {
+        return DropInFix.overriddenMatch(
+                sshd, DROP_IN, KEYWORD, caller -> sources.isTooOpen(caller) && !hasOwnBlock(caller));
+    }
+
+    /** Without the present drop-in's override, the blocks of later files would admit root again. */
+    private boolean keepsOverride() {
+        return isStricterThanPolicy() && PermitRootLogin.ownOverride(sshd).isPresent();
+    }
+
+    private Optional<Remedy> refusal(List<DropInFix.Cause> tooOpen, Optional<ConfigLines.Line> laterMatch) {
+        List<Sshd.Caller> blocked = Stream.concat(sources.blockedMembers().stream(), sources.blockedSources().stream())
+                .toList();
+        List<Restriction> restrictions = blocked.stream()
+                .flatMap(caller -> sources.restrictions(caller).stream())
+                .toList();
+        // Overriding every later block with anything but "no" could allow logins that other blocks deny.
+        boolean mayOverride = policy.get(PolicyKeys.SSHD_ROOT_LOGIN) == NO || keepsOverride();
+        return Restriction.refusal(sshd, restrictions, admittedSources())
+                .or(() -> DropInFix.refusal(sshd, DROP_IN, tooOpen, DropInFix.Cause.of(KEYWORD, blocked)))
+                .or(this::clusterBreaks)
+                .or(this::membersNeedPasswords)
+                .or(() -> mayOverride ? Optional.empty() : laterMatch.map(DropInFix::notOverridden));
+    }
+
+    private List<Cidr> admittedSources() {
+        return Stream.concat(sources.members().stream(), exceptions.rootSources().stream())
+                .toList();
     }
 
     /** Returns the removal of a drop-in with an outdated value, if that certainly ends no login. */
     Optional<Remedy> removal(WithoutDropIn without) {
-        boolean endsLogin = sources.queried().stream()
-                .anyMatch(caller -> without.caller(caller).rootLogin().compareTo(caller.rootLogin()) < 0
-                        || without.caller(caller).setting(KEYWORD).equals("forced-commands-only"));
+        boolean endsLogin = sources.queried().stream().anyMatch(caller -> losesLogin(caller, without.caller(caller)));
         if (endsLogin
                 || !without.isCertain(KEYWORD)
                 || without.sets(KEYWORD, policy.get(PolicyKeys.SSHD_ROOT_LOGIN).label())) {
             return Optional.empty();
         }
-        Remedy.Steps steps = DropInFix.removal(
-                facts, DROP_IN, "let sshd's other files decide on root's login, as the policy allows");
-        Remedy.Steps named = PermitRootLogin.general(facts).replacedBy(PermitRootLogin.general(without.sshd()), steps);
-        return Optional.of(new LoginRules(facts, AccessRule.Layer.ROOT_LOGIN, sources.members(), without::caller)
+        Remedy.Steps steps =
+                DropInFix.removal(sshd, DROP_IN, "let sshd's other files decide on root's login, as the policy allows");
+        Remedy.Steps named = PermitRootLogin.general(sshd).replacedBy(PermitRootLogin.general(without.sshd()), steps);
+        return Optional.of(new LoginRules(sshd, AccessRule.Layer.ROOT_LOGIN, sources.members(), without::caller)
                 .addTo(named, List.of(), sources.members()));
     }
 
-    private static List<DropInFix.Cause> causes(Stream<Sshd.Caller> failing) {
-        return failing.map(caller -> new DropInFix.Cause(KEYWORD, caller)).toList();
+    private static boolean losesLogin(Sshd.Caller before, Sshd.Caller after) {
+        return after.rootLogin().compareTo(before.rootLogin()) < 0
+                || after.setting(KEYWORD).equals("forced-commands-only");
     }
 
     private boolean hasOwnBlock(Sshd.Caller caller) {
@@ -133,7 +132,7 @@ final class RootLoginFix {
     private List<Cidr> keySources(SshRootLogin.Facts node) {
         if (general == PermitRootLogin.YES) {
             // A block for these sources must not restrict what any address may do.
-            Sshd without = new WithoutDropIn(facts, DROP_IN).sshd();
+            Sshd without = new WithoutDropIn(sshd, DROP_IN).sshd();
             boolean needsBlock = !new RootSources(without, node.members(), policy)
                     .blockedSources()
                     .isEmpty();
@@ -147,7 +146,7 @@ final class RootLoginFix {
     }
 
     private Stream<Cidr> presentKeySources() {
-        return facts.written().lines().stream()
+        return sshd.written().lines().stream()
                 .filter(line -> line.file().equals(DROP_IN) && line.keyword().equals(KEYWORD))
                 .filter(line -> line.value().equals(PROHIBIT_PASSWORD.label())
                         && line.match().matches("User root Address [^\\s!]+"))
@@ -159,12 +158,12 @@ final class RootLoginFix {
         return general.isStricterThan(PermitRootLogin.of(policy.get(PolicyKeys.SSHD_ROOT_LOGIN)));
     }
 
-    private SshRootLogin.DropIn dropIn(boolean override) {
+    private SshRootLogin.DropIn dropIn(Optional<ConfigLines.Line> laterMatch) {
         return new SshRootLogin.DropIn(
                 general,
                 sources.members(),
                 policy.get(PolicyKeys.SSHD_ROOT_LOGIN_FROM_PEERS),
-                override,
+                laterMatch.isPresent() || keepsOverride(),
                 rootFrom(keySources),
                 rootFrom(exceptions.passwordFrom("root")));
     }
@@ -173,73 +172,78 @@ final class RootLoginFix {
         return sources.isEmpty() ? List.of() : List.of(new MatchCriteria(new UserName("root"), sources));
     }
 
-    private static Remedy notOverridden(ConfigLines.Line line) {
-        return Remedy.refused(
-                "PermitRootLogin %s in %s is in the block 'Match %s', which a drop-in file does not override"
-                        .formatted(line.value(), line.place(), line.match()),
-                "edit that line manually");
-    }
-
     private Optional<Remedy> membersNeedPasswords() {
-        return policy.get(PolicyKeys.SSHD_ROOT_LOGIN_FROM_PEERS) == YES
-                        && sources.blockedMembers().stream().anyMatch(caller -> !caller.allowsPassword())
-                ? Optional.of(Remedy.refused(
-                        "the policy requires root's password between members, but sshd accepts no password from them",
-                        KEYS_BETWEEN_MEMBERS))
-                : Optional.empty();
+        boolean requiresPassword = policy.get(PolicyKeys.SSHD_ROOT_LOGIN_FROM_PEERS) == YES;
+        if (!requiresPassword || sources.blockedMembers().stream().allMatch(Sshd.Caller::allowsPassword)) {
+            return Optional.empty();
+        }
+        return Optional.of(Remedy.refused(
+                "the policy requires root's password between members, but sshd accepts no password from them",
+                KEYS_BETWEEN_MEMBERS));
     }
 
     /** Returns a connection with the value that the drop-in gives it. */
-    private Sshd.Caller fixed(Sshd.Caller caller, boolean overrides) {
-        boolean byPassword = caller.isFrom(exceptions.passwordFrom("root"));
-        boolean staysInBlock = new DropInFix.Cause(KEYWORD, caller)
-                .winner(facts.written())
-                .filter(line -> !line.match().isEmpty() && !line.file().equals(DROP_IN))
-                .filter(line -> DropInFix.isEarlier(line, DROP_IN) || !(overrides || byPassword || hasOwnBlock(caller)))
+    private Sshd.Caller fixed(Sshd.Caller caller, SshRootLogin.DropIn dropIn) {
+        boolean precedesLaterBlocks = dropIn.overrulesLaterBlocks() || hasPasswordBlock(caller) || hasOwnBlock(caller);
+        boolean staysInOtherBlock = new DropInFix.Cause(KEYWORD, caller)
+                .winner(sshd.written())
+                .filter(line -> line.isInMatchBlock() && !line.file().equals(DROP_IN))
+                .filter(line -> DropInFix.isEarlier(line, DROP_IN) || !precedesLaterBlocks)
                 .isPresent();
-        PermitRootLogin value = byPassword
-                ? PermitRootLogin.YES
-                : caller.isFrom(sources.members())
-                        ? PermitRootLogin.of(policy.get(PolicyKeys.SSHD_ROOT_LOGIN_FROM_PEERS))
-                        : caller.isFrom(keySources) ? PermitRootLogin.PROHIBIT_PASSWORD : general;
-        return staysInBlock ? caller : caller.with(KEYWORD, value.label());
+        return staysInOtherBlock
+                ? caller
+                : caller.with(KEYWORD, valueInDropIn(caller).label());
     }
 
-    private Remedy.Steps compared(Remedy.Steps steps, boolean overrides) {
-        List<Change> changes = new ArrayList<>(steps.changes());
-        if (Stream.concat(sources.queried().stream(), sources.blockedSources().stream())
-                .anyMatch(caller -> caller.setting(KEYWORD).equals("forced-commands-only")
-                        && fixed(caller, overrides).setting(KEYWORD).matches("yes|prohibit-password"))) {
-            changes.add(
-                    AccessEffect.granting(
-                            "a root shell for keys without a forced command, from the allowed sources that had PermitRootLogin forced-commands-only"));
+    private boolean hasPasswordBlock(Sshd.Caller caller) {
+        return caller.isFrom(exceptions.passwordFrom("root"));
+    }
+
+    private PermitRootLogin valueInDropIn(Sshd.Caller caller) {
+        if (hasPasswordBlock(caller)) {
+            return PermitRootLogin.YES;
         }
-        for (Cidr network : sources.openings()) {
+        if (caller.isFrom(sources.members())) {
+            return PermitRootLogin.of(policy.get(PolicyKeys.SSHD_ROOT_LOGIN_FROM_PEERS));
+        }
+        return caller.isFrom(keySources) ? PermitRootLogin.PROHIBIT_PASSWORD : general;
+    }
+
+    /** Describes the logins that the drop-in grants and ends, for the plan. */
+    private Remedy.Steps withAccessChanges(Remedy.Steps steps, SshRootLogin.DropIn dropIn) {
+        List<Change> changes = new ArrayList<>(steps.changes());
+        if (liftsForcedCommands(dropIn)) {
+            String shell =
+                    "a root shell for keys without a forced command, from the allowed sources that had PermitRootLogin forced-commands-only";
+            changes.add(AccessEffect.granting(shell));
+        }
+        List<Cidr> opened = sources.openedNetworks();
+        for (Cidr network : opened) {
             changes.add(new Change.Gain(
                     "SSH login as root from every host in %s, because the addresses of %s there could not be read; a fix of all members closes it"
                             .formatted(network, sources.unread().orElseThrow())));
         }
-        return new LoginRules(
-                        facts,
-                        AccessRule.Layer.ROOT_LOGIN,
-                        Stream.concat(sources.members().stream(), exceptions.rootSources().stream())
-                                .toList(),
-                        caller -> fixed(caller, overrides))
-                .addTo(
-                        steps.part(changes, steps.needs()),
-                        List.of(),
-                        sources.members().stream()
-                                .filter(entry -> !sources.openings().contains(entry))
-                                .toList());
+        List<Cidr> members = sources.members().stream()
+                .filter(entry -> !opened.contains(entry))
+                .toList();
+        LoginRules rules =
+                new LoginRules(sshd, AccessRule.Layer.ROOT_LOGIN, admittedSources(), caller -> fixed(caller, dropIn));
+        return rules.addTo(steps.part(changes, steps.needs()), List.of(), members);
     }
 
-    private Remedy.Steps notes(Remedy.Steps plain, Optional<ConfigLines.Line> laterMatch) {
-        Remedy.Steps steps = PermitRootLogin.general(facts).replacedBy(general, plain);
+    private boolean liftsForcedCommands(SshRootLogin.DropIn dropIn) {
+        return Stream.concat(sources.queried().stream(), sources.blockedSources().stream())
+                .filter(caller -> caller.setting(KEYWORD).equals("forced-commands-only"))
+                .anyMatch(caller -> fixed(caller, dropIn).setting(KEYWORD).matches("yes|prohibit-password"));
+    }
+
+    private Remedy.Steps withNotes(Remedy.Steps plain, Optional<ConfigLines.Line> laterMatch) {
+        Remedy.Steps steps = PermitRootLogin.general(sshd).replacedBy(general, plain);
         if (isStricterThanPolicy()) {
             steps = steps.noting(
                     "other addresses keep 'PermitRootLogin %s', which is stricter than the policy", general.label());
         }
-        for (String warning : facts.sharedSources(exceptions.rootSources())) {
+        for (String warning : sshd.sharedSourceWarnings(exceptions.rootSources())) {
             steps = steps.noting("%s", warning);
         }
         if (sources.admitsTunnel()) {
@@ -250,7 +254,7 @@ final class RootLoginFix {
         if (general.isStricterThan(PermitRootLogin.PROHIBIT_PASSWORD)) {
             String joining =
                     "after a node joins or the migration network changes, run this fix on all members, or migration, replication and shells fail";
-            steps = facts.hasPeers() ? steps.noting("%s", joining) : steps.caveat(joining);
+            steps = sshd.hasPeers() ? steps.noting("%s", joining) : steps.caveat(joining);
         }
         return laterMatch.isEmpty()
                 ? steps
@@ -261,48 +265,61 @@ final class RootLoginFix {
 
     /** Refuses a change that would break migration and replication, even if the policy requires it. */
     private Optional<Remedy> clusterBreaks() {
-        if (facts.missingPeers().isPresent()) {
-            return Optional.of(
-                    Remedy.refused(
-                            "the addresses of the other cluster members are unknown, so the fix would lock them out and break migration, replication and shells between nodes: %s"
-                                    .formatted(facts.missingPeers().get()),
-                            "restore /etc/pve (systemctl status pve-cluster), or add the member's name to /etc/hosts, then try again"));
+        if (sshd.missingPeers().isPresent()) {
+            return sshd.missingPeers().map(RootLoginFix::unknownMembers);
         }
-        return facts.hasPeers() && policy.get(PolicyKeys.SSHD_ROOT_LOGIN_FROM_PEERS) == NO
-                ? Optional.of(Remedy.refused(
-                        "the policy disables root login between cluster members, which Proxmox VE needs for migration, replication and shells",
-                        KEYS_BETWEEN_MEMBERS))
-                : Optional.empty();
+        if (sshd.hasPeers() && policy.get(PolicyKeys.SSHD_ROOT_LOGIN_FROM_PEERS) == NO) {
+            return Optional.of(Remedy.refused(
+                    "the policy disables root login between cluster members, which Proxmox VE needs for migration, replication and shells",
+                    KEYS_BETWEEN_MEMBERS));
+        }
+        return Optional.empty();
     }
 
-    /** Refuses a change that would block the login that this run uses. */
-    private Optional<Remedy.Refused> ownLogin() {
-        if (!facts.login().user().equals("root")) {
-            return Optional.empty();
+    private static Remedy unknownMembers(String why) {
+        return Remedy.refused(
+                "the addresses of the other cluster members are unknown, so the fix would lock them out and break migration, replication and shells between nodes: %s"
+                        .formatted(why),
+                "restore /etc/pve (systemctl status pve-cluster), or add the member's name to /etc/hosts, then try again");
+    }
+
+    /** Refuses a change that would block the login that this run uses, unless the run can continue with another account. */
+    private Remedy keepingOwnLogin(Remedy.Steps plain) {
+        RootLogin allowed = sources.allowedForController();
+        Remedy.Steps steps = allowed == NO ? plain.needing(Remedy.Need.ROOT_NOT_FORCED) : plain;
+        LoginUsed login = sshd.login();
+        if (!login.user().equals("root")) {
+            return steps;
         }
-        holdfast.model.policy.RootLogin left = sources.allowedForController();
-        if (left == NO) {
-            return Optional.of(Remedy.refused(
-                    "holdfast logged in as root%s, so this fix would lock it out"
-                            .formatted(facts.client()
-                                    .map(client -> " from " + client.address())
-                                    .orElse("")),
-                    Lockout.ADD_ACCOUNT,
-                    Advice.or("run the fix as an existing user who can become root: -e ansible_user=USER -b"),
-                    Advice.or(PolicyEntry.step(
-                            "keep root's key login for this machine in the policy, and add a break-glass user",
-                            List.of(
-                                    PolicyEntry.add(
-                                            PolicyKeys.SSHD_ROOT_LOGIN_FROM,
-                                            facts.client()
-                                                    .map(Sshd.Caller::address)
-                                                    .orElse(PolicyEntry.Placeholder.ADDRESS.name())),
-                                    PolicyEntry.add(PolicyKeys.SSHD_BREAK_GLASS, PolicyEntry.Placeholder.USER))))));
+        if (allowed == NO) {
+            boolean hasAdminAccount = policy.adminAccountOf(login).isPresent();
+            return hasAdminAccount
+                    ? steps.needing(Remedy.Need.ADMIN_LOGIN)
+                    : rootLockout().then(steps);
         }
-        return left == PROHIBIT_PASSWORD && !facts.login().byKey()
-                ? Optional.of(Remedy.refused(
-                        "holdfast logged in as root with a password, so this fix would lock it out",
-                        "add this machine's SSH key to root's authorized_keys, and log in with that key"))
-                : Optional.empty();
+        return allowed == PROHIBIT_PASSWORD && !login.byKey()
+                ? passwordLockout().then(steps)
+                : steps;
+    }
+
+    private Remedy.Refused rootLockout() {
+        Optional<String> address = sshd.client().map(Sshd.Caller::address);
+        String from = address.map(" from "::concat).orElse("");
+        var entries = List.of(
+                PolicyEntry.add(
+                        PolicyKeys.SSHD_ROOT_LOGIN_FROM, address.orElse(PolicyEntry.Placeholder.ADDRESS.name())),
+                PolicyEntry.add(PolicyKeys.SSHD_BREAK_GLASS, PolicyEntry.Placeholder.USER));
+        return Remedy.refused(
+                "holdfast logged in as root%s, so this fix would lock it out".formatted(from),
+                Lockout.ADD_ACCOUNT,
+                Advice.or("run the fix as an existing user who can become root: -e ansible_user=USER -b"),
+                Advice.or(PolicyEntry.step(
+                        "keep root's key login for this machine in the policy, and add a break-glass user", entries)));
+    }
+
+    private static Remedy.Refused passwordLockout() {
+        return Remedy.refused(
+                "holdfast logged in as root with a password, so this fix would lock it out",
+                "add this machine's SSH key to root's authorized_keys, and log in with that key");
     }
 }

@@ -13,7 +13,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** From where root must be able to log in to one node, and from where it may: the members, and the policy's sources. */
+/**
+ * From where root must be able to log in to one node, and from where it may: the members, and the policy's sources.
+ *
+ * <p>For example, pve1 to pve3 have the addresses 10.0.0.1 to 10.0.0.3 in corosync.conf, and 10.9.0.1 to 10.9.0.3 in
+ * the migration network 10.9.0.0/24. On pve1, {@link #members} then has these six addresses. If pve3 could not be read,
+ * its address in the migration network is unknown. The drop-in's present entries for that network then stay. If it has
+ * none, all of 10.9.0.0/24 is admitted, and {@link #openedNetworks} reports that.
+ */
 final class RootSources {
 
     private final Sshd sshd;
@@ -25,20 +32,21 @@ final class RootSources {
     private final List<Cidr> networks;
 
     /** The addresses in corosync.conf and .members, with the node's own: pvecm also logs in to the node that it runs on. */
-    private final List<Cidr> main;
+    private final List<Cidr> mainAddresses;
 
-    /** The members' addresses in {@link #networks}, apart from {@link #main}. */
-    private final List<Cidr> further;
+    /** The members' addresses in {@link #networks}, apart from {@link #mainAddresses}. */
+    private final List<Cidr> networkAddresses;
 
-    /** Those of {@link #further} that belong to other members. */
-    private final List<Cidr> required;
+    /** Those of {@link #networkAddresses} that belong to other members. */
+    private final List<Cidr> peerNetworkAddresses;
 
     /** What is admitted because it may belong to a member that was not read. */
     private final List<Cidr> unverified;
 
     private final List<Cidr> members;
     private final List<Sshd.Caller> queried;
-    private final List<Sshd.Caller> all;
+    /** The queried connections, and those at the boundaries of all the networks. */
+    private final List<Sshd.Caller> connections;
 
     RootSources(Sshd sshd, MemberAddresses addresses, Policy policy) {
         this.sshd = sshd;
@@ -49,19 +57,20 @@ final class RootSources {
                 .toList();
         this.networks = sshd.hasPeers() ? Cidr.widest(sshd.peerNetworks()) : List.of();
         this.unread = addresses.unread();
-        this.main = !sshd.hasPeers() ? List.of() : addresses(Sshd.Kind.PEER, Sshd.Kind.SELF);
-        this.further = addresses.within(networks).stream()
-                .filter(address -> !main.contains(address))
+        this.mainAddresses = !sshd.hasPeers() ? List.of() : addresses(Sshd.Kind.PEER, Sshd.Kind.SELF);
+        this.networkAddresses = addresses.within(networks).stream()
+                .filter(address -> !mainAddresses.contains(address))
                 .toList();
-        this.required = addresses.without(addresses(Sshd.Kind.SELF)).within(networks);
-        this.unverified = unverified(addresses.lacksMainAddress());
-        this.members =
-                Stream.of(main, further, unverified).flatMap(List::stream).toList();
-        this.all = Stream.of(
+        this.peerNetworkAddresses = addresses.without(addresses(Sshd.Kind.SELF)).within(networks);
+        this.unverified = unverified(addresses);
+        this.members = Stream.of(mainAddresses, networkAddresses, unverified)
+                .flatMap(List::stream)
+                .toList();
+        this.connections = Stream.of(
                         queried.stream(),
-                        sshd.around("root", further, Sshd.Kind.NETWORK),
-                        sshd.around("root", networks, Sshd.Kind.NETWORK),
-                        sshd.around("root", exceptions.rootSources(), Sshd.Kind.LISTED))
+                        sshd.atBoundaries("root", networkAddresses, Sshd.Kind.NETWORK),
+                        sshd.atBoundaries("root", networks, Sshd.Kind.NETWORK),
+                        sshd.atBoundaries("root", exceptions.rootSources(), Sshd.Kind.LISTED))
                 .flatMap(callers -> callers)
                 .toList();
     }
@@ -75,7 +84,7 @@ final class RootSources {
     }
 
     /** The drop-in's present entries stay. A network in which it has none is admitted entirely. */
-    private List<Cidr> unverified(boolean lacksMainAddress) {
+    private List<Cidr> unverified(MemberAddresses addresses) {
         if (unread.isEmpty()) {
             return List.of();
         }
@@ -84,10 +93,11 @@ final class RootSources {
                 .flatMap(line -> Stream.of(line.value().split("[ ,]")))
                 .flatMap(word -> Cidr.parse(word).stream())
                 .toList();
-        return Stream.concat(
-                        written.stream().filter(entry -> lacksMainAddress || entry.isWithin(networks)),
-                        networks.stream().filter(network -> written.stream().noneMatch(network::covers)))
-                .filter(entry -> !main.contains(entry) && !further.contains(entry))
+        Stream<Cidr> kept = written.stream().filter(entry -> addresses.lacksMainAddress() || entry.isWithin(networks));
+        Stream<Cidr> opened =
+                networks.stream().filter(network -> written.stream().noneMatch(network::covers));
+        return Stream.concat(kept, opened)
+                .filter(entry -> !mainAddresses.contains(entry) && !networkAddresses.contains(entry))
                 .toList();
     }
 
@@ -97,7 +107,7 @@ final class RootSources {
     }
 
     /** Returns the entire networks among {@link #members}, if members have more access than other hosts. */
-    List<Cidr> openings() {
+    List<Cidr> openedNetworks() {
         return unverified.stream()
                 .filter(entry -> favorsMembers() && !entry.equals(Cidr.of(entry.address())))
                 .toList();
@@ -109,9 +119,14 @@ final class RootSources {
 
     /** Names the members whose addresses the result depends on, if they were not read. */
     Optional<String> unread() {
-        return unread.filter(names -> favorsMembers()
-                ? !networks.isEmpty() || !unverified.isEmpty()
-                : all.stream().anyMatch(caller -> caller.isFrom(networks) && blocksMember(caller)));
+        return unread.filter(_ -> dependsOnAllMembers());
+    }
+
+    private boolean dependsOnAllMembers() {
+        if (favorsMembers()) {
+            return !networks.isEmpty() || !unverified.isEmpty();
+        }
+        return connections.stream().anyMatch(caller -> caller.isFrom(networks) && blocksMember(caller));
     }
 
     /** Root's connections for which sshd was queried. */
@@ -125,13 +140,10 @@ final class RootSources {
 
     /** Returns the most that the policy allows. */
     RootLogin allowed(Sshd.Caller caller) {
-        return allowed(isMember(caller), caller.source());
-    }
-
-    private RootLogin allowed(boolean isMember, Optional<Cidr> source) {
-        return Collections.max(List.of(
-                isMember ? policy.get(PolicyKeys.SSHD_ROOT_LOGIN_FROM_PEERS) : policy.get(PolicyKeys.SSHD_ROOT_LOGIN),
-                source.map(exceptions::rootLogin).orElse(RootLogin.NO)));
+        RootLogin byRole =
+                policy.get(isMember(caller) ? PolicyKeys.SSHD_ROOT_LOGIN_FROM_PEERS : PolicyKeys.SSHD_ROOT_LOGIN);
+        RootLogin bySource = caller.source().map(exceptions::rootLogin).orElse(RootLogin.NO);
+        return Collections.max(List.of(byRole, bySource));
     }
 
     boolean isTooOpen(Sshd.Caller caller) {
@@ -140,20 +152,20 @@ final class RootSources {
 
     /** Further addresses count only if no queried one fails, so that a policy entry does not change a fingerprint. */
     List<Sshd.Caller> tooOpen() {
-        return (queried.stream().anyMatch(this::isTooOpen) ? queried : all)
-                .stream().filter(this::isTooOpen).toList();
+        List<Sshd.Caller> failing = queried.stream().filter(this::isTooOpen).toList();
+        return failing.isEmpty() ? connections.stream().filter(this::isTooOpen).toList() : failing;
     }
 
     /** Returns the members' connections that sshd blocks, those of other members first. */
     List<Sshd.Caller> blockedMembers() {
-        List<Sshd.Caller> blocked = new ArrayList<>(all.stream()
-                .filter(caller -> caller.isFrom(main) || caller.isFrom(required))
+        List<Sshd.Caller> blocked = new ArrayList<>(connections.stream()
+                .filter(caller -> caller.isFrom(mainAddresses) || caller.isFrom(peerNetworkAddresses))
                 .filter(this::blocksMember)
                 .sorted(Comparator.comparing(Sshd.Caller::kind))
                 .toList());
         // Whichever address an unread member has there, it is blocked.
-        for (Cidr network : openings()) {
-            List<Sshd.Caller> inside = all.stream()
+        for (Cidr network : openedNetworks()) {
+            List<Sshd.Caller> inside = connections.stream()
                     .filter(caller -> caller.isFrom(List.of(network)))
                     .toList();
             if (inside.stream().allMatch(this::blocksMember)) {
@@ -171,13 +183,16 @@ final class RootSources {
 
     /** Returns the connections from the policy's sources that sshd blocks. The password settings are another check's. */
     List<Sshd.Caller> blockedSources() {
-        return Sshd.blockedEverywhere(
-                all.stream()
-                        .filter(caller -> caller.isFrom(exceptions.rootSources()))
-                        .toList(),
-                caller -> !restrictions(caller).isEmpty()
-                        || !caller.setting("permitrootlogin")
-                                .matches(usesPassword(caller) ? "yes" : "yes|\\w+-password"));
+        List<Sshd.Caller> listed = connections.stream()
+                .filter(caller -> caller.isFrom(exceptions.rootSources()))
+                .toList();
+        return Sshd.blockedEverywhere(listed, this::blocksListedSource);
+    }
+
+    private boolean blocksListedSource(Sshd.Caller caller) {
+        String sufficient = usesPassword(caller) ? "yes" : "yes|\\w+-password";
+        return !restrictions(caller).isEmpty()
+                || !caller.setting("permitrootlogin").matches(sufficient);
     }
 
     private boolean usesPassword(Sshd.Caller caller) {
@@ -186,10 +201,10 @@ final class RootSources {
 
     /** Returns what blocks a required connection, apart from PermitRootLogin. */
     List<Restriction> restrictions(Sshd.Caller caller) {
-        return Restriction.of(
-                caller,
-                caller.rootGroups(),
-                usesPassword(caller) && !caller.isFrom(exceptions.rootFrom()) && !isMember(caller));
+        boolean hasOnlyPassword = usesPassword(caller) && !caller.isFrom(exceptions.rootFrom()) && !isMember(caller);
+        return hasOnlyPassword
+                ? Restriction.ofPasswordLogin(caller, caller.rootGroups())
+                : Restriction.ofKeyLogin(caller, caller.rootGroups());
     }
 
     /** Returns the migration or replication network of an address. */
@@ -213,7 +228,7 @@ final class RootSources {
     boolean admitsTunnel() {
         return sshd.login().isTunneled()
                 && sshd.hasPeers()
-                && sshd.client().map(client -> client.isFrom(further)).orElse(true)
+                && sshd.client().map(client -> client.isFrom(networkAddresses)).orElse(true)
                 && favorsMembers();
     }
 }

@@ -13,10 +13,10 @@ import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.MatchCriteria;
-import holdfast.base.text.Plural;
 import holdfast.model.policy.LoginExceptions;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyKeys;
+import holdfast.model.policy.RootLogin;
 import holdfast.model.proxmox.MemberAddresses;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
@@ -71,7 +71,7 @@ public final class SshRootLogin implements Check.WithFiles<SshRootLogin.Facts> {
     public record DropIn(
             PermitRootLogin rootLogin,
             List<Cidr> peers,
-            holdfast.model.policy.RootLogin rootLoginFromPeers,
+            RootLogin rootLoginFromPeers,
             boolean overrulesLaterBlocks,
             List<MatchCriteria> keyLogins,
             List<MatchCriteria> passwordLogins)
@@ -82,17 +82,18 @@ public final class SshRootLogin implements Check.WithFiles<SshRootLogin.Facts> {
 
         @Override
         public List<String> notAdmittedBy(String text) {
-            return Stream.concat(
-                            keyLogins.stream()
-                                    .flatMap(login -> login.from().stream())
-                                    .filter(source -> !ConfigLines.sets(
-                                            text, "root", source, "permitrootlogin", "yes", "prohibit-password"))
-                                    .map(source -> "root with a key from " + source.text()),
-                            passwordLogins.stream()
-                                    .flatMap(login -> login.from().stream())
-                                    .filter(source -> !ConfigLines.sets(text, "root", source, "permitrootlogin", "yes"))
-                                    .map(source -> "root with the password from " + source.text()))
-                    .toList();
+            Stream<String> byKey = sourcesWithout(text, keyLogins, "yes", "prohibit-password")
+                    .map(source -> "root with a key from " + source.text());
+            Stream<String> byPassword = sourcesWithout(text, passwordLogins, "yes")
+                    .map(source -> "root with the password from " + source.text());
+            return Stream.concat(byKey, byPassword).toList();
+        }
+
+        /** Returns the sources for which the text gives PermitRootLogin none of these values. */
+        private static Stream<Cidr> sourcesWithout(String text, List<MatchCriteria> logins, String... values) {
+            return logins.stream()
+                    .flatMap(login -> login.from().stream())
+                    .filter(source -> !ConfigLines.sets(text, "root", source, PermitRootLogin.KEYWORD, values));
         }
     }
 
@@ -111,36 +112,43 @@ public final class SshRootLogin implements Check.WithFiles<SshRootLogin.Facts> {
 
     @Override
     public Verdict evaluate(Facts facts, Policy policy) {
-        RootSources sources = new RootSources(facts.sshd(), facts.members(), policy);
-        Verdict verdict = facts.sshd()
-                .admitting(facts.sshd().ifLoaded(written(facts, policy, sources)), required(facts.sshd(), policy));
-        if (verdict instanceof Verdict.Pass && sources.unread().isPresent()) {
-            return unknown(
-                    "the addresses of %s could not be read%s: scan all members while they are reachable",
-                    sources.unread().get(),
-                    sources.openings().isEmpty()
-                            ? ", so root's login for members cannot be verified"
-                            : ", and root may be able to log in from other hosts in " + Cidr.list(sources.openings()));
+        Sshd sshd = facts.sshd();
+        RootSources sources = new RootSources(sshd, facts.members(), policy);
+        Verdict loaded = sshd.unknownIfNotLoaded(written(facts, policy, sources));
+        Verdict verdict = WrapperRefusals.addTo(loaded, sshd, required(sshd, policy));
+        if (!(verdict instanceof Verdict.Pass)) {
+            return verdict;
         }
-        return verdict instanceof Verdict.Pass && sources.admitsTunnel()
-                ? fail("root can log in through holdfast's tunnel, because its connections come from a member's address")
-                        .comparedOn("tunnel-from-member")
-                        .severity(Severity.MEDIUM)
-                        .expected("root login through the tunnel: "
-                                + policy.get(PolicyKeys.SSHD_ROOT_LOGIN).label())
-                        .actual(policy.get(PolicyKeys.SSHD_ROOT_LOGIN_FROM_PEERS)
-                                .label())
-                        .remedy(Remedy.refused(
-                                "sshd cannot distinguish the tunnel's users from cluster members",
-                                RootLoginFix.TUNNEL_ADVICE))
-                : facts.sshd().withoutAgents(verdict);
+        if (sources.unread().isPresent()) {
+            return unreadMembers(sources.unread().get(), sources.openedNetworks());
+        }
+        return sources.admitsTunnel() ? tunnelFromMember(policy) : sshd.unknownIfLoginAgent(verdict);
+    }
+
+    private static Verdict unreadMembers(String names, List<Cidr> openedNetworks) {
+        String effect = openedNetworks.isEmpty()
+                ? "so root's login for members cannot be verified"
+                : "and root may be able to log in from other hosts in " + Cidr.list(openedNetworks);
+        return unknown(
+                "the addresses of %s could not be read, %s: scan all members while they are reachable", names, effect);
+    }
+
+    private static Verdict tunnelFromMember(Policy policy) {
+        RootLogin allowed = policy.get(PolicyKeys.SSHD_ROOT_LOGIN);
+        return fail("root can log in through holdfast's tunnel, because its connections come from a member's address")
+                .comparedOn("tunnel-from-member")
+                .severity(Severity.MEDIUM)
+                .expected("root login through the tunnel: " + allowed.label())
+                .actual(policy.get(PolicyKeys.SSHD_ROOT_LOGIN_FROM_PEERS).label())
+                .remedy(Remedy.refused(
+                        "sshd cannot distinguish the tunnel's users from cluster members", RootLoginFix.TUNNEL_ADVICE));
     }
 
     /** The addresses from which root must be able to log in. */
     private static List<Cidr> required(Sshd sshd, Policy policy) {
         Stream<Cidr> members = sshd.callers().stream()
                 .filter(caller -> caller.kind() == Sshd.Kind.PEER
-                        && policy.get(PolicyKeys.SSHD_ROOT_LOGIN_FROM_PEERS) != holdfast.model.policy.RootLogin.NO)
+                        && policy.get(PolicyKeys.SSHD_ROOT_LOGIN_FROM_PEERS) != RootLogin.NO)
                 .flatMap(caller -> caller.source().stream());
         return Stream.concat(policy.loginExceptions().rootSources().stream(), members)
                 .distinct()
@@ -149,7 +157,7 @@ public final class SshRootLogin implements Check.WithFiles<SshRootLogin.Facts> {
 
     @Override
     public Verdict evaluateFixed(Facts facts, Policy policy) {
-        return facts.sshd().ifLoaded(evaluateWritten(facts, policy));
+        return facts.sshd().unknownIfNotLoaded(evaluateWritten(facts, policy));
     }
 
     @Override
@@ -169,18 +177,15 @@ public final class SshRootLogin implements Check.WithFiles<SshRootLogin.Facts> {
         Sshd asNew = new WithoutDropIn(without.sshd(), PasswordAuthentication.DROP_IN).sshd();
         boolean isNeeded =
                 !(evaluateWritten(new Facts(asNew, facts.members(), facts.refused()), policy) instanceof Verdict.Pass);
-        RootLoginFix fix = new RootLoginFix(
-                facts,
-                policy,
-                new RootSources(facts.sshd(), facts.members(), policy),
-                reconciled(facts.sshd(), policy));
+        RootSources sources = new RootSources(facts.sshd(), facts.members(), policy);
+        RootLoginFix fix = new RootLoginFix(facts, policy, sources, reconciled(facts.sshd(), policy));
         if (!present.has(DROP_IN)) {
             // Root must not get its password login back together with the other users.
             return isNeeded && policy.get(PolicyKeys.SSHD_PASSWORD_AUTHENTICATION)
                     ? Optional.of(fix.remedy())
                     : Optional.empty();
         }
-        return Optional.of(fix.removal(without).filter(steps -> !isNeeded).orElseGet(fix::remedy));
+        return Optional.of(fix.removal(without).filter(_ -> !isNeeded).orElseGet(fix::remedy));
     }
 
     /** Returns the policy's value for any address, but never a looser one than this. */
@@ -208,81 +213,54 @@ public final class SshRootLogin implements Check.WithFiles<SshRootLogin.Facts> {
         if (sources.queried().isEmpty()) {
             return unknown("sshd's settings for root were not queried");
         }
-        List<Verdict> faults = new ArrayList<>();
-        List<Sshd.Caller> tooOpen = sources.tooOpen();
-        if (!tooOpen.isEmpty()) {
-            faults.add(tooOpen(sshd, policy, tooOpen));
-        }
-        sources.blockedMembers().stream()
-                .findFirst()
-                .ifPresent(caller -> faults.add(blockedMember(sshd, policy, sources, caller)));
-        List<Sshd.Caller> blocked = sources.blockedSources();
-        if (!blocked.isEmpty()) {
-            faults.add(blockedSources(sshd, policy, sources, blocked));
-        }
-        if (faults.stream().reduce(FaultId::withFurther).orElse(null) instanceof Verdict.Fail fail) {
-            return fail.alsoEvidence(withRefused(new Verdict.Pass(""), facts).evidence())
-                    .remedy(remedy(facts, policy, sources));
+        List<RootLoginFault> faults = RootLoginFault.find(sshd, policy, sources);
+        Optional<Verdict> combined =
+                faults.stream().<Verdict>map(RootLoginFault::failure).reduce(FaultId::withFurther);
+        if (combined.orElse(null) instanceof Verdict.Fail failure) {
+            List<String> refusedClients =
+                    withRefused(new Verdict.Pass(""), facts).evidence();
+            return failure.alsoEvidence(refusedClients).remedy(remedy(facts, policy, sources));
         }
         if (sshd.missingPeers().isPresent()) {
             return unknown(
                     "the addresses of the other cluster members are unknown: %s",
                     sshd.missingPeers().get());
         }
-        return sshd.ofOnlyServer(withRefused(passed(sshd, policy.loginExceptions(), sources), facts));
+        return sshd.unknownIfOtherServer(withRefused(passed(sshd, policy.loginExceptions(), sources), facts));
     }
 
-    private static Verdict blockedMember(Sshd facts, Policy policy, RootSources sources, Sshd.Caller caller) {
-        String from = switch (caller.kind()) {
-            case SELF ->
-                "the node's own address %s, so 'pvecm qdevice setup' and 'pvecm qdevice remove' fail partway through"
-                        .formatted(caller.address());
-            case PEER ->
-                "cluster member %s, which breaks migration, replication and shells between nodes"
-                        .formatted(caller.address());
-            default ->
-                "the members in %s, which breaks migration or replication over that network"
-                        .formatted(sources.networkOf(caller).map(Cidr::text).orElse(caller.address()));
-        };
-        return FaultId.addTo(
-                        fail("root cannot log in from %s; %s", from, blockReason(facts, sources, caller)),
-                        facts.ids(List.of(caller), "permitrootlogin", "permitrootlogin", "pubkeyauthentication"))
-                .comparedOn(
-                        caller.isRootAllowed() ? "member-locked-out" : "member-not-allowed",
-                        policy.get(PolicyKeys.SSHD_ROOT_LOGIN_FROM_PEERS).name())
-                .expected("root login from cluster members: "
-                        + policy.get(PolicyKeys.SSHD_ROOT_LOGIN_FROM_PEERS).label())
-                .actual("PermitRootLogin " + caller.setting("permitrootlogin"))
-                .evidence(Sshd.evidence(List.of(caller), "permitrootlogin", "pubkeyauthentication"));
-    }
-
-    private static Verdict blockedSources(Sshd facts, Policy policy, RootSources sources, List<Sshd.Caller> blocked) {
-        List<Cidr> listed = Sshd.sourcesOf(blocked, policy.loginExceptions().rootSources());
-        return fail(
-                        "root cannot log in from %s as the policy requires: %s",
-                        Cidr.list(listed), blockReason(facts, sources, blocked.getFirst()))
-                .comparedOn("source-blocked", listed.stream().map(Cidr::text).toList())
-                .severity(Severity.MEDIUM)
-                .expected("root login from " + Cidr.list(listed))
-                .actual("PermitRootLogin " + blocked.getFirst().setting("permitrootlogin"))
-                .evidence(Sshd.evidence(blocked, "permitrootlogin", "pubkeyauthentication"));
-    }
-
-    /** Explains why root cannot log in. PermitRootLogin is not the only possible cause. */
-    private static String blockReason(Sshd facts, RootSources sources, Sshd.Caller caller) {
-        return sources.restrictions(caller).stream()
-                .findFirst()
-                .map(restriction -> restriction.describe(facts))
-                .orElseGet(() -> facts.written().explain("permitrootlogin", caller));
-    }
-
-    private static Verdict.Pass passed(Sshd facts, LoginExceptions exceptions, RootSources sources) {
-        List<Sshd.Caller> root = sources.queried().stream()
+    private static Verdict.Pass passed(Sshd sshd, LoginExceptions exceptions, RootSources sources) {
+        List<Sshd.Caller> unlisted = sources.queried().stream()
                 .filter(caller -> sources.isMember(caller) || !caller.isFrom(exceptions.rootSources()))
                 .toList();
-        boolean isClosed = root.stream()
-                .allMatch(
-                        caller -> sources.isMember(caller) || caller.rootLogin() == holdfast.model.policy.RootLogin.NO);
+        RootLogin loosest = unlisted.stream()
+                .map(Sshd.Caller::rootLogin)
+                .max(Enum::compareTo)
+                .orElse(RootLogin.NO);
+        String text = describeListedLogins(exceptions)
+                + "the most permissive SSH root login setting is '%s'".formatted(loosest.label());
+        if (sshd.hasPeers()) {
+            boolean isLimited = unlisted.stream()
+                    .allMatch(caller -> sources.isMember(caller) || caller.rootLogin() == RootLogin.NO);
+            text += isLimited
+                    ? ", and root login is limited to cluster members"
+                    : ", and root login is not limited to cluster members";
+        }
+        List<String> values = sources.queried().stream()
+                .map(caller -> caller.rootLogin().label())
+                .distinct()
+                .sorted()
+                .toList();
+        Verdict.Pass pass = pass("%s", text)
+                .evidence(
+                        "PermitRootLogin for the clients that were checked",
+                        values,
+                        "sshd -T -C user=root,addr=ADDRESS");
+        return sshd.withSourceWarnings(pass, exceptions.rootSources());
+    }
+
+    /** Returns the start of the message, which is empty if the policy lists no sources for root. */
+    private static String describeListedLogins(LoginExceptions exceptions) {
         List<String> listed = new ArrayList<>();
         if (!exceptions.rootFrom().isEmpty()) {
             listed.add("with a key from " + Cidr.list(exceptions.rootFrom()));
@@ -290,92 +268,26 @@ public final class SshRootLogin implements Check.WithFiles<SshRootLogin.Facts> {
         if (!exceptions.passwordFrom("root").isEmpty()) {
             listed.add("with the password from " + Cidr.list(exceptions.passwordFrom("root")));
         }
-        Verdict.Pass pass = pass(
-                        "%sthe most permissive SSH root login setting is '%s'%s",
-                        listed.isEmpty()
-                                ? ""
-                                : "root may log in %s, as the policy lists; otherwise "
-                                        .formatted(String.join(" and ", listed)),
-                        root.stream()
-                                .map(Sshd.Caller::rootLogin)
-                                .max(Enum::compareTo)
-                                .orElse(holdfast.model.policy.RootLogin.NO)
-                                .label(),
-                        !facts.hasPeers()
-                                ? ""
-                                : isClosed
-                                        ? ", and root login is limited to cluster members"
-                                        : ", and root login is not limited to cluster members")
-                .evidence(
-                        "PermitRootLogin for the clients that were checked",
-                        sources.queried().stream()
-                                .map(caller -> caller.rootLogin().label())
-                                .distinct()
-                                .sorted()
-                                .toList(),
-                        "sshd -T -C user=root,addr=ADDRESS");
-        return facts.warning(pass, exceptions.rootSources());
+        return listed.isEmpty()
+                ? ""
+                : "root may log in %s, as the policy lists; otherwise ".formatted(String.join(" and ", listed));
     }
 
     /** Names the clients that hardening has locked out, and that are still locked out. */
     private static Verdict.Pass withRefused(Verdict.Pass pass, Facts facts) {
         String label = "sources whose key is authorized for root, but was refused within 7 days";
         String source = "journalctl -g 'ROOT LOGIN REFUSED'";
-        if (!(facts.refused() instanceof Reading.Known<RecentLogins.Refused>(var refused))) {
+        if (!(facts.refused() instanceof Reading.Known(var refused))) {
             return pass.evidence(label + ": unknown", source);
         }
-        List<String> still = refused.sources().stream()
-                .filter(address -> !facts.sshd()
-                        .mayAdmit("root", address, caller -> caller.rootLogin() != holdfast.model.policy.RootLogin.NO))
+        List<String> stillRefused = refused.sources().stream()
+                .filter(address ->
+                        !facts.sshd().mayAdmit("root", address, caller -> caller.rootLogin() != RootLogin.NO))
                 .map(Cidr::text)
                 .toList();
-        Verdict.Pass named = still.isEmpty() ? pass : pass.evidence(label, still, source);
+        Verdict.Pass named = stillRefused.isEmpty() ? pass : pass.evidence(label, stillRefused, source);
         return refused.endedEarly()
                 ? named.evidence("the search for refused root logins ended early, so sources can be missing", source)
                 : named;
-    }
-
-    private static Verdict tooOpen(Sshd facts, Policy policy, List<Sshd.Caller> tooOpen) {
-        Sshd.Caller worst = tooOpen.stream()
-                .max((one, other) -> one.rootLogin().compareTo(other.rootLogin()))
-                .orElseThrow();
-        boolean password = worst.rootLogin() == holdfast.model.policy.RootLogin.YES;
-        List<Sshd.Caller> sameLevel = tooOpen.stream()
-                .filter(caller -> caller.rootLogin() == worst.rootLogin())
-                .toList();
-        Verdict.Fail fail = FaultId.addTo(
-                        fail(
-                                "root can log in %s from %s: %s",
-                                password ? "with a password" : "with a key",
-                                describe(sameLevel),
-                                facts.written().explain("permitrootlogin", worst)),
-                        facts.ids(
-                                tooOpen,
-                                "permitrootlogin",
-                                "permitrootlogin",
-                                "passwordauthentication",
-                                "kbdinteractiveauthentication"))
-                .comparedOn("root-login", worst.rootLogin().name())
-                .comparedOn("allowed", policy.get(PolicyKeys.SSHD_ROOT_LOGIN).name())
-                .comparedOn(
-                        "allowed-from-members",
-                        policy.get(PolicyKeys.SSHD_ROOT_LOGIN_FROM_PEERS).name())
-                .expected("%s; from cluster members: %s"
-                        .formatted(
-                                policy.get(PolicyKeys.SSHD_ROOT_LOGIN).label(),
-                                policy.get(PolicyKeys.SSHD_ROOT_LOGIN_FROM_PEERS)
-                                        .label()))
-                .actual("PermitRootLogin %s%s"
-                        .formatted(worst.setting("permitrootlogin"), password ? ", and passwords are accepted" : ""))
-                .evidence(Sshd.evidence(
-                        tooOpen, "permitrootlogin", "passwordauthentication", "kbdinteractiveauthentication"));
-        return password ? fail : fail.severity(Severity.MEDIUM);
-    }
-
-    private static String describe(List<Sshd.Caller> callers) {
-        boolean everywhere = callers.stream().anyMatch(caller -> caller.kind() == Sshd.Kind.OUTSIDE);
-        return everywhere
-                ? "any address"
-                : Plural.list(callers.stream().map(Sshd.Caller::from).toList(), 3);
     }
 }

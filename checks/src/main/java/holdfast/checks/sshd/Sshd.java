@@ -1,11 +1,9 @@
 package holdfast.checks.sshd;
 
 import holdfast.audit.check.FaultId;
-import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Cidr;
 import holdfast.model.accounts.AllowLists;
-import holdfast.model.netfilter.RefusedClient;
 import holdfast.model.netfilter.TcpWrappers;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyKeys;
@@ -28,6 +26,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -80,29 +79,32 @@ record Sshd(
         return callers.stream().anyMatch(caller -> caller.kind() == Kind.PEER);
     }
 
+    /** Returns the source addresses for which sshd was queried. */
+    Set<String> addresses() {
+        return callers.stream().map(Caller::address).collect(Collectors.toSet());
+    }
+
     /**
      * Returns a user's connections from any address, one for each local address that matters. They have the settings
      * that sshd reported for an address which no Match block distinguishes from this one.
      * Empty if sshd was not queried for such an address, or for that user.
      */
     List<Caller> from(String user, Cidr address, Kind kind) {
-        String asked = written.hasMatch()
-                        || callers.stream().anyMatch(caller -> caller.user().equals(user))
-                ? user
-                : "nobody";
-        List<Caller> own = callers.stream()
+        boolean hasOwnSettings = written.hasMatch()
+                || callers.stream().anyMatch(caller -> caller.user().equals(user));
+        String queriedUser = hasOwnSettings ? user : "nobody";
+        List<Caller> ofUser = callers.stream()
                 .filter(caller ->
-                        caller.user().equals(asked) && !caller.address().contains("@"))
+                        caller.user().equals(queriedUser) && !caller.address().contains("@"))
                 .toList();
         List<Boolean> matches = written.addressMatches(address.text());
-        Optional<String> alike = Stream.concat(
-                        own.stream().filter(caller -> caller.isFrom(List.of(address))),
-                        own.reversed().stream()
-                                .filter(caller -> matches.equals(written.addressMatches(caller.address()))))
-                .findFirst()
-                .map(Caller::address);
-        return own.stream()
-                .filter(caller -> alike.equals(Optional.of(caller.address())))
+        Stream<Caller> fromAddress = ofUser.stream().filter(caller -> caller.isFrom(List.of(address)));
+        Stream<Caller> inSameBlocks =
+                ofUser.reversed().stream().filter(caller -> matches.equals(written.addressMatches(caller.address())));
+        Optional<String> equivalent =
+                Stream.concat(fromAddress, inSameBlocks).findFirst().map(Caller::address);
+        return ofUser.stream()
+                .filter(caller -> equivalent.equals(Optional.of(caller.address())))
                 .map(caller ->
                         new Caller(user, address.text(), caller.to(), kind, caller.settings(), caller.rootGroups()))
                 .toList();
@@ -119,16 +121,19 @@ record Sshd(
      *
      * @throws IllegalArgumentException if the settings for one of them are unknown
      */
-    Stream<Caller> around(String user, List<Cidr> networks, Kind kind) {
-        List<Caller> all = new ArrayList<>();
-        for (Cidr address : networks.stream()
+    Stream<Caller> atBoundaries(String user, List<Cidr> networks, Kind kind) {
+        List<Cidr> boundaries = networks.stream()
                 .flatMap(network -> network.boundaries().stream())
                 .distinct()
-                .toList()) {
-            if (!all.addAll(from(user, address, address.isWithin(networks) ? kind : Kind.NEIGHBOR))) {
+                .toList();
+        List<Caller> all = new ArrayList<>();
+        for (Cidr address : boundaries) {
+            List<Caller> connections = from(user, address, address.isWithin(networks) ? kind : Kind.NEIGHBOR);
+            if (connections.isEmpty()) {
                 throw new IllegalArgumentException(
                         "sshd's settings for %s from %s were not queried".formatted(user, address.text()));
             }
+            all.addAll(connections);
         }
         return all.stream();
     }
@@ -205,11 +210,10 @@ record Sshd(
             if (allowsEmptyPassword()) {
                 return true;
             }
-            // Each list is an alternative, and all of its methods are required.
-            return Stream.of(methods.split("\\s+"))
-                    .anyMatch(list -> Stream.of(list.split(","))
-                            .allMatch(method -> (method.equals("password") && plain)
-                                    || (method.startsWith("keyboard-interactive") && interactive)));
+            Predicate<String> takesPassword = method ->
+                    (method.equals("password") && plain) || (method.startsWith("keyboard-interactive") && interactive);
+            return methodLists().stream()
+                    .anyMatch(list -> Stream.of(list.split(",")).allMatch(takesPassword));
         }
 
         /** Whether the method {@code none} can succeed. It asks for nothing, and tries an empty password (auth2-none.c). */
@@ -224,7 +228,8 @@ record Sshd(
             return methodLists().stream().allMatch(NONE::equals);
         }
 
-        private List<String> methodLists() {
+        /** Returns the lists of AuthenticationMethods. Each is an alternative, and all of its methods are required. */
+        List<String> methodLists() {
             return List.of(settings.getOrDefault("authenticationmethods", "any").split("\\s+"));
         }
 
@@ -244,9 +249,8 @@ record Sshd(
 
         boolean acceptsKeys() {
             return setting("pubkeyauthentication").equals("yes")
-                    || Stream.of("hostbasedauthentication", "gssapiauthentication")
-                            .anyMatch(method ->
-                                    settings.getOrDefault(method, "no").equals("yes"));
+                    || "yes".equals(settings.get("hostbasedauthentication"))
+                    || "yes".equals(settings.get("gssapiauthentication"));
         }
 
         /** Returns root's effective access, given PermitRootLogin, the password methods and the allow lists. */
@@ -254,12 +258,12 @@ record Sshd(
             if (!isRootAllowed()) {
                 return RootLogin.NO;
             }
-            boolean keys = acceptsKeys() && !hasOnlyMethodNone();
+            RootLogin withoutPassword =
+                    acceptsKeys() && !hasOnlyMethodNone() ? RootLogin.PROHIBIT_PASSWORD : RootLogin.NO;
             return switch (setting("permitrootlogin")) {
                 case "no" -> RootLogin.NO;
-                case "yes" -> allowsPassword() ? RootLogin.YES : keys ? RootLogin.PROHIBIT_PASSWORD : RootLogin.NO;
-                case "without-password", "prohibit-password", "forced-commands-only" ->
-                    keys ? RootLogin.PROHIBIT_PASSWORD : RootLogin.NO;
+                case "yes" -> allowsPassword() ? RootLogin.YES : withoutPassword;
+                case "without-password", "prohibit-password", "forced-commands-only" -> withoutPassword;
                 default ->
                     throw new IllegalArgumentException(
                             "PermitRootLogin has the unknown value " + setting("permitrootlogin"));
@@ -288,14 +292,13 @@ record Sshd(
 
     /** The first three arguments of effective.pl. */
     static List<String> callerArguments(Policy policy) {
-        return List.of(
-                policy.get(PolicyKeys.FIREWALL_ADMIN_NETWORKS).stream()
-                        .map(Cidr::sample)
-                        .collect(Collectors.joining(" ")),
-                Stream.concat(policy.loginUsers().stream(), policy.loginExceptions().passwordUsers().stream())
-                        .distinct()
-                        .collect(Collectors.joining(" ")),
-                String.join(" ", OUTSIDE));
+        String adminAddresses = policy.get(PolicyKeys.FIREWALL_ADMIN_NETWORKS).stream()
+                .map(Cidr::sample)
+                .collect(Collectors.joining(" "));
+        String users = Stream.concat(policy.loginUsers().stream(), policy.loginExceptions().passwordUsers().stream())
+                .distinct()
+                .collect(Collectors.joining(" "));
+        return List.of(adminAddresses, users, String.join(" ", OUTSIDE));
     }
 
     private static Probe<Sshd> effective(List<String> callers) {
@@ -365,14 +368,14 @@ record Sshd(
     }
 
     /** A pass applies only to the server that was queried. */
-    Verdict ofOnlyServer(Verdict verdict) {
+    Verdict unknownIfOtherServer(Verdict verdict) {
         return verdict instanceof Verdict.Pass && otherServer.isPresent()
                 ? Verdict.unknown("%s", otherServer.get())
                 : verdict;
     }
 
     /** The rules of an agent are not on the node, so sshd alone does not decide who can log in. */
-    Verdict withoutAgents(Verdict verdict) {
+    Verdict unknownIfLoginAgent(Verdict verdict) {
         return verdict instanceof Verdict.Pass && !agents.isEmpty()
                 ? Verdict.unknown(
                         "sshd is compliant, but %s may accept logins without it: review those access rules; a waiver would also hide later failures of sshd",
@@ -380,66 +383,25 @@ record Sshd(
                 : verdict;
     }
 
-    /** Adds the required sources that TCP wrappers refuse. No fix edits their files. */
-    Verdict admitting(Verdict verdict, List<Cidr> sources) {
-        Map<Cidr, RefusedClient> refused = new LinkedHashMap<>();
-        sources.forEach(source -> wrappers.refusal("sshd", source).ifPresent(why -> refused.put(source, why)));
-        if (refused.isEmpty() || !(verdict instanceof Verdict.Pass || verdict instanceof Verdict.Fail)) {
-            return verdict;
-        }
-        if (refused.values().stream().noneMatch(RefusedClient::isCertain)) {
-            Map.Entry<Cidr, RefusedClient> first = refused.entrySet().iterator().next();
-            return verdict instanceof Verdict.Fail
-                    ? verdict
-                    : Verdict.unknown(
-                                    "SSH from %s may be refused by %s; %s",
-                                    first.getKey().shortest(),
-                                    first.getValue().by(),
-                                    first.getValue().advice().toString())
-                            .loading(first.getValue().advice().loads());
-        }
-        refused.values().removeIf(why -> !why.isCertain());
-        Verdict.Fail fail = Verdict.fail(
-                        "%s",
-                        refused.entrySet().stream()
-                                .map(one -> "SSH from %s is refused by %s"
-                                        .formatted(
-                                                one.getKey().shortest(),
-                                                one.getValue().by()))
-                                .collect(Collectors.joining("; ")))
-                .comparedOn(
-                        "refused-client",
-                        refused.keySet().stream().map(Cidr::text).toList())
-                .severity(Severity.MEDIUM)
-                .expected("a login from " + Cidr.list(refused.keySet()))
-                .actual("refused by TCP wrappers")
-                .advice(refused.values().stream().map(RefusedClient::advice).toArray(CharSequence[]::new));
-        return verdict instanceof Verdict.Fail ? FaultId.withFurther(verdict, fail) : fail;
-    }
-
     /**
      * Turns a result that is based on the files into unknown if the daemon has not loaded them. A fixable failure
      * remains, because the next reload brings it, and its fix loads the files.
      */
-    Verdict ifLoaded(Verdict written) {
+    Verdict unknownIfNotLoaded(Verdict written) {
         if (stale.isEmpty() || written instanceof Verdict.Unknown) {
             return written;
         }
+        String why = stale.get().why();
         if (stale.get().isEdit()
                 && written instanceof Verdict.Fail fixable
                 && fixable.remedy().orElse(null) instanceof Remedy.Steps) {
-            return fixable.and("; this applies from the next reload at the latest, because "
-                    + stale.get().why());
+            return fixable.and("; this applies from the next reload at the latest, because " + why);
         }
-        return written instanceof Verdict.Fail fail
-                ? Verdict.unknown(
-                                "the effective settings are unknown: %s; after a reload: %s; run '%s' and scan again",
-                                stale.get().why(), fail.because(), stale.get().command(reloadCommand()))
-                        .loading(reloadLoads())
-                : Verdict.unknown(
-                                "the sshd configuration files are compliant, but %s: run '%s' and scan again",
-                                stale.get().why(), stale.get().command(reloadCommand()))
-                        .loading(reloadLoads());
+        String state = written instanceof Verdict.Fail fail
+                ? "the effective settings are unknown: %s; after a reload: %s;".formatted(why, fail.because())
+                : "the sshd configuration files are compliant, but %s:".formatted(why);
+        String command = stale.get().command(reloadCommand());
+        return Verdict.unknown("%s run '%s' and scan again", state, command).loading(reloadLoads());
     }
 
     /** A reload terminates a socket-activated sshd, which cannot bind the port that systemd holds. */
@@ -452,18 +414,14 @@ record Sshd(
     }
 
     /** Warns about each source in the policy that more than one client connects from. */
-    List<String> sharedSources(List<Cidr> sources) {
+    List<String> sharedSourceWarnings(List<Cidr> sources) {
         List<String> warnings = new ArrayList<>();
         for (Cidr source : sources) {
-            if (source.isLoopback()
-                    || Stream.of("127.0.0.1", "::1")
-                            .map(text -> Cidr.parse(text).orElseThrow())
-                            .anyMatch(source::covers)) {
+            if (includesLoopback(source)) {
                 warnings.add(
                         "the source %s is loopback, so it admits every local user, and every client of a tunnel that ends on the node"
                                 .formatted(source.text()));
-            } else if ((login.usesJumpHost() || login.isTunneled())
-                    && client().filter(client -> client.isFrom(List.of(source))).isPresent()) {
+            } else if (includesJumpHost(source)) {
                 warnings.add(
                         "the source %s includes holdfast's jump host or proxy, so it admits every user of that host"
                                 .formatted(source.text()));
@@ -472,10 +430,23 @@ record Sshd(
         return warnings;
     }
 
-    /** Appends the warnings of {@link #sharedSources}. */
-    Verdict.Pass warning(Verdict.Pass pass, List<Cidr> sources) {
-        return pass.and(
-                sharedSources(sources).stream().map("; warning: "::concat).collect(Collectors.joining()));
+    private static boolean includesLoopback(Cidr source) {
+        return source.isLoopback()
+                || Stream.of("127.0.0.1", "::1")
+                        .map(text -> Cidr.parse(text).orElseThrow())
+                        .anyMatch(source::covers);
+    }
+
+    private boolean includesJumpHost(Cidr source) {
+        return (login.usesJumpHost() || login.isTunneled())
+                && client().filter(client -> client.isFrom(List.of(source))).isPresent();
+    }
+
+    /** Appends the warnings of {@link #sharedSourceWarnings}. */
+    Verdict.Pass withSourceWarnings(Verdict.Pass pass, List<Cidr> sources) {
+        return pass.and(sharedSourceWarnings(sources).stream()
+                .map("; warning: "::concat)
+                .collect(Collectors.joining()));
     }
 
     /** Returns the blocked connections of the clients that no other local address or port admits. */
@@ -505,24 +476,27 @@ record Sshd(
     static List<String> evidence(List<Caller> callers, String... keywords) {
         return callers.stream()
                 .limit(12)
-                .map(caller -> "sshd -T -C user=%s,addr=%s: %s"
-                        .formatted(
-                                caller.user(),
-                                caller.address(),
-                                Stream.of(keywords)
-                                        .map(keyword -> keyword + " " + caller.setting(keyword))
-                                        .collect(Collectors.joining(", "))))
+                .map(caller -> evidence(caller, keywords))
                 .distinct()
                 .toList();
     }
 
+    private static String evidence(Caller caller, String... keywords) {
+        String settings = Stream.of(keywords)
+                .map(keyword -> keyword + " " + caller.setting(keyword))
+                .collect(Collectors.joining(", "));
+        return "sshd -T -C user=%s,addr=%s: %s".formatted(caller.user(), caller.address(), settings);
+    }
+
     /** For a fingerprint: the settings of all failing callers, and where {@code cause} is set for the first. */
-    Stream<FaultId> ids(List<Caller> failing, String cause, String... keywords) {
-        return Stream.concat(
-                Stream.of(written.sourceId(cause, failing.getFirst())),
-                failing.stream()
-                        .flatMap(caller -> Stream.of(keywords)
-                                .map(keyword -> FaultId.of(
-                                        "setting", caller.user(), caller.origin(), keyword, caller.setting(keyword)))));
+    Stream<FaultId> faultIds(List<Caller> failing, String cause, String... keywords) {
+        List<FaultId> ids = new ArrayList<>();
+        ids.add(written.sourceId(cause, failing.getFirst()));
+        for (Caller caller : failing) {
+            for (String keyword : keywords) {
+                ids.add(FaultId.of("setting", caller.user(), caller.origin(), keyword, caller.setting(keyword)));
+            }
+        }
+        return ids.stream();
     }
 }

@@ -27,6 +27,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /** The effective value of an sshd keyword for each type of connection. */
@@ -99,7 +100,7 @@ public final class SshdFact implements Fact<SshdFact.State> {
         return new Probe.Batch<>(
                 commands.computeIfAbsent(Sshd.callerArguments(policy), SshdFact::command),
                 List.of(SshdKeyword.withFormerName(SshdKeyword.of(query.subject()))),
-                (state, keywords) -> state);
+                (state, _) -> state);
     }
 
     private static Probe.Command<State> command(List<String> arguments) {
@@ -107,7 +108,7 @@ public final class SshdFact implements Fact<SshdFact.State> {
                 new ProbeCommand(
                         "fact.sshd", Perl.command(SCRIPT, arguments.toArray(String[]::new)), Duration.ofSeconds(25)),
                 output -> output.ok()
-                        ? SshdParser.parse(Sections.parse(output.stdout()), sections -> NO_KEYS)
+                        ? SshdParser.parse(Sections.parse(output.stdout()), _ -> NO_KEYS)
                                 .map(State::new)
                         : Reading.unknown("sshd could not be queried: %s", output.errorMessage()));
     }
@@ -151,17 +152,21 @@ public final class SshdFact implements Fact<SshdFact.State> {
         Map<Observation, Sshd.Caller> found = new LinkedHashMap<>();
         distinct.forEach((key, caller) -> {
             String value = SshdKeyword.canonical(keyword, key.getFirst());
-            Observation observation = Observation.of(
-                            "sshd " + query.subject(),
-                            Map.of("value", value, "words", value, "user", caller.user(), "caller", kind(caller)))
+            Map<String, String> values =
+                    Map.of("value", value, "words", value, "user", caller.user(), "caller", kind(caller));
+            Observation observation = Observation.of("sshd " + query.subject(), values)
                     .in(distinct.size() == 1 ? "" : context(caller, distinct.values()))
-                    .from(winner(sshd, keyword, caller)
-                            .map(line -> ValueOrigin.setIn(
-                                    line.place() + (line.match().isEmpty() ? "" : " under Match " + line.match())))
-                            .orElse(ValueOrigin.other("the default or a command-line option")));
+                    .from(origin(sshd, keyword, caller));
             found.put(observation, caller);
         });
         return found;
+    }
+
+    private static ValueOrigin origin(Sshd sshd, String keyword, Sshd.Caller caller) {
+        return winner(sshd, keyword, caller)
+                .map(line -> line.place() + (line.isGlobal() ? "" : " under Match " + line.match()))
+                .map(ValueOrigin::setIn)
+                .orElse(ValueOrigin.other("the default or a command-line option"));
     }
 
     private static boolean selectsCallers(Query query) {
@@ -178,12 +183,11 @@ public final class SshdFact implements Fact<SshdFact.State> {
 
     /** Describes a connection. It needs its address only if another one would get the same description. */
     private static String context(Sshd.Caller caller, Collection<Sshd.Caller> all) {
-        boolean isAmbiguous = all.stream()
-                        .filter(other -> other.user().equals(caller.user())
-                                && from(other).equals(from(caller)))
-                        .count()
-                > 1;
-        return "for %s from %s".formatted(caller.user(), isAmbiguous ? caller.from() : from(caller));
+        long alike = all.stream()
+                .filter(other -> other.user().equals(caller.user()))
+                .filter(other -> from(other).equals(from(caller)))
+                .count();
+        return "for %s from %s".formatted(caller.user(), alike > 1 ? caller.from() : from(caller));
     }
 
     private static String from(Sshd.Caller caller) {
@@ -204,18 +208,18 @@ public final class SshdFact implements Fact<SshdFact.State> {
     /** A file may spell the value differently, or only add to and remove from a default list. */
     private static Optional<ConfigLines.Line> winner(Sshd sshd, String keyword, Sshd.Caller caller) {
         String effective = SshdKeyword.canonical(keyword, caller.settings().getOrDefault(keyword, ""));
+        Predicate<ConfigLines.Line> hasEffectiveValue =
+                line -> SshdKeyword.canonical(keyword, line.value()).equals(effective);
+        ConfigLines written = linesOf(sshd, keyword);
         if (KeywordFix.LAST_VALUE_WINS.contains(keyword)) {
-            return linesOf(sshd, keyword).lines().reversed().stream()
-                    .filter(line -> SshdKeyword.canonical(keyword, line.value()).equals(effective))
+            List<ConfigLines.Line> lastFirst = written.lines().reversed();
+            return lastFirst.stream()
+                    .filter(hasEffectiveValue)
                     .findFirst()
-                    .or(() -> linesOf(sshd, keyword).lines().reversed().stream().findFirst());
+                    .or(() -> lastFirst.stream().findFirst());
         }
-        return linesOf(sshd, keyword)
-                .winner(
-                        line -> line.match().isEmpty()
-                                || line.value().matches("[-+^].*")
-                                || SshdKeyword.canonical(keyword, line.value()).equals(effective),
-                        caller);
+        return written.winner(
+                line -> line.isGlobal() || line.value().matches("[-+^].*") || hasEffectiveValue.test(line), caller);
     }
 
     @Override

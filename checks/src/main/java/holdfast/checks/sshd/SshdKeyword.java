@@ -67,15 +67,18 @@ final class SshdKeyword {
         long total = TIME_PART
                 .matcher(value)
                 .results()
-                .mapToLong(part -> Long.parseLong(part.group(1))
-                        * switch (part.group(2)) {
-                            case "m" -> 60;
-                            case "h" -> 3600;
-                            case "d" -> 86_400;
-                            case "w" -> 604_800;
-                            default -> 1;
-                        })
+                .mapToLong(part -> Long.parseLong(part.group(1)) * secondsPer(part.group(2)))
                 .sum();
         return total == 0 ? ValueType.UNLIMITED : Long.toString(total);
+    }
+
+    private static int secondsPer(String unit) {
+        return switch (unit) {
+            case "m" -> 60;
+            case "h" -> 3600;
+            case "d" -> 86_400;
+            case "w" -> 604_800;
+            default -> 1;
+        };
     }
 }

@@ -44,64 +44,72 @@ final class SshdParser {
         if (failed.isPresent()) {
             return Reading.unknown("the section '%s' of the sshd probe could not be read", failed.get());
         }
-        ConfigLines written = ConfigLines.parse(
-                sections.section("written").map(Sections.Section::text).orElse(""));
-        boolean match = sections.section("match")
-                .map(section -> !section.text().isBlank() || written.hasMatch())
-                .orElse(true);
+        ConfigLines written = ConfigLines.parse(text(sections, "written"));
         Map<String, Kind> addresses = new LinkedHashMap<>();
-        for (String entry : sections.section("addresses")
-                .map(Sections.Section::text)
-                .orElse("")
-                .strip()
-                .split("\\s+")) {
+        for (String entry : text(sections, "addresses").strip().split("\\s+")) {
             Optional<SourceRow> source = RowFormat.parseLeading(SourceRow.class, List.of(entry.split("/", 2)));
-            if (source.isPresent()) {
-                addresses.put(source.get().address(), source.get().kind());
-            } else {
+            if (source.isEmpty()) {
                 return Reading.unknown("invalid source address in the sshd probe output: %s", entry);
             }
+            addresses.put(source.get().address(), source.get().kind());
         }
-        List<Caller> callers = callers(sections, addresses, match);
+        List<Caller> callers = callers(sections, addresses, written);
         if (callers.isEmpty()) {
             return Reading.unknown("sshd reported no settings");
         }
-        Stream<Map<String, String>> settings =
-                callers.stream().map(Caller::settings).distinct();
         return Reading.known(new Sshd(
                 callers,
-                sections.section("algorithms")
-                        .map(section -> SshdSettings.parse(section.text()))
-                        .orElse(Map.of()),
+                algorithms(sections),
                 written,
-                sections.section("missing-peers")
-                        .map(section -> section.text().strip())
-                        .or(() -> Optional.of("the node did not report them"))
-                        .filter(why -> !why.isEmpty()),
-                Stream.of(sections.section("networks")
-                                .map(Sections.Section::text)
-                                .orElse("")
-                                .strip()
-                                .split("\\s+"))
-                        // If host bits are set, Proxmox VE uses the enclosing network.
-                        .flatMap(network -> Cidr.enclosing(network).stream())
-                        .toList(),
-                sections.section("others")
-                        .flatMap(section -> section.text()
-                                .lines()
-                                .filter(line -> !line.isBlank())
-                                .findFirst())
-                        .map("a second SSH server is running and was not checked: %s"::formatted),
+                missingPeers(sections),
+                peerNetworks(sections),
+                otherServer(sections),
                 sections.text("agents").orElse("").lines().toList(),
                 TcpWrappers.of(sections),
                 ReloadState.stale(sections),
-                sections.section("socket")
-                        .filter(section -> section.text().strip().equals("yes"))
-                        .isPresent(),
-                new LoginUsed("", false),
+                text(sections, "socket").strip().equals("yes"),
+                new LoginUsed("", /* byKey= */ false),
                 keys.apply(sections),
-                Stream.concat(settings.flatMap(SshdSettings::unrecognized), written.unrecognized().stream())
-                        .toList()));
+                unrecognized(callers, written)));
+    }
+
+    /** Returns the text of a section, which is empty if the section is missing. */
+    private static String text(Sections sections, String name) {
+        return sections.section(name).map(Sections.Section::text).orElse("");
+    }
+
+    private static Map<String, String> algorithms(Sections sections) {
+        return sections.section("algorithms")
+                .map(section -> SshdSettings.parse(section.text()))
+                .orElse(Map.of());
+    }
+
+    private static Optional<String> missingPeers(Sections sections) {
+        return sections.section("missing-peers")
+                .map(section -> section.text().strip())
+                .or(() -> Optional.of("the node did not report them"))
+                .filter(why -> !why.isEmpty());
+    }
+
+    /** If host bits are set, Proxmox VE uses the enclosing network. */
+    private static List<Cidr> peerNetworks(Sections sections) {
+        return Stream.of(text(sections, "networks").strip().split("\\s+"))
+                .flatMap(network -> Cidr.enclosing(network).stream())
+                .toList();
+    }
+
+    private static Optional<String> otherServer(Sections sections) {
+        return text(sections, "others")
+                .lines()
+                .filter(line -> !line.isBlank())
+                .findFirst()
+                .map("a second SSH server is running and was not checked: %s"::formatted);
+    }
+
+    private static List<String> unrecognized(List<Caller> callers, ConfigLines written) {
+        Stream<String> settings =
+                callers.stream().map(Caller::settings).distinct().flatMap(SshdSettings::unrecognized);
+        return Stream.concat(settings, written.unrecognized().stream()).toList();
     }
 
     private record SourceRow(Kind kind, String address) {}
@@ -114,12 +122,14 @@ final class SshdParser {
             @FieldSyntax(".*") String local) {}
 
     /** Returns the settings for each kind of connection, in a stable order. */
-    private static List<Caller> callers(Sections sections, Map<String, Kind> addresses, boolean match) {
+    private static List<Caller> callers(Sections sections, Map<String, Kind> addresses, ConfigLines written) {
+        boolean hasMatchBlocks = sections.section("match")
+                .map(section -> !section.text().isBlank() || written.hasMatch())
+                .orElse(true);
         List<String> rootGroups = sections.section("root-groups")
                 .map(section -> List.of(section.text().strip().split("\\s+")))
                 .orElse(List.of("root"));
-        String here =
-                sections.section("local").map(section -> section.text().strip()).orElse("");
+        String usualLocal = text(sections, "local").strip();
         List<Caller> callers = new ArrayList<>();
         sections.all().forEach((name, section) -> {
             CallerTitle title = RowFormat.parseLeading(CallerTitle.class, List.of(name.split(" ")))
@@ -128,8 +138,8 @@ final class SshdParser {
                 return;
             }
             Map<String, String> settings = SshdSettings.parse(settingsText(sections, section.text()));
-            String to = title.local().equals(here) ? "" : title.local().replaceFirst("/(\\d+)$", " port $1");
-            if (match) {
+            String to = title.local().equals(usualLocal) ? "" : title.local().replaceFirst("/(\\d+)$", " port $1");
+            if (hasMatchBlocks) {
                 Kind kind = Objects.requireNonNull(addresses.get(title.address()), "settings for an unlisted address");
                 callers.add(new Caller(title.user(), title.address(), to, kind, settings, rootGroups));
             } else {
@@ -149,11 +159,11 @@ final class SshdParser {
 
     /** Connections that no Match block distinguishes share one section, and the others refer to it. */
     private static String settingsText(Sections sections, String text) {
-        return text.startsWith(LIKE)
-                ? sections.section("ask " + text.substring(LIKE.length()).strip())
-                        .map(Sections.Section::text)
-                        .orElseThrow(
-                                () -> new IllegalArgumentException("a section of the sshd probe output is missing"))
-                : text;
+        if (!text.startsWith(LIKE)) {
+            return text;
+        }
+        return sections.section("ask " + text.substring(LIKE.length()).strip())
+                .map(Sections.Section::text)
+                .orElseThrow(() -> new IllegalArgumentException("a section of the sshd probe output is missing"));
     }
 }

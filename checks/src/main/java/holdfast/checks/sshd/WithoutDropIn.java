@@ -32,15 +32,13 @@ public final class WithoutDropIn {
     boolean sets(String keyword, String value) {
         return own.stream()
                 .anyMatch(line -> line.keyword().equals(keyword)
-                        && line.match().isEmpty()
+                        && line.isGlobal()
                         && line.value().equals(value));
     }
 
     /** Whether the prediction for a keyword is certain. Only sshd knows whom a Match block applies to. */
     boolean isCertain(String keyword) {
-        return others.lines().stream()
-                .noneMatch(
-                        line -> line.keyword().equals(keyword) && !line.match().isEmpty());
+        return others.lines().stream().noneMatch(line -> line.keyword().equals(keyword) && line.isInMatchBlock());
     }
 
     Sshd.Caller caller(Sshd.Caller present) {
