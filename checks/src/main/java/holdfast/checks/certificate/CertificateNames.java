@@ -3,6 +3,7 @@ package holdfast.checks.certificate;
 import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
+import static holdfast.checks.certificate.CertificateText.reloading;
 
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
@@ -10,6 +11,7 @@ import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
+import holdfast.model.policy.CaFile;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEntry;
 import holdfast.model.policy.PolicyKeys;
@@ -22,7 +24,6 @@ import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Remedy;
-import holdfast.remote.remedy.Service;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,12 +60,45 @@ public final class CertificateNames implements Check.OfNode<CertificateNames.Fac
         }
 
         Certificate served() {
-            return endpoint.chain().get(0);
+            return endpoint.chain().getFirst();
         }
 
         /** Whether the cluster CA issued the served certificate. If so, its contents and how to renew it are known. */
         boolean isIssuedByClusterCa() {
             return files().authority().matches(authority -> authority.subject().equals(served().issuer()));
+        }
+    }
+
+    /** The names that the certificate lacks, and whether its chain lacks an issuer. At least one of both applies. */
+    private record Mismatch(List<String> missing, boolean isChainIncomplete) {
+
+        String text(Facts facts, int port) {
+            String names = "the certificate on port %d is not valid for %s".formatted(port, list(missing));
+            if (!isChainIncomplete) {
+                return names;
+            }
+            String chain =
+                    "its issuer %s does not chain to a root CA that this node trusts, so an intermediate certificate may be missing"
+                            .formatted(facts.served().issuer());
+            return missing.isEmpty()
+                    ? "the certificate on port %d cannot be verified: %s".formatted(port, chain)
+                    : names + "; " + chain;
+        }
+
+        String expected() {
+            return missing.isEmpty()
+                    ? "a certificate chain up to a CA that clients trust"
+                    : "a certificate for " + list(missing);
+        }
+
+        String actual(Facts facts) {
+            return missing.isEmpty()
+                    ? facts.endpoint().chain().size() + " in the served chain"
+                    : describe(facts.served());
+        }
+
+        Remedy remedy(Facts facts) {
+            return isChainIncomplete ? chainRemedy(facts) : namesRemedy(facts, missing);
         }
     }
 
@@ -79,10 +113,8 @@ public final class CertificateNames implements Check.OfNode<CertificateNames.Fac
             "pvenode config set --acme \"account=production$(sed -n 's/^acme:.*\\(domains=[^,]*\\).*/,\\1/p' /etc/pve/local/config)\""
                     + " && pvenode acme cert order --force 1";
 
-    static final Advice UPLOAD = Advice.onNode(
-                    "upload a certificate with its full chain",
-                    "pvenode cert set FULLCHAIN.pem KEY.pem --force 1 --restart 1")
-            .loading(Service.PVEPROXY.reload());
+    static final Advice UPLOAD = reloading(
+            "upload a certificate with its full chain", "pvenode cert set FULLCHAIN.pem KEY.pem --force 1 --restart 1");
 
     @Override
     public Probe<Facts> probe(Policy policy) {
@@ -95,29 +127,37 @@ public final class CertificateNames implements Check.OfNode<CertificateNames.Fac
         if (facts.endpoint().chain().isEmpty()) {
             return unknown("port %d serves no certificate to the node itself: see pveproxy.listening", port);
         }
+        Mismatch mismatch = new Mismatch(missingNames(facts, policy), isChainIncomplete(facts, policy));
+        Verdict result = validity(facts, port);
+        if (!mismatch.missing().isEmpty()
+                || (mismatch.isChainIncomplete() && facts.files().authority().isKnown())) {
+            result = FaultId.withFurther(failure(mismatch, facts, port), result);
+        }
+        return isStaging(facts) ? FaultId.withFurther(staging(facts, port), result) : result;
+    }
+
+    private static List<String> missingNames(Facts facts, Policy policy) {
         Certificate served = facts.served();
-        List<String> wanted = policy.get(PolicyKeys.CERTIFICATES_NAMES);
-        List<String> missing = new ArrayList<>(
-                wanted.stream().filter(name -> !served.isFor(name)).toList());
-        if (facts.isIssuedByClusterCa() && facts.files().names() instanceof Reading.Known<NodeNames>(var names)) {
+        List<String> missing = new ArrayList<>(policy.get(PolicyKeys.CERTIFICATES_NAMES));
+        missing.removeIf(served::isFor);
+        if (facts.isIssuedByClusterCa() && facts.files().names() instanceof Reading.Known(var names)) {
             missingNodeNames(names, served)
                     .filter(name -> !missing.contains(name))
                     .forEach(missing::add);
         }
-        boolean isStaging = STAGING.matcher(served.issuer()).find();
-        boolean chainIncomplete = facts.endpoint().issuerMissing()
-                && !isStaging
-                && !facts.isIssuedByClusterCa()
-                && !facts.endpoint()
-                        .sent()
-                        .leadsTo(one ->
-                                policy.get(PolicyKeys.CERTIFICATES_CA_FILE).trusts(one, facts.now()));
-        Verdict validity = validity(facts, port, served);
-        Verdict result = !missing.isEmpty()
-                        || (chainIncomplete && facts.files().authority().isKnown())
-                ? FaultId.withFurther(failed(facts, port, missing, chainIncomplete), validity)
-                : validity;
-        return isStaging ? FaultId.withFurther(staging(facts, port), result) : result;
+        return missing;
+    }
+
+    private static boolean isStaging(Facts facts) {
+        return STAGING.matcher(facts.served().issuer()).find();
+    }
+
+    private static boolean isChainIncomplete(Facts facts, Policy policy) {
+        if (!facts.endpoint().issuerMissing() || isStaging(facts) || facts.isIssuedByClusterCa()) {
+            return false;
+        }
+        CaFile roots = policy.get(PolicyKeys.CERTIFICATES_CA_FILE);
+        return !facts.endpoint().sent().leadsTo(certificate -> roots.trusts(certificate, facts.now()));
     }
 
     /** Adding its root to the trusted CAs would only hide the fault, so this fails even then. */
@@ -129,8 +169,7 @@ public final class CertificateNames implements Check.OfNode<CertificateNames.Fac
                         Advice.onNode(
                                 "register a production account, unless the cluster has one",
                                 "pvenode acme account register production MAIL --directory https://acme-v02.api.letsencrypt.org/directory"),
-                        Advice.onNode("then order a certificate with that account", USE_PRODUCTION)
-                                .loading(Service.PVEPROXY.reload()))
+                        reloading("then order a certificate with that account", USE_PRODUCTION))
                 : Remedy.refused(
                         "another ACME client has ordered the certificate",
                         UPLOAD.prefixed("have that client order from the CA's production directory, then "));
@@ -142,45 +181,48 @@ public final class CertificateNames implements Check.OfNode<CertificateNames.Fac
                 .remedy(otherSource(facts, port).orElse(order));
     }
 
-    private static Verdict validity(Facts facts, int port, Certificate served) {
+    private static Verdict validity(Facts facts, int port) {
         if (!facts.endpoint().defects().isEmpty()) {
-            String defects = String.join("; ", facts.endpoint().defects());
-            return fail("OpenSSL rejects the certificate chain on port %d: %s", port, defects)
-                    .comparedOn("chain-invalid", port, served.fingerprint())
-                    .expected("a certificate chain that is valid for a TLS server")
-                    .actual(defects)
-                    .evidence(evidence(facts))
-                    .advice(invalidChainAdvice(facts));
+            return invalidChain(facts, port);
         }
-        if (facts.files().authority() instanceof Reading.Unknown<Certificate>(var why)) {
+        if (facts.files().authority() instanceof Reading.Unknown(var why)) {
             return unknown("cannot determine whether the cluster CA issued the certificate on port %d: %s", port, why);
         }
-        return switch (facts.files().names()) {
-            case Reading.Unknown<NodeNames>(var why) -> unknown("the node's names could not be read: %s", why);
-            case Reading.Known<NodeNames>(var names)
-            when !facts.isIssuedByClusterCa() && served.names().isEmpty() ->
-                fail(
-                                "the certificate on port %d has no subject alternative names; the node's names are %s",
-                                port, nodeNames(names))
-                        .comparedOn("no-names", port)
-                        .comparedOn("certificate", served.fingerprint())
-                        .severity(Severity.LOW)
-                        .expected("a certificate for " + nodeNames(names))
-                        .actual(describe(served))
-                        .evidence(evidence(facts))
-                        .remedy(Remedy.refused(
-                                "holdfast cannot determine which host names clients use for this node",
-                                PolicyEntry.add(PolicyKeys.CERTIFICATES_NAMES, PolicyEntry.Placeholder.HOST)
-                                        .step("list the host names that clients use in the policy"),
-                                UPLOAD));
-            case Reading.Known<NodeNames>(var names) ->
-                pass("port %d serves a certificate for %s", port, list(served.names()))
-                        .evidence(
-                                "names",
-                                served.names(),
-                                "openssl s_client -connect %s:%d"
-                                        .formatted(facts.endpoint().host(), port));
-        };
+        if (facts.files().names() instanceof Reading.Unknown(var why)) {
+            return unknown("the node's names could not be read: %s", why);
+        }
+        List<String> names = facts.served().names();
+        if (names.isEmpty() && !facts.isIssuedByClusterCa()) {
+            return withoutNames(facts, port);
+        }
+        String client =
+                "openssl s_client -connect %s:%d".formatted(facts.endpoint().host(), port);
+        return pass("port %d serves a certificate for %s", port, list(names)).evidence("names", names, client);
+    }
+
+    private static Verdict invalidChain(Facts facts, int port) {
+        String defects = String.join("; ", facts.endpoint().defects());
+        return fail("OpenSSL rejects the certificate chain on port %d: %s", port, defects)
+                .comparedOn("chain-invalid", port, facts.served().fingerprint())
+                .expected("a certificate chain that is valid for a TLS server")
+                .actual(defects)
+                .evidence(evidence(facts))
+                .advice(invalidChainAdvice(facts));
+    }
+
+    private static Verdict withoutNames(Facts facts, int port) {
+        String names = nodeNames(facts.files().names().orThrow());
+        Advice listNames = PolicyEntry.add(PolicyKeys.CERTIFICATES_NAMES, PolicyEntry.Placeholder.HOST)
+                .step("list the host names that clients use in the policy");
+        return fail("the certificate on port %d has no subject alternative names; the node's names are %s", port, names)
+                .comparedOn("no-names", port)
+                .comparedOn("certificate", facts.served().fingerprint())
+                .severity(Severity.LOW)
+                .expected("a certificate for " + names)
+                .actual(describe(facts.served()))
+                .evidence(evidence(facts))
+                .remedy(Remedy.refused(
+                        "holdfast cannot determine which host names clients use for this node", listNames, UPLOAD));
     }
 
     private static CharSequence invalidChainAdvice(Facts facts) {
@@ -192,49 +234,31 @@ public final class CertificateNames implements Check.OfNode<CertificateNames.Fac
                 : "the node certificate cannot be renewed yet: see certificate.expiry";
     }
 
-    private static Verdict failed(Facts facts, int port, List<String> missing, boolean chainIncomplete) {
-        Certificate served = facts.served();
-        String names = "the certificate on port %d is not valid for %s".formatted(port, list(missing));
-        String chain =
-                "its issuer %s does not chain to a root CA that this node trusts, so an intermediate certificate may be missing"
-                        .formatted(served.issuer());
-        String because = !chainIncomplete
-                ? names
-                : missing.isEmpty()
-                        ? "the certificate on port %d cannot be verified: %s".formatted(port, chain)
-                        : names + "; " + chain;
-        Verdict.Fail fail = fail(
-                        "%s%s",
-                        because,
-                        facts.endpoint().defects().stream()
-                                .map("; OpenSSL reports: "::concat)
-                                .collect(Collectors.joining()))
+    private static Verdict failure(Mismatch mismatch, Facts facts, int port) {
+        String defects = facts.endpoint().defects().stream()
+                .map("; OpenSSL reports: "::concat)
+                .collect(Collectors.joining());
+        Verdict.Fail failure = fail("%s%s", mismatch.text(facts, port), defects)
                 .comparedOn("port", port)
-                .comparedOn("missing-name", missing)
-                .comparedOn("issuer-missing", chainIncomplete)
-                .comparedOn("certificate", served.fingerprint())
-                .expected(
-                        missing.isEmpty()
-                                ? "a certificate chain up to a CA that clients trust"
-                                : "a certificate for " + list(missing))
-                .actual(missing.isEmpty() ? facts.endpoint().chain().size() + " in the served chain" : describe(served))
+                .comparedOn("missing-name", mismatch.missing())
+                .comparedOn("issuer-missing", mismatch.isChainIncomplete())
+                .comparedOn("certificate", facts.served().fingerprint())
+                .expected(mismatch.expected())
+                .actual(mismatch.actual(facts))
                 .evidence(evidence(facts))
-                .remedy(otherSource(facts, port).orElseGet(() -> remedy(facts, missing, chainIncomplete)));
+                .remedy(otherSource(facts, port).orElseGet(() -> mismatch.remedy(facts)));
         // Clients may trust a root CA that the node does not.
-        return missing.isEmpty() ? fail.severity(Severity.LOW) : fail;
+        return mismatch.missing().isEmpty() ? failure.severity(Severity.LOW) : failure;
     }
 
     /** Returns the missing names among those that Proxmox VE reliably writes into the node certificate. */
     private static Stream<String> missingNodeNames(NodeNames names, Certificate served) {
-        boolean reached = names.addresses().stream().anyMatch(served::isFor);
-        return Stream.of(
-                        Stream.of(names.name()),
-                        names.settled().stream(),
-                        reached
-                                ? Stream.<String>empty()
-                                : names.addresses().stream().limit(1))
-                .flatMap(all -> all)
-                .filter(name -> !served.isFor(name));
+        List<String> required = new ArrayList<>(List.of(names.name()));
+        names.settled().stream().forEach(required::add);
+        if (names.addresses().stream().noneMatch(served::isFor)) {
+            names.addresses().stream().findFirst().ifPresent(required::add);
+        }
+        return required.stream().filter(name -> !served.isFor(name));
     }
 
     /** Returns a refusal if the served certificate is not the one in pveproxy's file. */
@@ -256,17 +280,18 @@ public final class CertificateNames implements Check.OfNode<CertificateNames.Fac
         return Optional.empty();
     }
 
-    private static Remedy remedy(Facts facts, List<String> missing, boolean chainIncomplete) {
-        if (chainIncomplete && facts.files().servedFile().equals("pve-ssl.pem")) {
+    private static Remedy chainRemedy(Facts facts) {
+        if (facts.files().servedFile().equals("pve-ssl.pem")) {
             return facts.disk().renew(List.of("pve-ssl.pem"));
         }
-        if (chainIncomplete) {
-            return Remedy.refused(
-                    "only the issuing CA can provide the missing intermediate certificate",
-                    UPLOAD,
-                    PolicyEntry.set(PolicyKeys.CERTIFICATES_CA_FILE, PolicyEntry.Placeholder.FILE)
-                            .step("if your clients trust its root CA, add that CA to the policy"));
-        }
+        return Remedy.refused(
+                "only the issuing CA can provide the missing intermediate certificate",
+                UPLOAD,
+                PolicyEntry.set(PolicyKeys.CERTIFICATES_CA_FILE, PolicyEntry.Placeholder.FILE)
+                        .step("if your clients trust its root CA, add that CA to the policy"));
+    }
+
+    private static Remedy namesRemedy(Facts facts, List<String> missing) {
         if (facts.isIssuedByClusterCa() && facts.files().servedFile().equals("pve-ssl.pem")) {
             if (facts.files()
                     .names()
@@ -275,18 +300,16 @@ public final class CertificateNames implements Check.OfNode<CertificateNames.Fac
             }
             return Remedy.refused(
                     "the certificate that Proxmox VE generates can contain only the node's name, domain and address",
-                    Advice.onNode(
-                                    "order a certificate through ACME",
-                                    "pvenode config set --acme domains=NAME && pvenode acme cert order")
-                            .loading(Service.PVEPROXY.reload()),
+                    reloading(
+                            "order a certificate through ACME",
+                            "pvenode config set --acme domains=NAME && pvenode acme cert order"),
                     Advice.or(UPLOAD));
         }
         return facts.files().acme()
                 ? Remedy.refused(
                         "the certificate covers the node's ACME domains, and holdfast cannot determine which other names the CA can validate",
                         "add the missing names to the node's ACME domains in the web interface, under System > Certificates",
-                        Advice.onNode("then order a new certificate", "pvenode acme cert order --force 1")
-                                .loading(Service.PVEPROXY.reload()))
+                        reloading("then order a new certificate", "pvenode acme cert order --force 1"))
                 : Remedy.refused("a certificate from an external CA must be ordered manually", UPLOAD);
     }
 

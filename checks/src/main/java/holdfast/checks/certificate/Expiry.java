@@ -1,7 +1,8 @@
 package holdfast.checks.certificate;
 
-import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.pass;
+import static holdfast.checks.certificate.CertificateText.day;
+import static holdfast.checks.certificate.CertificateText.reloading;
 
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
@@ -26,7 +27,6 @@ import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Remedy;
-import holdfast.remote.remedy.Service;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -35,9 +35,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BiFunction;
-import java.util.function.Function;
-import java.util.stream.Stream;
 
 /** Checks that every certificate that the node uses is readable, has its key, and stays valid long enough. */
 @CheckInfo(
@@ -74,20 +71,30 @@ public final class Expiry implements Check.OfNode<NodeCertificates> {
 
         FaultMessage fault() {
             return switch (life) {
-                case Reading.Unknown<CertificateLife>(var why) ->
-                    new FaultMessage(
-                            FaultId.of("unusable", file, notAfter()), "%s cannot be used: %s".formatted(file, why));
-                case Reading.Known<CertificateLife>(var known)
-                when known.state() == CertificateLife.State.EXPIRED ->
-                    new FaultMessage(
-                            FaultId.of("expired", file, notAfter()),
-                            "%s expired %s ago, on %s"
-                                    .formatted(file, Plural.count(-daysLeft(known) - 1, "day"), day(notAfter())));
-                case Reading.Known<CertificateLife>(var known) ->
-                    new FaultMessage(
-                            FaultId.of("expires-soon", file, notAfter()).qualified(isUrgent() ? Waiver.URGENT : ""),
-                            "%s expires in %s, on %s%s".formatted(file, left(known), day(notAfter()), cause(known)));
+                case Reading.Unknown(var why) ->
+                    new FaultMessage(id("unusable"), "%s cannot be used: %s".formatted(file, why));
+                case Reading.Known(var known) ->
+                    known.state() == CertificateLife.State.EXPIRED ? expired(known) : expiresSoon(known);
             };
+        }
+
+        private FaultId id(String kind) {
+            return FaultId.of(kind, file, notAfter());
+        }
+
+        private FaultMessage expired(CertificateLife known) {
+            String days = Plural.count(-daysLeft(known) - 1, "day");
+            return new FaultMessage(id("expired"), "%s expired %s ago, on %s".formatted(file, days, day(notAfter())));
+        }
+
+        private FaultMessage expiresSoon(CertificateLife known) {
+            FaultId id = id("expires-soon").qualified(isUrgent() ? Waiver.URGENT : "");
+            return new FaultMessage(
+                    id, "%s expires in %s, on %s%s".formatted(file, left(known), day(notAfter()), cause(known)));
+        }
+
+        String describeExpiry() {
+            return file + " " + notAfter().atOffset(ZoneOffset.UTC).toLocalDate();
         }
     }
 
@@ -99,78 +106,106 @@ public final class Expiry implements Check.OfNode<NodeCertificates> {
     @Override
     public Verdict evaluate(NodeCertificates facts, Policy policy) {
         List<CertificateFile> certificateFiles = certificateFiles(facts, policy);
-        List<String> evidence = certificateFiles.stream().map(Expiry::describe).toList();
-        int failDays = policy.get(PolicyKeys.CERTIFICATES_FAIL_DAYS);
-        int warnDays = policy.get(PolicyKeys.CERTIFICATES_WARN_DAYS);
+
         List<CertificateFile> byExpiry = certificateFiles.stream()
                 .sorted(Comparator.comparing(CertificateFile::notAfter))
                 .toList();
         List<CertificateFile> failing =
                 byExpiry.stream().filter(CertificateFile::fails).toList();
         List<CertificateKeys.Key> wrongKeys = wrongKeys(facts);
-        if (!failing.isEmpty() || !wrongKeys.isEmpty()) {
-            List<FaultMessage> faults = new ArrayList<>();
-            Map<FaultId, Remedy> remedies = new HashMap<>();
-            for (CertificateKeys.Key key : wrongKeys) {
-                FaultId id = FaultId.of("key-unusable", key.certificate());
-                faults.add(new FaultMessage(id, key.fault().orElseThrow()));
-                remedies.put(id, remedy(List.of(), List.of(key), facts));
-            }
-            for (CertificateFile one : failing) {
-                FaultMessage fault = one.fault();
-                faults.add(fault);
-                remedies.put(fault.id(), remedy(List.of(one), List.of(), facts));
-            }
-            Verdict.Fail fail = Faults.of(faults.stream(), id -> remedies.get(id) instanceof Remedy.Steps)
-                    .expected(expected(failing, policy))
-                    .evidence(evidence)
-                    .alsoEvidence(authorityNote(facts).map("pve-root-ca.pem: "::concat).stream()
-                            .toList())
-                    .remedy(remedy(failing, wrongKeys, facts));
-            fail = FaultId.addTo(fail, Stream.of(FaultId.of("limit-days", failDays, warnDays)));
-            boolean isUrgent = !wrongKeys.isEmpty() || failing.stream().anyMatch(CertificateFile::isUrgent);
-            return isUrgent ? fail : fail.severity(Severity.LOW);
+        if (failing.isEmpty() && wrongKeys.isEmpty()) {
+            return passed(facts, certificateFiles, byExpiry.getFirst());
         }
-        return passed(facts, certificateFiles, byExpiry.getFirst());
+        Verdict.Fail failure = failure(failing, wrongKeys, facts)
+                .comparedOn(
+                        "limit-days",
+                        policy.get(PolicyKeys.CERTIFICATES_FAIL_DAYS) + " "
+                                + policy.get(PolicyKeys.CERTIFICATES_WARN_DAYS))
+                .expected(expected(failing, policy))
+                .evidence(certificateFiles.stream().map(Expiry::describe).toList())
+                .alsoEvidence(authorityNote(facts).map("pve-root-ca.pem: "::concat).stream()
+                        .toList());
+        boolean isUrgent = !wrongKeys.isEmpty() || failing.stream().anyMatch(CertificateFile::isUrgent);
+        return isUrgent ? failure : failure.severity(Severity.LOW);
     }
 
-    /** The lifetimes of the CAs and of a certificate from the cluster CA do not scale the limits: no ACME client renews them. */
+    /** A fault is marked as fixable if it would have a fix on its own. */
+    private static Verdict.Fail failure(
+            List<CertificateFile> failing, List<CertificateKeys.Key> wrongKeys, NodeCertificates facts) {
+        List<FaultMessage> faults = new ArrayList<>();
+        Map<FaultId, Remedy> remedies = new HashMap<>();
+        for (CertificateKeys.Key key : wrongKeys) {
+            FaultId id = FaultId.of("key-unusable", key.certificate());
+            faults.add(new FaultMessage(id, key.fault().orElseThrow()));
+            remedies.put(id, remedy(List.of(), List.of(key), facts));
+        }
+        for (CertificateFile file : failing) {
+            FaultMessage fault = file.fault();
+            faults.add(fault);
+            remedies.put(fault.id(), remedy(List.of(file), List.of(), facts));
+        }
+        return Faults.of(faults.stream(), id -> remedies.get(id) instanceof Remedy.Steps)
+                .remedy(remedy(failing, wrongKeys, facts));
+    }
+
+    /** Applies the policy's limits and Proxmox VE's renewal rules to each kind of certificate. */
+    private record LifeRules(NodeCertificates facts, Policy policy) {
+
+        /** Proxmox VE renews only certificates that the cluster CA has signed. */
+        CertificateLife ofNode(Certificate node) {
+            if (!facts.files().authority().matches(authority -> node.issuer().equals(authority.subject()))) {
+                return scaled(node, Optional.empty());
+            }
+            return unscaled(node, Optional.of(facts.rules().then(rules -> rules.ofNode(node))));
+        }
+
+        CertificateLife ofCustom(Certificate custom) {
+            if (!facts.files().acme()) {
+                return scaled(custom, Optional.empty());
+            }
+            return scaled(custom, Optional.of(facts.rules().then(rules -> rules.ofAcme(custom))));
+        }
+
+        CertificateLife ofAuthority(Certificate authority) {
+            return unscaled(authority, facts.rules().toOptional().flatMap(rules -> rules.ofAuthority(authority)));
+        }
+
+        CertificateLife ofIssuer(Certificate issuer) {
+            return unscaled(issuer, Optional.empty());
+        }
+
+        private CertificateLife scaled(Certificate certificate, Optional<Reading<AutomaticRenewal>> renewal) {
+            ExpiryLimits limits = ExpiryLimits.scaled(policy, certificate.lifetime());
+            return new CertificateLife(
+                    certificate, limits, ExpiryLimits.of(policy).warn(), renewal, facts.now());
+        }
+
+        /** For the CAs and a certificate from the cluster CA, which no ACME client renews. */
+        private CertificateLife unscaled(Certificate certificate, Optional<Reading<AutomaticRenewal>> renewal) {
+            ExpiryLimits limits = ExpiryLimits.of(policy);
+            return new CertificateLife(certificate, limits, limits.warn(), renewal, facts.now());
+        }
+    }
+
     private static List<CertificateFile> certificateFiles(NodeCertificates facts, Policy policy) {
         Certificates files = facts.files();
-        Reading<RenewalRules> rules = facts.rules();
-        ExpiryLimits unscaled = ExpiryLimits.of(policy);
-        Function<Certificate, CertificateLife> uploaded = one -> new CertificateLife(
-                one, ExpiryLimits.scaled(policy, one.lifetime()), unscaled.warn(), Optional.empty(), facts.now());
-        Function<Certificate, CertificateLife> acme = one -> new CertificateLife(
-                one,
-                ExpiryLimits.scaled(policy, one.lifetime()),
-                unscaled.warn(),
-                Optional.of(rules.then(known -> known.ofAcme(one))),
-                facts.now());
-        BiFunction<Certificate, Optional<Reading<AutomaticRenewal>>, CertificateLife> longLived =
-                (one, renewal) -> new CertificateLife(one, unscaled, unscaled.warn(), renewal, facts.now());
-
+        LifeRules rules = new LifeRules(facts, policy);
         List<CertificateFile> all = new ArrayList<>();
-        // Proxmox VE renews only certificates that the cluster CA has signed.
-        Reading<CertificateLife> node = files.node()
-                .map(one -> files.authority().matches(authority -> one.issuer().equals(authority.subject()))
-                        ? longLived.apply(one, Optional.of(rules.then(known -> known.ofNode(one))))
-                        : uploaded.apply(one));
-        all.add(new CertificateFile(NODE, node));
+        all.add(new CertificateFile(NODE, files.node().map(rules::ofNode)));
         // pveproxy ignores a custom certificate without its key, which certificate.served reports.
-        files.custom()
-                .filter(custom -> files.customKey())
-                .ifPresent(custom -> all.add(new CertificateFile(CUSTOM, custom.map(files.acme() ? acme : uploaded))));
-        Reading<CertificateLife> authority = files.authority()
-                .map(one -> longLived.apply(one, rules.toOptional().flatMap(known -> known.ofAuthority(one))));
-        all.add(new CertificateFile(AUTHORITY, authority));
-        files.chain()
+        if (files.custom().isPresent() && files.customKey()) {
+            all.add(new CertificateFile(CUSTOM, files.custom().get().map(rules::ofCustom)));
+        }
+        all.add(new CertificateFile(AUTHORITY, files.authority().map(rules::ofAuthority)));
+        Optional<Certificate> limiting = files.chain()
                 .trusting(policy.get(PolicyKeys.CERTIFICATES_CA_FILE).authorities())
                 .limitingIssuer()
-                .filter(issuer -> !files.authority().matches(issuer::equals))
-                .ifPresent(issuer -> all.add(new CertificateFile(
-                        "%s: CA %s (signed by %s)".formatted(files.servedFile(), issuer.subject(), issuer.issuer()),
-                        Reading.known(longLived.apply(issuer, Optional.empty())))));
+                .filter(issuer -> !files.authority().matches(issuer::equals));
+        if (limiting.isPresent()) {
+            Certificate issuer = limiting.get();
+            String name = "%s: CA %s (signed by %s)".formatted(files.servedFile(), issuer.subject(), issuer.issuer());
+            all.add(new CertificateFile(name, Reading.known(rules.ofIssuer(issuer))));
+        }
         return all;
     }
 
@@ -185,30 +220,30 @@ public final class Expiry implements Check.OfNode<NodeCertificates> {
     }
 
     private static String cause(CertificateLife life) {
-        return life.knownRenewal()
-                .map(renewal -> {
-                    if (renewal.schedule().isEmpty()) {
-                        return ": pve-daily-update.timer, which renews it, is not active";
-                    }
-                    if (life.state() == CertificateLife.State.EXPIRES_BEFORE_NEXT_RUN) {
-                        return ", which can be before the next run of pve-daily-update.timer";
-                    }
-                    return renewal.window().equals(renewal.lead())
-                            ? ": pveupdate should have renewed it %s before expiry"
-                                    .formatted(RenewalTimerAdvice.describe(renewal.lead()))
-                            : ": pveupdate should renew it in every run";
-                })
-                .orElse("");
+        if (life.knownRenewal().isEmpty()) {
+            return "";
+        }
+        AutomaticRenewal renewal = life.knownRenewal().get();
+        if (renewal.schedule().isEmpty()) {
+            return ": pve-daily-update.timer, which renews it, is not active";
+        }
+        if (life.state() == CertificateLife.State.EXPIRES_BEFORE_NEXT_RUN) {
+            return ", which can be before the next run of pve-daily-update.timer";
+        }
+        return renewal.window().equals(renewal.lead())
+                ? ": pveupdate should have renewed it %s before expiry"
+                        .formatted(RenewalTimerAdvice.describe(renewal.lead()))
+                : ": pveupdate should renew it in every run";
     }
 
     /** An unrecognized rule matters only for an ACME certificate, which can have any lifetime, or close to an expiry. */
     private static Optional<String> unknownRenewal(NodeCertificates facts, List<CertificateFile> certificateFiles) {
-        if (facts.rules() instanceof Reading.Unknown<RenewalRules>(var why)) {
+        if (facts.rules() instanceof Reading.Unknown(var why)) {
             return Optional.of("could not determine when Proxmox VE renews certificates: " + why);
         }
         for (CertificateFile one : certificateFiles) {
             CertificateLife life = one.life().orThrow();
-            if (life.renewal().orElse(null) instanceof Reading.Unknown<AutomaticRenewal>(var why)
+            if (life.renewal().orElse(null) instanceof Reading.Unknown(var why)
                     && (one.file().equals(CUSTOM) || life.isWithinNotice())) {
                 return Optional.of("could not determine when Proxmox VE renews %s: %s".formatted(one.file(), why));
             }
@@ -236,18 +271,11 @@ public final class Expiry implements Check.OfNode<NodeCertificates> {
         if (unknownRenewal.isPresent()) {
             return new Verdict.Unknown(unknownRenewal.get());
         }
-        Verdict.Pass pass = pass(
-                        "the next certificate to expire is %s, in %s",
-                        soonest.file(), left(soonest.life().orThrow()))
-                .evidence(
-                        "expiry",
-                        certificateFiles.stream()
-                                .map(one -> one.file() + " "
-                                        + one.notAfter()
-                                                .atOffset(ZoneOffset.UTC)
-                                                .toLocalDate())
-                                .toList(),
-                        "pvenode cert info")
+        List<String> dates =
+                certificateFiles.stream().map(CertificateFile::describeExpiry).toList();
+        String timeLeft = left(soonest.life().orThrow());
+        Verdict.Pass pass = pass("the next certificate to expire is %s, in %s", soonest.file(), timeLeft)
+                .evidence("expiry", dates, "pvenode cert info")
                 .evidence("keys that match their certificates", matching, "openssl pkey -pubout");
         Verdict.Pass described = authorityNote(facts)
                 .map(note -> pass.evidence(note, "/etc/pve/pve-root-ca.pem"))
@@ -293,12 +321,10 @@ public final class Expiry implements Check.OfNode<NodeCertificates> {
             return Remedy.refused(
                     "only the issuing CA can provide a chain that stays valid",
                     facts.files().acme()
-                            ? Advice.onNode("order a new certificate", "pvenode acme cert renew --force 1")
-                                    .loading(Service.PVEPROXY.reload())
-                            : Advice.onNode(
-                                            "replace that CA's certificate in the chain with a renewed one, then",
-                                            "pvenode cert set FULLCHAIN.pem KEY.pem --force 1 --restart 1")
-                                    .loading(Service.PVEPROXY.reload()),
+                            ? reloading("order a new certificate", "pvenode acme cert renew --force 1")
+                            : reloading(
+                                    "replace that CA's certificate in the chain with a renewed one, then",
+                                    "pvenode cert set FULLCHAIN.pem KEY.pem --force 1 --restart 1"),
                     "if it is a cross-signature that clients do not need, remove it, or name their root CA in certificates.ca_file");
         }
         Remedy renewal = facts.renew(files);
@@ -307,7 +333,7 @@ public final class Expiry implements Check.OfNode<NodeCertificates> {
                     wrongKeys.stream().anyMatch(key -> key.certificate().equals(one.file()));
             if (renewal instanceof Remedy.Steps steps
                     && !hasWrongKey
-                    && one.life() instanceof Reading.Known<CertificateLife>(var life)) {
+                    && one.life() instanceof Reading.Known(var life)) {
                 renewal = restricted(steps, one.file(), life);
             }
         }
@@ -317,7 +343,7 @@ public final class Expiry implements Check.OfNode<NodeCertificates> {
     /** A usable certificate is replaced only if it is due, and if its successor passes. */
     private static Remedy restricted(Remedy.Steps renewal, String file, CertificateLife life) {
         boolean isExpired = life.state() == CertificateLife.State.EXPIRED;
-        if (!isExpired && life.renewal().orElse(null) instanceof Reading.Unknown<AutomaticRenewal>(var why)) {
+        if (!isExpired && life.renewal().orElse(null) instanceof Reading.Unknown(var why)) {
             return Remedy.refused("could not determine whether %s is due for renewal: %s".formatted(file, why))
                     .advising(renewal.advice());
         }
@@ -340,9 +366,9 @@ public final class Expiry implements Check.OfNode<NodeCertificates> {
 
     private static String describe(CertificateFile one) {
         return switch (one.life()) {
-            case Reading.Known<CertificateLife>(var life) ->
+            case Reading.Known(var life) ->
                 "%s: valid until %s, %s left".formatted(one.file(), day(one.notAfter()), left(life));
-            case Reading.Unknown<CertificateLife>(var why) -> "%s: %s".formatted(one.file(), why);
+            case Reading.Unknown(var why) -> "%s: %s".formatted(one.file(), why);
         };
     }
 
@@ -352,9 +378,5 @@ public final class Expiry implements Check.OfNode<NodeCertificates> {
 
     private static String left(CertificateLife life) {
         return daysLeft(life) == 0 ? RenewalTimerAdvice.describe(life.left()) : Plural.count(daysLeft(life), "day");
-    }
-
-    private static String day(Instant instant) {
-        return instant.toString().substring(0, 10);
     }
 }

@@ -4,10 +4,12 @@ import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.nothingToExamine;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
+import static holdfast.checks.certificate.CertificateText.reloading;
 
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
+import holdfast.audit.check.FaultMessage;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Clean;
@@ -23,7 +25,6 @@ import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Remedy;
-import holdfast.remote.remedy.Service;
 import holdfast.remote.remedy.ServiceUnit;
 import java.time.Duration;
 import java.time.Instant;
@@ -69,30 +70,35 @@ public final class Renewal implements Check.OfNode<Renewal.Facts> {
         }
         AcmeOrders orders = facts.orders().get();
         Verdict certificate = certificate(facts, orders);
-        return facts.rules() instanceof Reading.Known<RenewalRules>(var rules) && !runs(rules.timer())
+        return facts.rules() instanceof Reading.Known(var rules) && !runs(rules.timer())
                 ? FaultId.withFurther(stoppedTimer(facts, orders, rules.timer()), certificate)
                 : certificate;
     }
 
     private static Verdict stoppedTimer(Facts facts, AcmeOrders orders, ServiceUnit timer) {
-        if (timer.load().equals("not-found")) {
-            return fail("pve-daily-update.timer, which renews certificates, does not exist")
-                    .comparedOn("timer-missing")
-                    .comparedOn("issuer", issuer(facts))
-                    .expected("a timer that runs pveupdate once a day")
-                    .actual("no timer")
-                    .evidence(evidence(facts, orders))
-                    .remedy(Remedy.refused(
-                            "the timer is part of the pve-manager package, whose installation is damaged",
-                            "apt install --reinstall pve-manager"));
-        }
+        return timer.load().equals("not-found") ? missingTimer(facts, orders) : inactiveTimer(facts, orders, timer);
+    }
+
+    private static Verdict missingTimer(Facts facts, AcmeOrders orders) {
+        return fail("pve-daily-update.timer, which renews certificates, does not exist")
+                .comparedOn("timer-missing")
+                .comparedOn("issuer", issuer(facts))
+                .expected("a timer that runs pveupdate once a day")
+                .actual("no timer")
+                .evidence(evidence(facts, orders))
+                .remedy(Remedy.refused(
+                        "the timer is part of the pve-manager package, whose installation is damaged",
+                        "apt install --reinstall pve-manager"));
+    }
+
+    /** The timer exists, and is not both active and enabled. */
+    private static Verdict inactiveTimer(Facts facts, AcmeOrders orders, ServiceUnit timer) {
+        String left = current(facts)
+                .map(certificate -> ", which has %s left".formatted(timeLeft(certificate, facts)))
+                .orElse("");
         return fail(
                         "pve-daily-update.timer is %s and %s, so nothing renews the certificate%s",
-                        timer.active(),
-                        timer.unitFile(),
-                        current(facts)
-                                .map(one -> ", which has %s left".formatted(Plural.count(days(one, facts), "day")))
-                                .orElse(""))
+                        timer.active(), timer.unitFile(), left)
                 .comparedOn("timer-state", timer.active(), timer.unitFile())
                 .comparedOn("issuer", issuer(facts))
                 .expected("active and enabled")
@@ -103,62 +109,75 @@ public final class Renewal implements Check.OfNode<Renewal.Facts> {
 
     private static Verdict certificate(Facts facts, AcmeOrders orders) {
         if (facts.certificates().custom().isEmpty()) {
-            return fail("ACME is configured, but the node has never received a certificate")
-                    .comparedOn("never-ordered")
-                    .severity(Severity.LOW)
-                    .expected("a certificate in pveproxy-ssl.pem that pveupdate can renew")
-                    .actual("no certificate: Proxmox VE does not order the first one automatically")
-                    .evidence(evidence(facts, orders))
-                    .remedy(Remedy.refused(
-                            "the first order discloses the node's names to an external service, and requires access to port 80 or your DNS",
-                            Advice.onNode("", "pvenode acme cert order").loading(Service.PVEPROXY.reload())));
+            return neverOrdered(facts, orders);
         }
         return switch (facts.certificates().custom().get()) {
-            case Reading.Unknown<Certificate>(var why) -> unknown("the ACME certificate could not be read: %s", why);
-            case Reading.Known<Certificate>(var certificate)
-            when orders.last()
-                    .filter(AcmeOrders.Order::failed)
-                    // A certificate that was issued later supersedes the failed order.
-                    .filter(order -> order.started().isAfter(certificate.notBefore()))
-                    .isPresent() ->
-                failed(facts, certificate, orders, orders.last().get());
-            case Reading.Known<Certificate>(var certificate)
-            when !orders.missing().isEmpty() ->
-                notStarted(
-                        FaultId.of("acme-config-missing", orders.missing()),
-                        "the ACME %s does not exist, so no renewal can start"
-                                .formatted(Clean.line(orders.missing().getFirst(), 100)),
-                        facts,
-                        orders);
-            case Reading.Known<Certificate>(var certificate) ->
-                switch (facts.rules().then(rules -> rules.ofAcme(certificate))) {
-                    case Reading.Known<AutomaticRenewal>(var renewal) -> timing(facts, orders, renewal);
-                    case Reading.Unknown<AutomaticRenewal>(var why) ->
-                        unknown("could not determine when Proxmox VE renews the ACME certificate: %s", why);
-                };
+            case Reading.Unknown(var why) -> unknown("the ACME certificate could not be read: %s", why);
+            case Reading.Known(var certificate) -> nextRenewal(facts, orders, certificate);
         };
+    }
+
+    private static Verdict nextRenewal(Facts facts, AcmeOrders orders, Certificate certificate) {
+        // A certificate that was issued later supersedes the failed order.
+        Optional<AcmeOrders.Order> failed =
+                orders.last().filter(order -> order.failed() && order.started().isAfter(certificate.notBefore()));
+        if (failed.isPresent()) {
+            return failedOrder(facts, certificate, orders, failed.get());
+        }
+        if (!orders.missing().isEmpty()) {
+            return notStarted(missingConfiguration(orders.missing()), facts, orders);
+        }
+        return switch (facts.rules().then(rules -> rules.ofAcme(certificate))) {
+            case Reading.Known(var renewal) -> timing(facts, orders, renewal);
+            case Reading.Unknown(var why) ->
+                unknown("could not determine when Proxmox VE renews the ACME certificate: %s", why);
+        };
+    }
+
+    private static Verdict neverOrdered(Facts facts, AcmeOrders orders) {
+        return fail("ACME is configured, but the node has never received a certificate")
+                .comparedOn("never-ordered")
+                .severity(Severity.LOW)
+                .expected("a certificate in pveproxy-ssl.pem that pveupdate can renew")
+                .actual("no certificate: Proxmox VE does not order the first one automatically")
+                .evidence(evidence(facts, orders))
+                .remedy(Remedy.refused(
+                        "the first order discloses the node's names to an external service, and requires access to port 80 or your DNS",
+                        reloading("", "pvenode acme cert order")));
+    }
+
+    private static FaultMessage missingConfiguration(List<String> missing) {
+        String text =
+                "the ACME %s does not exist, so no renewal can start".formatted(Clean.line(missing.getFirst(), 100));
+        return new FaultMessage(FaultId.of("acme-config-missing", missing), text);
+    }
+
+    private static FaultMessage overdue(String left) {
+        return new FaultMessage(
+                FaultId.of("renewal-overdue"), "the certificate has %s left and has not been renewed".formatted(left));
+    }
+
+    private static Verdict.Pass withTimerEvidence(Verdict.Pass pass) {
+        return pass.evidence("pve-daily-update.timer is active and enabled", "systemctl status pve-daily-update.timer");
+    }
+
+    private static Verdict passed(Certificate certificate, String left) {
+        Verdict.Pass pass =
+                pass("pve-daily-update.timer checks regularly whether the certificate needs renewal; %s left", left);
+        return withTimerEvidence(pass)
+                .evidence("ACME certificate issued by " + certificate.issuer(), "pvenode cert info");
     }
 
     private static Verdict timing(Facts facts, AcmeOrders orders, AutomaticRenewal renewal) {
         Certificate certificate = renewal.certificate();
-        String left = Plural.count(days(certificate, facts), "day");
+        String left = timeLeft(certificate, facts);
         boolean isOrdering = orders.last()
                 .filter(order ->
                         order.ended().isEmpty() && order.started().plus(ORDER).isAfter(facts.now()))
                 .isPresent();
         boolean isLate = renewal.isOverdue(facts.now())
                 || (renewal.canExpireBeforeNextRun(facts.now()) && !renewal.canMissWindow());
-        Verdict progress = isLate && !isOrdering
-                ? notStarted(
-                        FaultId.of("renewal-overdue"),
-                        "the certificate has %s left and has not been renewed".formatted(left),
-                        facts,
-                        orders)
-                : pass("pve-daily-update.timer checks regularly whether the certificate needs renewal; %s left", left)
-                        .evidence(
-                                "pve-daily-update.timer is active and enabled",
-                                "systemctl status pve-daily-update.timer")
-                        .evidence("ACME certificate issued by " + certificate.issuer(), "pvenode cert info");
+        Verdict progress = isLate && !isOrdering ? notStarted(overdue(left), facts, orders) : passed(certificate, left);
         return renewal.canMissWindow() ? FaultId.withFurther(rareTimer(facts, orders, renewal), progress) : progress;
     }
 
@@ -181,10 +200,7 @@ public final class Renewal implements Check.OfNode<Renewal.Facts> {
     @Override
     public Verdict evaluateFixed(Facts facts, Policy policy) {
         return facts.orders().isPresent() && facts.rules().matches(rules -> runs(rules.timer()))
-                ? pass("pve-daily-update.timer is active and enabled")
-                        .evidence(
-                                "pve-daily-update.timer is active and enabled",
-                                "systemctl status pve-daily-update.timer")
+                ? withTimerEvidence(pass("pve-daily-update.timer is active and enabled"))
                 : evaluate(facts, policy);
     }
 
@@ -199,18 +215,18 @@ public final class Renewal implements Check.OfNode<Renewal.Facts> {
     }
 
     private static Advice renew(String options) {
-        return Advice.onNode("after fixing the error, renew the certificate", "pvenode acme cert renew" + options)
-                .loading(Service.PVEPROXY.reload());
+        return reloading("after fixing the error, renew the certificate", "pvenode acme cert renew" + options);
     }
 
-    private static Verdict notStarted(FaultId id, String problem, Facts facts, AcmeOrders orders) {
-        return fail("%s", problem)
-                .comparedOn(id.key(), id.value())
+    private static Verdict notStarted(FaultMessage fault, Facts facts, AcmeOrders orders) {
+        String expected = renewal(facts)
+                .map(renewal -> RenewalTimerAdvice.describe(renewal.window()))
+                .map("renewal %s before expiry"::formatted)
+                .orElse("renewal before expiry");
+        return fail("%s", fault.text())
+                .comparedOn(fault.id().key(), fault.id().value())
                 .comparedOn("issuer", issuer(facts))
-                .expected(renewal(facts)
-                        .map(renewal ->
-                                "renewal %s before expiry".formatted(RenewalTimerAdvice.describe(renewal.window())))
-                        .orElse("renewal before expiry"))
+                .expected(expected)
                 .actual("no renewal")
                 .evidence(evidence(facts, orders))
                 .remedy(new Remedy.Refused(
@@ -223,10 +239,11 @@ public final class Renewal implements Check.OfNode<Renewal.Facts> {
         return timer.isActive() && timer.unitFile().startsWith("enabled");
     }
 
-    private static Verdict failed(Facts facts, Certificate certificate, AcmeOrders orders, AcmeOrders.Order order) {
+    private static Verdict failedOrder(
+            Facts facts, Certificate certificate, AcmeOrders orders, AcmeOrders.Order order) {
         Verdict.Fail fail = fail(
                         "the certificate has %s left, and the last ACME order failed: %s",
-                        Plural.count(days(certificate, facts), "day"), order.ended())
+                        timeLeft(certificate, facts), order.ended())
                 .comparedOn("order-failed")
                 .comparedOn("issuer", certificate.issuer())
                 .expected("a successful order")
@@ -242,14 +259,11 @@ public final class Renewal implements Check.OfNode<Renewal.Facts> {
 
     /** Returns the ACME certificate, if it is readable. */
     private static Optional<Certificate> current(Facts facts) {
-        return facts.certificates().custom().isPresent()
-                        && facts.certificates().custom().get() instanceof Reading.Known<Certificate>(var certificate)
-                ? Optional.of(certificate)
-                : Optional.empty();
+        return facts.certificates().custom().flatMap(Reading::toOptional);
     }
 
-    private static long days(Certificate certificate, Facts facts) {
-        return certificate.daysLeft(facts.now());
+    private static String timeLeft(Certificate certificate, Facts facts) {
+        return Plural.count(certificate.daysLeft(facts.now()), "day");
     }
 
     private static List<String> evidence(Facts facts, AcmeOrders orders) {

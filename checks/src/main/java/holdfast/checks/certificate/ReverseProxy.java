@@ -66,23 +66,21 @@ record ReverseProxy(String port, String program, String unit, List<Handshake> ha
         return sections.all().keySet().stream()
                 .filter(name -> name.startsWith("proxy "))
                 .sorted()
-                .map(name -> {
-                    Sections.Section section = sections.section(name).orElseThrow();
-                    Listener listener = RowFormat.words(Listener.class)
-                            .parse(name.substring("proxy ".length()))
-                            .orElseThrow();
-                    return new ReverseProxy(
-                            listener.socket().replaceFirst(".*:", ""),
-                            listener.program(),
-                            listener.unit(),
-                            Stream.of(section.text().split("(?m)^name ", -1))
-                                    .filter(text -> !text.isBlank())
-                                    .map(Handshake::parse)
-                                    .toList(),
-                            section.exit());
-                })
+                .map(name -> parse(name, sections.section(name).orElseThrow()))
                 .distinct()
                 .toList();
+    }
+
+    private static ReverseProxy parse(String name, Sections.Section section) {
+        Listener listener = RowFormat.words(Listener.class)
+                .parse(name.substring("proxy ".length()))
+                .orElseThrow();
+        String port = listener.socket().replaceFirst(".*:", "");
+        List<Handshake> handshakes = Stream.of(section.text().split("(?m)^name ", -1))
+                .filter(text -> !text.isBlank())
+                .map(Handshake::parse)
+                .toList();
+        return new ReverseProxy(port, listener.program(), listener.unit(), handshakes, section.exit());
     }
 
     /** Returns why its certificates are not known. A proxy may reject all clients on one of a port's addresses. */
@@ -124,31 +122,48 @@ record ReverseProxy(String port, String program, String unit, List<Handshake> ha
         List<Certificate> chain = Certificates.parse(files.chain().certificates());
         boolean hasOtherChain = files.served().matches(served::contains) && !served.containsAll(chain);
         return served.stream()
-                .filter(old -> (hasOtherChain
-                                && chain.stream()
-                                        .skip(1)
-                                        .anyMatch(issuer -> issuer.subject().equals(old.subject())
-                                                && issuer.notAfter().isAfter(old.notAfter())))
-                        || files.node().matches(node -> isReplaced(old, node, false, now))
-                        || files.served().matches(custom -> isReplaced(old, custom, files.acme(), now)))
+                .filter(old -> (hasOtherChain && hasRenewedIssuer(chain, old)) || isReplaced(old, files, now))
                 .findFirst()
-                .or(() -> inUse().map(Handshake::leaf)
-                        .filter(one -> one.notAfter().isBefore(now))
-                        .findFirst());
+                .or(() -> expiredLeaf(now));
     }
 
-    /** A proxy may order its own certificate for the same names. ACME clients renew with a third of the lifetime left. */
-    private static boolean isReplaced(Certificate old, Certificate current, boolean isAcme, Instant now) {
-        boolean sameNames = (!old.subject().isEmpty() && old.subject().equals(current.subject()))
-                || (!old.names().isEmpty() && Set.copyOf(old.names()).equals(Set.copyOf(current.names())));
-        Duration lifetime = old.lifetime();
-        return sameNames
-                && (old.notBefore().isBefore(current.notBefore())
-                        || old.notAfter().isBefore(current.notAfter()))
-                && ((!isAcme
-                                && lifetime.toDays() > ACME_LIFETIME_DAYS
-                                && old.issuer().equals(current.issuer()))
-                        || now.plus(lifetime.dividedBy(4)).isAfter(old.notAfter()));
+    private Optional<Certificate> expiredLeaf(Instant now) {
+        return inUse().map(Handshake::leaf)
+                .filter(leaf -> leaf.notAfter().isBefore(now))
+                .findFirst();
+    }
+
+    private static boolean hasRenewedIssuer(List<Certificate> chain, Certificate old) {
+        return chain.stream()
+                .skip(1)
+                .filter(issuer -> issuer.subject().equals(old.subject()))
+                .anyMatch(issuer -> issuer.notAfter().isAfter(old.notAfter()));
+    }
+
+    /**
+     * A proxy may order its own certificate for the same names. It counts as an outdated copy only if no ACME client
+     * has ordered it, or if that client is late: they renew with a third of the lifetime left.
+     */
+    private static boolean isReplaced(Certificate old, Certificates files, Instant now) {
+        boolean isLate = now.plus(old.lifetime().dividedBy(4)).isAfter(old.notAfter());
+        boolean isReplacedByNode =
+                files.node().matches(node -> isSuccessor(node, old) && (isLate || isLongLivedFromSameCa(old, node)));
+        boolean isReplacedByServed = files.served()
+                .matches(current -> isSuccessor(current, old)
+                        && (isLate || (!files.acme() && isLongLivedFromSameCa(old, current))));
+        return isReplacedByNode || isReplacedByServed;
+    }
+
+    private static boolean isSuccessor(Certificate current, Certificate old) {
+        boolean hasSameSubject = !old.subject().isEmpty() && old.subject().equals(current.subject());
+        boolean hasSameNames = !old.names().isEmpty() && Set.copyOf(old.names()).equals(Set.copyOf(current.names()));
+        boolean isNewer =
+                old.notBefore().isBefore(current.notBefore()) || old.notAfter().isBefore(current.notAfter());
+        return (hasSameSubject || hasSameNames) && isNewer;
+    }
+
+    private static boolean isLongLivedFromSameCa(Certificate old, Certificate current) {
+        return old.lifetime().toDays() > ACME_LIFETIME_DAYS && old.issuer().equals(current.issuer());
     }
 
     String advice() {

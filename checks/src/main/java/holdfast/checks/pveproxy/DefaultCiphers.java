@@ -42,17 +42,18 @@ public record DefaultCiphers(List<String> kept) implements Edit {
     @Override
     public String apply(Optional<String> current) throws EditException {
         String text = current.orElse("");
-        if (text.lines()
-                .anyMatch(line -> CIPHERS.matcher(line).matches()
-                        && !SINGLE_ASSIGNMENT.matcher(line).matches())) {
+        List<String> assignments =
+                text.lines().filter(CIPHERS.asMatchPredicate()).toList();
+        if (assignments.isEmpty()) {
+            return text;
+        }
+        if (!assignments.stream().allMatch(SINGLE_ASSIGNMENT.asMatchPredicate())) {
             throw new EditException("the CIPHERS line contains more than one value, or continues on another line");
         }
-        return text.lines().noneMatch(line -> CIPHERS.matcher(line).matches())
-                ? text
-                : text.lines()
-                        .map(line -> (CIPHERS.matcher(line).matches() ? "#" + line : line) + "\n")
-                        .collect(Collectors.joining(
-                                "", "", kept.isEmpty() ? "" : "CIPHERS=\"%s\"\n".formatted(String.join(":", kept))));
+        String commentedOut = text.lines()
+                .map(line -> (CIPHERS.matcher(line).matches() ? "#" + line : line) + "\n")
+                .collect(Collectors.joining());
+        return kept.isEmpty() ? commentedOut : commentedOut + "CIPHERS=\"%s\"\n".formatted(String.join(":", kept));
     }
 
     @Override

@@ -12,7 +12,6 @@ import holdfast.audit.check.Verdict;
 import holdfast.base.text.Cidr;
 import holdfast.model.netfilter.ProxyAccess;
 import holdfast.model.policy.Policy;
-import holdfast.model.policy.PolicyEntry;
 import holdfast.model.policy.PolicyKeys;
 import holdfast.model.proxmox.ApiDaemon;
 import holdfast.model.proxmox.ApiEndpoint;
@@ -22,7 +21,6 @@ import holdfast.model.proxmox.Pmxcfs;
 import holdfast.model.proxmox.ServiceState;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
-import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Remedy;
 import holdfast.remote.remedy.Service;
 import java.net.InetAddress;
@@ -50,24 +48,6 @@ import java.util.stream.Stream;
 public final class Listening implements Check.OfNode<Listening.Facts> {
 
     private static final Set<String> WILDCARDS = Set.of("*", "0.0.0.0", "[::]");
-
-    private static final Remedy HUNG_DAEMON = Remedy.refused(
-            "restarting pvedaemon ends its running tasks and consoles, and does not help if it waits for a storage",
-            "journalctl -u pvedaemon -n 50",
-            "check that /etc/pve and the storages respond: timeout 5 ls /etc/pve && timeout 30 pvesm status",
-            "then: systemctl restart pvedaemon");
-
-    /** The test fails while /etc/pve hangs. Without that key, the start of pveproxy would replace the cluster's CA. */
-    private static final Advice RESTART = Advice.onNode(
-                    "if that shows no cause, restart pveproxy, which ends open consoles; on a member without quorum, that takes 93 seconds",
-                    "timeout 5 test -e /etc/pve/priv/pve-root-ca.key && systemctl restart pveproxy")
-            .loading(Service.PVEPROXY.restart());
-
-    private static final Remedy UNKNOWN_CAUSE = Remedy.refused(
-            "the services are running but the API does not respond, and a restart would hide the cause",
-            "journalctl -u pveproxy -n 50",
-            "check that /etc/pve is available: timeout 5 ls /etc/pve",
-            RESTART);
 
     /**
      * The state of the API.
@@ -107,6 +87,15 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
         /** Returns a remark about quorum, or nothing on a standalone node. */
         String inCluster(String remark) {
             return standalone ? "" : remark;
+        }
+
+        /** Returns the other programs on the port, with their process IDs. */
+        List<String> otherProcesses() {
+            return endpoint.listeners().stream()
+                    .flatMap(listener -> listener.holders().stream())
+                    .filter(process -> !process.startsWith(ApiEndpoint.OWNER))
+                    .distinct()
+                    .toList();
         }
     }
 
@@ -154,8 +143,8 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
         }
         String pageUrl = "https://%s:%d/".formatted(facts.endpoint().host(), policy.get(PolicyKeys.PVEPROXY_PORT));
         return switch (facts.login()) {
-            case Reading.Known<WebLogin>(var login) -> login.evaluate(pass, pageUrl);
-            case Reading.Unknown<WebLogin>(var why) -> unknown("the login page could not be tested: %s", why);
+            case Reading.Known(var login) -> login.evaluate(pass, pageUrl);
+            case Reading.Unknown(var why) -> unknown("the login page could not be tested: %s", why);
         };
     }
 
@@ -179,237 +168,135 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
     private static Verdict examine(Facts facts, Policy policy) {
         int port = policy.get(PolicyKeys.PVEPROXY_PORT);
         ApiEndpoint endpoint = facts.endpoint();
-        List<String> evidence = evidence(facts, port);
         for (String name : SERVICES) {
             ServiceState service = facts.services().get(name);
             if (service == null) {
                 return unknown("systemd did not report the state of %s", name);
             }
             if (!service.isActive() || service.isCrashLooping()) {
-                return service(service, port, facts, evidence);
+                return failure(new ApiFault.ServiceDown(service), facts, port);
             }
         }
         if (endpoint.listeners().isEmpty()) {
-            return fail("nothing listens on port %d although pveproxy is active", port)
-                    .comparedOn("no-listener", port)
-                    .expected("pveproxy on port %d".formatted(port))
-                    .actual("no listener")
-                    .evidence(evidence)
-                    .remedy(Remedy.refused(
-                            "pveproxy is running but not listening on this port: a restart would hide the cause"
-                                    + facts.inCluster(", and takes 93 seconds without quorum"),
-                            "journalctl -u pveproxy -n 50",
-                            "check that pveproxy.port in the policy (%d) is correct".formatted(port),
-                            RESTART));
+            return failure(new ApiFault.NoListener(), facts, port);
         }
         Optional<String> otherProgram = endpoint.foreign();
         if (otherProgram.isPresent()) {
-            return fail("port %d is in use by %s instead of pveproxy", port, otherProgram.get())
-                    .comparedOn("other-program", port, otherProgram.get())
-                    .expected("pveproxy on port %d".formatted(port))
-                    .actual(otherProgram.get())
-                    .evidence(evidence)
-                    .remedy(ServicesFix.portInUse(holders(endpoint), port));
+            return failure(new ApiFault.OtherProgram(otherProgram.get()), facts, port);
         }
         if (endpoint.listeners().stream()
                 .anyMatch(listener -> listener.processes().isEmpty())) {
             return unknown("ss did not report which process listens on port %d", port);
         }
-        Verdict response = response(facts, port, evidence);
-        return addresses(facts, policy, evidence)
-                .map(first -> FaultId.withFurther(first, response))
+        Verdict response = response(facts, port);
+        return addressFault(endpoint, policy.get(PolicyKeys.PVEPROXY_ADDRESSES))
+                .map(fault -> FaultId.withFurther(failure(fault, facts, port), response))
                 .orElse(response);
     }
 
-    private static Verdict service(ServiceState service, int port, Facts facts, List<String> evidence) {
-        String name = service.id().replace(".service", "");
-        String holder = facts.endpoint()
-                .foreign()
-                .map(owner -> "; port %d is in use by %s".formatted(port, owner))
-                .orElse("");
-        return fail("%s%s", service.isCrashLooping() ? name + " keeps restarting" : service.describe(), holder)
-                .comparedOn(service.isCrashLooping() ? "crash-loop" : "service-inactive", service.id())
-                .comparedOn("other-program", facts.endpoint().foreign().stream().toList())
-                .expected("pveproxy and pvedaemon active")
-                .actual(service.describe())
-                .evidence(evidence)
-                .remedy(ServicesFix.of(facts, holders(facts.endpoint()), port));
-    }
-
-    /** Returns the other programs on the port, with their process IDs. */
-    private static List<String> holders(ApiEndpoint endpoint) {
-        return endpoint.listeners().stream()
-                .flatMap(listener -> listener.holders().stream())
-                .filter(process -> !process.startsWith(ApiEndpoint.OWNER))
-                .distinct()
-                .toList();
+    private static Verdict failure(ApiFault fault, Facts facts, int port) {
+        return fault.failure(facts, port).evidence(evidence(facts, port));
     }
 
     /** Checks the listen addresses. Without a list in the policy, it expects all addresses or the one in LISTEN_IP. */
-    private static Optional<Verdict> addresses(Facts facts, Policy policy, List<String> evidence) {
-        ApiEndpoint endpoint = facts.endpoint();
+    private static Optional<ApiFault> addressFault(ApiEndpoint endpoint, List<String> listed) {
         List<String> bound =
                 endpoint.listeners().stream().map(ApiEndpoint.Listener::address).toList();
-        Optional<String> listenIp = endpoint.settings().stream()
-                .filter(line -> line.matches("(export\\s+)?LISTEN_IP=.*"))
-                .map(line -> line.replaceFirst("^[^=]*=", "")
-                        .replaceFirst("\\s+#.*$", "")
-                        .replaceAll("[\"']", "")
-                        .strip())
-                .reduce((first, last) -> last)
-                .filter(ip -> !ip.isEmpty());
-        List<String> expected = policy.get(PolicyKeys.PVEPROXY_ADDRESSES);
-        boolean matches;
-        String wanted;
-        if (!expected.isEmpty()) {
-            matches = bound.stream().allMatch(address -> expected.contains(bare(address)));
-            wanted = String.join(", ", expected);
-        } else if (listenIp.isPresent()) {
-            matches = bound.stream().allMatch(address -> same(address, listenIp.get()));
-            wanted = listenIp.get() + " (LISTEN_IP in /etc/default/pveproxy)";
-        } else {
-            matches = bound.stream().anyMatch(WILDCARDS::contains);
-            wanted = "all addresses";
+        if (!listed.isEmpty()) {
+            return bound.stream().map(Listening::withoutBracketsAndZone).allMatch(listed::contains)
+                    ? Optional.empty()
+                    : Optional.of(new ApiFault.WrongAddress(bound, listed, String.join(", ", listed)));
         }
-        if (!matches) {
-            return Optional.of(fail("pveproxy listens on %s instead of %s", String.join(", ", bound), wanted)
-                    .comparedOn("listen-address", bound)
-                    .comparedOn(
-                            "required-address",
-                            expected.isEmpty() ? listenIp.stream().toList() : expected)
-                    .expected(wanted)
-                    .actual(String.join(", ", bound))
-                    .evidence(evidence)
-                    .remedy(listenAddressRefused(facts)));
+        Optional<String> listenIp = listenIp(endpoint.settings());
+        if (listenIp.isPresent() && !bound.stream().allMatch(address -> isSameAddress(address, listenIp.get()))) {
+            String expected = listenIp.get() + " (LISTEN_IP in /etc/default/pveproxy)";
+            return Optional.of(new ApiFault.WrongAddress(bound, List.of(listenIp.get()), expected));
         }
-        boolean loopback =
-                bound.stream().map(Listening::bare).allMatch(ip -> ip.startsWith("127.") || ip.equals("::1"));
-        if (loopback && expected.isEmpty()) {
-            return Optional.of(fail(
-                            "pveproxy listens only on %s, so neither clients nor other members can reach the API directly",
-                            String.join(", ", bound))
-                    .comparedOn("loopback-only", bound)
-                    .expected("a non-loopback address")
-                    .actual(String.join(", ", bound))
-                    .evidence(evidence)
-                    .remedy(listenAddressRefused(facts)));
+        if (listenIp.isEmpty() && bound.stream().noneMatch(WILDCARDS::contains)) {
+            return Optional.of(new ApiFault.WrongAddress(bound, List.of(), "all addresses"));
         }
-        return Optional.empty();
+        boolean isLoopback = bound.stream()
+                .map(Listening::withoutBracketsAndZone)
+                .allMatch(ip -> ip.startsWith("127.") || ip.equals("::1"));
+        return isLoopback ? Optional.of(new ApiFault.LoopbackOnly(bound)) : Optional.empty();
     }
 
-    private static Remedy listenAddressRefused(Facts facts) {
-        return Remedy.refused(
-                "an administrator must choose the API's listen address: changing it requires a restart, and clients and members may depend on it",
-                PolicyEntry.add(PolicyKeys.PVEPROXY_ADDRESSES, PolicyEntry.Placeholder.ADDRESS)
-                        .step("if the address is intended, as behind a reverse proxy, list it in the policy"),
-                "otherwise, set or remove LISTEN_IP in /etc/default/pveproxy, over SSH; the administrators and all members must be able to reach that address",
-                "make sure that the user www-data can read that file",
-                facts.certificateFault().isPresent()
-                        ? "before you restart pveproxy, fix its certificate: see certificate.expiry"
-                        : Advice.onNode(
-                                        "then restart pveproxy%s"
-                                                .formatted(facts.inCluster(
-                                                        " (without quorum, the API is down for 93 seconds)")),
-                                        "systemctl restart pveproxy")
-                                .loading(Service.PVEPROXY.restart()));
+    /** Returns the value of the last assignment, without quotes and comment. */
+    private static Optional<String> listenIp(List<String> settings) {
+        return settings.reversed().stream()
+                .filter(line -> line.matches("(export\\s+)?LISTEN_IP=.*"))
+                .findFirst()
+                .map(line -> line.replaceFirst("^[^=]*=", "").replaceFirst("\\s+#.*$", ""))
+                .map(value -> value.replaceAll("[\"']", "").strip())
+                .filter(ip -> !ip.isEmpty());
     }
 
     /** An address has several notations, and {@code ::} is shown as {@code *}. */
-    private static boolean same(String bound, String wanted) {
-        String one = bare(bound).equals("*") ? "::" : bare(bound);
+    private static boolean isSameAddress(String bound, String wanted) {
+        String one = withoutBracketsAndZone(bound).equals("*") ? "::" : withoutBracketsAndZone(bound);
         Optional<InetAddress> address = Cidr.address(one);
-        return one.equals(bare(wanted)) || (address.isPresent() && address.equals(Cidr.address(bare(wanted))));
+        return one.equals(withoutBracketsAndZone(wanted))
+                || (address.isPresent() && address.equals(Cidr.address(withoutBracketsAndZone(wanted))));
     }
 
-    private static String bare(String address) {
+    private static String withoutBracketsAndZone(String address) {
         return address.replaceAll("[\\[\\]]", "").replaceFirst("%.*", "");
     }
 
-    private static Verdict response(Facts facts, int port, List<String> evidence) {
-        ApiEndpoint endpoint = facts.endpoint();
-        if (endpoint.status().isPresent()) {
-            String status = endpoint.status().get();
-            if (status.startsWith("5")) {
-                return fail("the API returns HTTP %s: pmxcfs or pvedaemon is not working", status)
-                        .comparedOn("http-status", status.substring(0, Math.min(3, status.length())))
-                        .expected("HTTP 200 for the list of realms, which requires no login")
-                        .actual(status)
-                        .evidence(evidence)
-                        .remedy(UNKNOWN_CAUSE);
-            }
-            return status.startsWith("200") || status.startsWith("401")
-                    ? daemonResponse(facts, port, status, evidence)
-                    : Verdict.unrecognized(List.of("GET /api2/json/access/domains: " + status));
+    private static Verdict response(Facts facts, int port) {
+        if (facts.endpoint().status().isEmpty()) {
+            return withoutResponse(facts, port);
         }
-        if (endpoint.connected() && endpoint.chain().isEmpty() && ProxyAccess.isRestrictive(endpoint.settings())) {
-            String settings = String.join("; ", endpoint.settings());
+        String status = facts.endpoint().status().get();
+        if (status.startsWith("5")) {
+            return failure(new ApiFault.ServerError(status), facts, port);
+        }
+        return status.startsWith("200") || status.startsWith("401")
+                ? daemonResponse(facts, port, status)
+                : Verdict.unrecognized(List.of("GET /api2/json/access/domains: " + status));
+    }
+
+    private static Verdict withoutResponse(Facts facts, int port) {
+        ApiEndpoint endpoint = facts.endpoint();
+        if (!endpoint.connected()) {
+            return failure(new ApiFault.NoConnection(endpoint.requestAddress()), facts, port);
+        }
+        if (!endpoint.chain().isEmpty()) {
+            return failure(new ApiFault.NoResponse(), facts, port);
+        }
+        if (ProxyAccess.isRestrictive(endpoint.settings())) {
             if (ProxyAccess.deniesAll(endpoint.settings())) {
-                return fail("the access list in /etc/default/pveproxy denies every address")
-                        .comparedOn("access-list-denies-all", port)
-                        .expected("an access list that admits the administrators and the cluster members")
-                        .actual(settings)
-                        .evidence(evidence)
-                        .advice(
-                                "in /etc/default/pveproxy, list the administrators' and the nodes' networks in ALLOW_FROM, with DENY_FROM=\"all\" and POLICY=\"allow\"",
-                                ProxyAccess.reload("then"));
+                return failure(new ApiFault.AccessListDeniesAll(endpoint.settings()), facts, port);
             }
             if (!endpoint.error().isEmpty() && facts.certificateFault().isEmpty()) {
-                return unknown(
-                                "the API could not be tested: pveproxy closes connections from all of the node's addresses; add one to ALLOW_FROM in /etc/default/pveproxy (%s), then: systemctl reload pveproxy spiceproxy",
-                                settings)
-                        .loading(Service.PVEPROXY.reload());
+                return nodeNotAdmitted(endpoint.settings());
             }
         }
-        if (!endpoint.connected()) {
-            return fail(
-                            "cannot connect to port %d on %s: %s",
-                            port, endpoint.requestAddress().orElse("?"), errorOrTimeout(endpoint))
-                    .comparedOn("no-connection", port, endpoint.requestAddress().orElse(""))
-                    .expected("a response over TLS")
-                    .actual("no TCP connection")
-                    .evidence(evidence)
-                    .remedy(UNKNOWN_CAUSE);
-        }
-        Optional<String> cause = endpoint.chain().isEmpty() ? facts.certificateFault() : Optional.empty();
-        return fail(
-                        endpoint.chain().isEmpty()
-                                ? "port %d accepts connections, but the TLS handshake does not complete: %s"
-                                : "port %d completes the TLS handshake, but did not respond to an HTTP request: %s",
-                        port,
-                        cause.orElseGet(() -> errorOrTimeout(endpoint)))
-                .comparedOn(endpoint.chain().isEmpty() ? "no-handshake" : "no-response", port)
-                .expected("HTTP 200 for the list of realms, which requires no login")
-                .actual(endpoint.chain().isEmpty() ? "no TLS handshake" : "no HTTP response")
-                .evidence(evidence)
-                .remedy(cause.isPresent() ? facts.disk().orThrow().repairServed() : UNKNOWN_CAUSE);
+        return failure(new ApiFault.NoHandshake(facts.certificateFault()), facts, port);
+    }
+
+    private static Verdict nodeNotAdmitted(List<String> settings) {
+        Verdict.Unknown untested = unknown(
+                "the API could not be tested: pveproxy closes connections from all of the node's addresses; add one to ALLOW_FROM in /etc/default/pveproxy (%s), then: systemctl reload pveproxy spiceproxy",
+                String.join("; ", settings));
+        return untested.loading(Service.PVEPROXY.reload());
     }
 
     /** pveproxy has responded with this status, for which it does not need pvedaemon. */
-    private static Verdict daemonResponse(Facts facts, int port, String status, List<String> evidence) {
-        if (facts.daemon() instanceof Reading.Unknown<ApiDaemon>(var why)) {
+    private static Verdict daemonResponse(Facts facts, int port, String status) {
+        if (facts.daemon() instanceof Reading.Unknown(var why)) {
             return unknown("pvedaemon could not be tested: %s", why);
         }
         Optional<String> fault = facts.daemon().orThrow().fault();
         if (fault.isPresent()) {
-            return fail("%s, so logins and changes through the API fail", fault.get())
-                    .comparedOn("no-daemon-response")
-                    .expected("HTTP 200 from pvedaemon for the list of realms, which requires no login")
-                    .actual(fault.get())
-                    .evidence(evidence)
-                    .remedy(HUNG_DAEMON);
+            return failure(new ApiFault.DaemonHangs(fault.get()), facts, port);
         }
+        String proxyRequest = "curl -ki https://%s:%d/api2/json/access/domains"
+                .formatted(facts.endpoint().host(), port);
+        String daemonRequest = "curl -i http://%s/api2/json/access/domains".formatted(ApiDaemon.ADDRESS);
         return pass("pveproxy responds on port %d over TLS (%s)", port, status)
-                .evidence(
-                        "HTTP " + status,
-                        "curl -ki https://%s:%d/api2/json/access/domains"
-                                .formatted(facts.endpoint().host(), port))
-                .evidence(
-                        "pvedaemon responds",
-                        "curl -i http://%s/api2/json/access/domains".formatted(ApiDaemon.ADDRESS));
-    }
-
-    private static String errorOrTimeout(ApiEndpoint endpoint) {
-        return endpoint.error().isEmpty() ? "no response within the time limit" : endpoint.error();
+                .evidence("HTTP " + status, proxyRequest)
+                .evidence("pvedaemon responds", daemonRequest);
     }
 
     private static List<String> evidence(Facts facts, int port) {
@@ -431,14 +318,15 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
 
     /** The service states and settings that the evidence shows. A service in a crash loop has no stable state. */
     private static Stream<FaultId> ids(Facts facts) {
+        Stream<FaultId> services = facts.services().values().stream()
+                .filter(service -> SERVICES.contains(service.id()))
+                .map(Listening::id);
         return Stream.concat(
-                facts.services().values().stream()
-                        .filter(service -> SERVICES.contains(service.id()))
-                        .map(service -> FaultId.of(
-                                "service",
-                                service.id(),
-                                service.isCrashLooping() ? "crash-loop" : service.active(),
-                                service.unitFile())),
-                Stream.of(FaultId.of("settings", facts.endpoint().settings())));
+                services, Stream.of(FaultId.of("settings", facts.endpoint().settings())));
+    }
+
+    private static FaultId id(ServiceState service) {
+        String state = service.isCrashLooping() ? "crash-loop" : service.active();
+        return FaultId.of("service", service.id(), state, service.unitFile());
     }
 }

@@ -11,6 +11,7 @@ import holdfast.remote.remedy.Service;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The fix that starts the services behind the API. It does not try to repair a running service that fails to respond.
@@ -24,14 +25,10 @@ final class ServicesFix {
 
     private ServicesFix() {}
 
-    /**
-     * Returns the fix for the stopped services.
-     *
-     * @param holders other programs on the API port
-     */
-    static Remedy of(Listening.Facts facts, List<String> holders, int port) {
-        if (!holders.isEmpty()) {
-            return portInUse(holders, port);
+    /** Returns the fix for the stopped services. */
+    static Remedy of(Listening.Facts facts, int port) {
+        if (!facts.otherProcesses().isEmpty()) {
+            return portInUse(facts.otherProcesses(), port);
         }
         List<Change> changes = new ArrayList<>();
         boolean startsProxy = false;
@@ -41,31 +38,13 @@ final class ServicesFix {
             if (service == null) {
                 continue;
             }
-            String name = id.replace(".service", "");
-            if (service.load().equals("not-found")) {
-                return Remedy.refused(
-                        "%s does not exist on this node: its package is missing or damaged".formatted(id),
-                        "dpkg -V pve-manager",
-                        "apt install --reinstall pve-manager");
-            }
-            if (service.isCrashLooping()) {
-                return Remedy.refused(
-                        "%s keeps crashing, so starting it again would not help".formatted(name),
-                        "journalctl -u %s -n 50".formatted(name),
-                        "check for the usual causes: an invalid value in /etc/default/pveproxy, or /etc/pve not being mounted");
-            }
-            if (service.unit(id).isChanging()) {
-                return Remedy.refused(
-                        "%s is currently %s%s"
-                                .formatted(
-                                        name,
-                                        service.active(),
-                                        facts.inCluster(", which takes 93 seconds without quorum")),
-                        "scan again in two minutes");
+            Optional<Remedy> refusal = refusal(id, service, facts);
+            if (refusal.isPresent()) {
+                return refusal.get();
             }
             if (!service.isActive()) {
                 changes.add(service.unit(id).start(START));
-                startsProxy |= name.equals("pveproxy");
+                startsProxy |= id.equals("pveproxy.service");
             }
         }
         if (startsProxy && facts.disk().matches(ServicesFix::startReplacesAuthority)) {
@@ -84,6 +63,29 @@ final class ServicesFix {
                 ? steps.noting(
                         "pveproxy waits for quorum when it starts, which takes up to 93 seconds if there is none")
                 : steps;
+    }
+
+    private static Optional<Remedy> refusal(String id, ServiceState service, Listening.Facts facts) {
+        String name = id.replace(".service", "");
+        if (service.load().equals("not-found")) {
+            return Optional.of(Remedy.refused(
+                    "%s does not exist on this node: its package is missing or damaged".formatted(id),
+                    "dpkg -V pve-manager",
+                    "apt install --reinstall pve-manager"));
+        }
+        if (service.isCrashLooping()) {
+            return Optional.of(
+                    Remedy.refused(
+                            "%s keeps crashing, so starting it again would not help".formatted(name),
+                            "journalctl -u %s -n 50".formatted(name),
+                            "check for the usual causes: an invalid value in /etc/default/pveproxy, or /etc/pve not being mounted"));
+        }
+        if (service.unit(id).isChanging()) {
+            String delay = facts.inCluster(", which takes 93 seconds without quorum");
+            return Optional.of(Remedy.refused(
+                    "%s is currently %s%s".formatted(name, service.active(), delay), "scan again in two minutes"));
+        }
+        return Optional.empty();
     }
 
     /** "pvecm updatecerts" overwrites the certificate of a CA that has no key. */

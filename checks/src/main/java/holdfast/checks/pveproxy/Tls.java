@@ -6,6 +6,7 @@ import static holdfast.audit.check.Verdict.unknown;
 
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
+import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Clean;
@@ -43,6 +44,29 @@ public final class Tls implements Check.OfNode<Tls.Facts> {
 
     record Facts(ApiEndpoint endpoint, Reading<Certificates> files) {}
 
+    /** A handshake that the port should have rejected. {@code session} names its protocol and cipher suite. */
+    private record WeakHandshake(String kind, String session, String remark) {
+
+        static WeakHandshake outdated(String session) {
+            return new WeakHandshake("outdated-protocol", session, "");
+        }
+
+        static WeakHandshake staticKey(String session) {
+            return new WeakHandshake("no-forward-secrecy", session, ", which has no forward secrecy");
+        }
+
+        /** The protocol version and the cipher suite, without the words between them. */
+        Stream<FaultId> ids() {
+            return Stream.of(session.split("[\\s,()]+"))
+                    .filter(word -> word.matches("[A-Z0-9].*"))
+                    .map(word -> FaultId.of(kind, word));
+        }
+
+        String text() {
+            return session + remark;
+        }
+    }
+
     private static final String FILE = "/etc/default/pveproxy";
 
     private static final String ENABLED_SUITES = ScriptFile.beside(Tls.class, "enabled-suites.sh");
@@ -70,45 +94,54 @@ public final class Tls implements Check.OfNode<Tls.Facts> {
     public Verdict evaluate(Facts facts, Policy policy) {
         ApiEndpoint endpoint = facts.endpoint();
         int port = policy.get(PolicyKeys.PVEPROXY_PORT);
-        List<String> accepted = new ArrayList<>();
-        List<String> unread = new ArrayList<>();
-        classify(endpoint.outdated(), "", accepted, unread);
-        classify(endpoint.staticKey(), ", which has no forward secrecy", accepted, unread);
+        List<WeakHandshake> accepted = new ArrayList<>();
+        endpoint.outdated()
+                .orElse(Optional.empty())
+                .map(WeakHandshake::outdated)
+                .ifPresent(accepted::add);
+        endpoint.staticKey()
+                .orElse(Optional.empty())
+                .map(WeakHandshake::staticKey)
+                .ifPresent(accepted::add);
         if (!accepted.isEmpty()) {
-            List<String> evidence = new ArrayList<>(accepted);
-            ciphers(endpoint).forEach(line -> evidence.add(FILE + ": " + line));
-            return fail("port %d accepts %s", port, String.join(", and ", accepted))
-                    .comparedOn("port", port)
-                    .comparedOn("outdated-protocol", negotiated(endpoint.outdated()))
-                    .comparedOn("no-forward-secrecy", negotiated(endpoint.staticKey()))
-                    .comparedOn("setting", ciphers(endpoint))
-                    .expected("TLS 1.2 or newer, with forward secrecy")
-                    .actual(String.join("; ", accepted))
-                    .evidence(evidence)
-                    .remedy(remedy(facts, port));
+            return failure(accepted, facts, port);
         }
         if (endpoint.chain().isEmpty()) {
             return unknown(
                     "port %d does not complete a TLS handshake with the node itself: see pveproxy.listening", port);
         }
+        if (endpoint.outdated().then(_ -> endpoint.staticKey()) instanceof Reading.Unknown(var why)) {
+            return unknown(
+                    "cannot determine whether port %d accepts outdated TLS versions or cipher suites: %s", port, why);
+        }
         String client = "OPENSSL_CONF=/dev/null openssl s_client -connect %s:%d ".formatted(endpoint.host(), port);
-        return unread.isEmpty()
-                ? pass("port %d rejects TLS 1.1 and older, and cipher suites without forward secrecy", port)
-                        .evidence(
-                                "TLS 1.1 and older are refused",
-                                client + "-max_protocol TLSv1.1 -cipher ALL:@SECLEVEL=0")
-                        .evidence("static key exchange is refused", client + "-tls1_2 -cipher kRSA:@SECLEVEL=0")
-                : unknown(
-                        "cannot determine whether port %d accepts outdated TLS versions or cipher suites: %s",
-                        port, unread.get(0));
+        return pass("port %d rejects TLS 1.1 and older, and cipher suites without forward secrecy", port)
+                .evidence("TLS 1.1 and older are refused", client + "-max_protocol TLSv1.1 -cipher ALL:@SECLEVEL=0")
+                .evidence("static key exchange is refused", client + "-tls1_2 -cipher kRSA:@SECLEVEL=0");
     }
 
-    private static void classify(
-            Reading<Optional<String>> handshake, String fault, List<String> accepted, List<String> unread) {
-        switch (handshake) {
-            case Reading.Known<Optional<String>>(var session) -> session.ifPresent(one -> accepted.add(one + fault));
-            case Reading.Unknown<Optional<String>>(var why) -> unread.add(why);
+    private static Verdict failure(List<WeakHandshake> accepted, Facts facts, int port) {
+        List<String> texts = accepted.stream().map(WeakHandshake::text).toList();
+        List<String> settings = ciphers(facts.endpoint());
+        Verdict.Fail failure = fail("port %d accepts %s", port, String.join(", and ", texts))
+                .comparedOn("port", port)
+                .comparedOn("setting", settings)
+                .expected("TLS 1.2 or newer, with forward secrecy")
+                .actual(String.join("; ", texts))
+                .evidence(texts)
+                .alsoEvidence(settings.stream().map(line -> FILE + ": " + line).toList())
+                .remedy(remedy(facts, port));
+        return FaultId.addTo(failure, accepted.stream().flatMap(WeakHandshake::ids));
+    }
+
+    /** Whether the port serves the certificate and the chain that are on disk. */
+    private static boolean serves(ApiEndpoint endpoint, Certificates files) {
+        if (endpoint.chain().isEmpty()) {
+            return false;
         }
+        String served = endpoint.chain().getFirst().fingerprint();
+        return files.served().matches(disk -> disk.fingerprint().equals(served))
+                && endpoint.sent().certificates().containsAll(files.chain().certificates());
     }
 
     private static Remedy remedy(Facts facts, int port) {
@@ -120,15 +153,7 @@ public final class Tls implements Check.OfNode<Tls.Facts> {
                     "configure that program to accept only TLS 1.2 and newer, with ECDHE cipher suites");
         }
         // A reload also reads the certificate again, and an unusable one takes the API down.
-        if (!facts.files()
-                        .then(Certificates::served)
-                        .matches(disk -> endpoint.chain().stream()
-                                .limit(1)
-                                .anyMatch(served -> served.fingerprint().equals(disk.fingerprint())))
-                || !facts.files()
-                        .matches(files -> endpoint.sent()
-                                .certificates()
-                                .containsAll(files.chain().certificates()))) {
+        if (!facts.files().matches(files -> serves(endpoint, files))) {
             return Remedy.refused(
                     "a reload would replace the certificate being served with a different one, so the certificate must be fixed first",
                     "see certificate.served");
@@ -172,7 +197,7 @@ public final class Tls implements Check.OfNode<Tls.Facts> {
         List<Change> changes = new ArrayList<>();
         // Without such a line, pveproxy has not been reloaded since the line was removed.
         if (!ciphers(endpoint).isEmpty()) {
-            changes.add(new Change.EditFile(FILE, edit, false));
+            changes.add(new Change.EditFile(FILE, edit, /* live= */ false));
         }
         changes.add(ACCEPTED);
         changes.add(ApiEndpoint.RELOAD);
@@ -195,15 +220,5 @@ public final class Tls implements Check.OfNode<Tls.Facts> {
         return endpoint.settings().stream()
                 .filter(line -> line.matches("(?:export\\s+)?CIPHERS=.*"))
                 .toList();
-    }
-
-    /** The protocol version and the cipher suite of an accepted handshake, without the words between them. */
-    private static List<String> negotiated(Reading<Optional<String>> handshake) {
-        return handshake
-                .map(session -> session.stream()
-                        .flatMap(text -> Stream.of(text.split("[\\s,()]+")))
-                        .filter(word -> word.matches("[A-Z0-9].*"))
-                        .toList())
-                .orElse(List.of());
     }
 }

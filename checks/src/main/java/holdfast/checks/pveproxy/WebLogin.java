@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * What a login to the web interface needs besides a responding API. No login is attempted.
@@ -129,48 +130,59 @@ record WebLogin(
 
     /** Returns the result for a node whose API has passed. */
     Verdict evaluate(Verdict.Pass api, String pageUrl) {
-        List<String> messages = new ArrayList<>();
-        List<FaultId> faults = new ArrayList<>();
-        List<CharSequence> advice = new ArrayList<>();
-        pageFault.orElse(Optional.empty()).ifPresent(fault -> {
-            messages.add(fault);
-            faults.add(FaultId.of("login-page"));
-            advice.addAll(restorePage());
-        });
-        List<String> lost = lostScripts.orElse(List.of());
-        if (!lost.isEmpty()) {
-            messages.add(
-                    "the web interface stays blank, because a script is missing or empty: " + Plural.list(lost, 2));
-            faults.add(FaultId.of("lost-script"));
-            advice.add(
-                    Advice.onNode("restore the scripts", "apt install --reinstall pve-manager proxmox-widget-toolkit")
-                            .loading(Service.PVEPROXY.reload()));
-        }
-        futureKeyDate.orElse(Optional.empty()).ifPresent(date -> {
-            messages.add(
-                    "every web session ends after five minutes, because the ticket key %s is dated %s, which is in the future"
-                            .formatted(KEY, date));
-            faults.add(FaultId.of("ticket-key-in-future"));
-            advice.add(correctKeyDate());
-        });
+        List<Fault> faults = faults();
         if (!faults.isEmpty()) {
-            String message = String.join("; ", messages);
-            return FaultId.addTo(Verdict.fail("%s", message), faults.stream())
+            String message = faults.stream().map(Fault::text).collect(Collectors.joining("; "));
+            return FaultId.addTo(Verdict.fail("%s", message), faults.stream().map(Fault::id))
                     .expected("a login page, and sessions that last")
                     .actual(message)
-                    .advice(advice.toArray(CharSequence[]::new));
+                    .advice(faults.stream()
+                            .flatMap(fault -> fault.advice().stream())
+                            .toList());
         }
-        if (pageFault instanceof Reading.Unknown<Optional<String>>(var why)) {
+        if (pageFault instanceof Reading.Unknown(var why)) {
             return Verdict.unknown("the login page could not be tested: %s", why);
         }
-        if (lostScripts instanceof Reading.Unknown<List<String>>(var why)) {
+        if (lostScripts instanceof Reading.Unknown(var why)) {
             return Verdict.unknown("the scripts of the web interface could not be checked: %s", why);
         }
-        if (futureKeyDate instanceof Reading.Unknown<Optional<String>>(var why)) {
+        if (futureKeyDate instanceof Reading.Unknown(var why)) {
             return Verdict.unknown("the date of %s could not be read: %s", KEY, why);
         }
         return api.evidence("the login page is served", "curl -ki " + pageUrl)
                 .evidence("the ticket key is not dated in the future", "stat " + KEY);
+    }
+
+    private record Fault(FaultId id, String text, List<CharSequence> advice) {}
+
+    private List<Fault> faults() {
+        List<Fault> faults = new ArrayList<>();
+        pageFault.orElse(Optional.empty()).map(WebLogin::brokenPage).ifPresent(faults::add);
+        lostScripts
+                .toOptional()
+                .filter(files -> !files.isEmpty())
+                .map(WebLogin::missingScripts)
+                .ifPresent(faults::add);
+        futureKeyDate.orElse(Optional.empty()).map(this::keyInFuture).ifPresent(faults::add);
+        return faults;
+    }
+
+    private static Fault brokenPage(String text) {
+        return new Fault(FaultId.of("login-page"), text, restorePage());
+    }
+
+    private static Fault missingScripts(List<String> files) {
+        String text = "the web interface stays blank, because a script is missing or empty: " + Plural.list(files, 2);
+        Advice reinstall =
+                Advice.onNode("restore the scripts", "apt install --reinstall pve-manager proxmox-widget-toolkit");
+        return new Fault(FaultId.of("lost-script"), text, List.of(reinstall.loading(Service.PVEPROXY.reload())));
+    }
+
+    private Fault keyInFuture(String date) {
+        String text =
+                "every web session ends after five minutes, because the ticket key %s is dated %s, which is in the future"
+                        .formatted(KEY, date);
+        return new Fault(FaultId.of("ticket-key-in-future"), text, List.of(correctKeyDate()));
     }
 
     /** The package's installation script reloads pveproxy. */

@@ -10,7 +10,6 @@ import holdfast.remote.probe.ClockOffset;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.ScriptFile;
-import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.AptLock;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Change.Precondition.Identity;
@@ -24,7 +23,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The fix that makes chrony the only time daemon, and gives it the policy's servers.
@@ -120,14 +118,14 @@ public final class ChronyFix {
         }
     }
 
-    private final TimeState facts;
+    private final TimeState state;
     private final Reading<ClockOffset> clock;
     private final List<String> servers;
     private final List<Change> changes = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
 
     private ChronyFix(Synchronized.Facts facts, List<String> servers) {
-        this.facts = facts.state();
+        this.state = facts.state();
         this.clock = facts.clock();
         this.servers = servers;
     }
@@ -159,17 +157,10 @@ public final class ChronyFix {
         if (fix.isSynchronized()) {
             return fix.remedy();
         }
-        Optional<FormerServer> authenticated = facts.state().formerServers().orElse(List.of()).stream()
-                .filter(FormerServer::isAuthenticated)
-                .findFirst();
-        if (authenticated.isPresent()) {
-            return Remedy.refused(
-                    "chrony cannot take over the time server %s, which uses authentication"
-                            .formatted(authenticated.get().describe()),
-                    "repair that daemon: systemctl status "
-                            + authenticated.get().daemon(),
-                    Advice.or(
-                            "install chrony manually, and add that server with its option nts or key to /etc/chrony/chrony.conf"));
+        for (FormerServer server : facts.state().formerServers().orElse(List.of())) {
+            if (server.isAuthenticated()) {
+                return TimeObstacles.authenticatedServer(server);
+            }
         }
         if (!fix.servers.isEmpty()) {
             return fix.remedy();
@@ -227,7 +218,7 @@ public final class ChronyFix {
 
     /** Loads the servers into a running chrony, if they agree with the clock. */
     private Remedy withoutStep(List<Change> safeguards) {
-        sources(/* runs= */ false);
+        addValidatedSources();
         changes.add(RELOAD);
         changes.addAll(safeguards);
         Remedy.Steps steps = Remedy.steps(changes.toArray(Change[]::new)).settlingWithin(SETTLE);
@@ -239,28 +230,22 @@ public final class ChronyFix {
 
     /** Without servers in the policy, chrony takes over those of the daemons that it replaces. */
     private static Remedy keepingServers(Synchronized.Facts facts) {
-        if (facts.state().formerServers() instanceof Reading.Unknown<List<FormerServer>>(var why)) {
+        if (facts.state().formerServers() instanceof Reading.Unknown(var why)) {
             return Remedy.refused(
                     "the node's current time servers could not be read: " + why, TimeObstacles.LIST_SERVERS);
         }
         List<FormerServer> former = facts.state().formerServers().orThrow();
         for (FormerServer server : former) {
             if (!Names.isHost(server.name())) {
-                return Remedy.refused(
-                        "chrony cannot take over the time server %s, which is not a valid host name"
-                                .formatted(server.describe()),
-                        "repair that daemon: systemctl status " + server.daemon(),
-                        Advice.or(TimeObstacles.LIST_SERVERS));
+                return TimeObstacles.invalidFormerServer(server);
             }
         }
-        return new ChronyFix(
-                        facts,
-                        former.stream().map(FormerServer::name).distinct().toList())
-                .remedy();
+        List<String> names = former.stream().map(FormerServer::name).distinct().toList();
+        return new ChronyFix(facts, names).remedy();
     }
 
     private Remedy remedy() {
-        if (facts.chrony().installed()) {
+        if (state.chrony().installed()) {
             Optional<Remedy> refused = useOnlyChrony();
             if (refused.isPresent()) {
                 return refused.get();
@@ -268,13 +253,8 @@ public final class ChronyFix {
         } else {
             install();
         }
-        facts.formerServers().orElse(List.of()).stream()
-                .collect(Collectors.groupingBy(
-                        server -> writesSources() && servers.contains(server.name()),
-                        Collectors.mapping(FormerServer::describe, Collectors.toList())))
-                .forEach((isKept, names) -> notes.add("chrony %s over these time servers: %s"
-                        .formatted(isKept ? "takes" : "does not take", Plural.list(names, 8))));
-        if (facts.active().stream().anyMatch(daemon -> daemon.contains("ntp"))) {
+        noteFormerServers();
+        if (state.active().stream().anyMatch(daemon -> daemon.contains("ntp"))) {
             changes.add(
                     Change.Precondition.unused(
                             query("other_clients"),
@@ -297,6 +277,21 @@ public final class ChronyFix {
         return isSynchronized() ? steps : unlessObstructed(steps);
     }
 
+    private void noteFormerServers() {
+        List<String> kept = new ArrayList<>();
+        List<String> dropped = new ArrayList<>();
+        for (FormerServer server : state.formerServers().orElse(List.of())) {
+            boolean isKept = writesSources() && servers.contains(server.name());
+            (isKept ? kept : dropped).add(server.describe());
+        }
+        if (!dropped.isEmpty()) {
+            notes.add("chrony does not take over these time servers: " + Plural.list(dropped, 8));
+        }
+        if (!kept.isEmpty()) {
+            notes.add("chrony takes over these time servers: " + Plural.list(kept, 8));
+        }
+    }
+
     private Remedy.Steps unlessObstructed(Remedy.Steps steps) {
         boolean ignoresServers = !servers.isEmpty() && !writesSources();
         return steps.given(Change.Precondition.keeps(
@@ -307,7 +302,7 @@ public final class ChronyFix {
 
     private List<CharSequence> slewManually() {
         List<CharSequence> steps = new ArrayList<>();
-        if (!facts.chrony().installed()) {
+        if (!state.chrony().installed()) {
             steps.add(
                     "a new chrony can step the clock, so install it while the node runs no guests, HA or Ceph services: apt install chrony");
         }
@@ -315,31 +310,28 @@ public final class ChronyFix {
             steps.add(
                     "add the servers: printf 'server %%s iburst\\n' %s >%s".formatted(String.join(" ", servers), FILE));
         }
-        boolean isStopped = facts.chrony().installed() && !isRunning();
-        steps.add(
-                isStopped
-                        ? "start chrony without stepping the clock: "
-                                + unit().start(SERVICE).manual() + TimeObstacles.WITHOUT_STEP
-                        : TimeObstacles.RESTART);
+        if (state.chrony().installed() && !isRunning()) {
+            String start = unit().start(SERVICE).manual() + TimeObstacles.WITHOUT_STEP;
+            steps.add("start chrony without stepping the clock: " + start);
+        } else {
+            steps.add(TimeObstacles.RESTART);
+        }
         steps.add("wait until chrony has slewed the clock: chronyc tracking");
         return steps;
     }
 
     /** Calls a function of {@code clock.sh}. */
     private String query(String function) {
-        // A difference within the uncertainty of the reading is none.
-        String estimate = clock.map(offset -> Long.toString(
-                        Math.abs(offset.millis()) > offset.uncertaintyMillis()
-                                ? Math.round(-offset.millis() / 1000)
-                                : 0))
-                .orElse("");
+        String newServers = writesSources() ? String.join(" ", servers) : "";
+        String estimate =
+                clock.map(offset -> Long.toString(correctionSeconds(offset))).orElse("");
         return "servers=%s own_file=%s estimate=%s\n%s%s"
-                .formatted(
-                        Shell.quote(writesSources() ? String.join(" ", servers) : ""),
-                        FILE,
-                        Shell.quote(estimate),
-                        QUERIES,
-                        function);
+                .formatted(Shell.quote(newServers), FILE, Shell.quote(estimate), QUERIES, function);
+    }
+
+    /** An offset within the uncertainty of the reading needs no correction. */
+    private static long correctionSeconds(ClockOffset offset) {
+        return Math.abs(offset.millis()) > offset.uncertaintyMillis() ? Math.round(-offset.millis() / 1000) : 0;
     }
 
     /** Makes the command that activates chrony's sources wait for them, and report a step of the clock. */
@@ -356,97 +348,82 @@ public final class ChronyFix {
 
     /** For an installed chrony: stops the other daemons, starts chrony, and adds servers if it has no source. */
     private Optional<Remedy> useOnlyChrony() {
-        boolean runs = isRunning();
-        if (!isSynchronized() && facts.chrony().readsSources() instanceof Reading.Unknown<Boolean>) {
-            return TimeObstacles.ofConfiguration(facts.chrony());
+
+        if (!isSynchronized() && state.chrony().readsSources() instanceof Reading.Unknown<Boolean>) {
+            return TimeObstacles.ofConfiguration(state.chrony());
         }
-        if (runs && !isSynchronized() && servers.isEmpty()) {
-            return Optional.of(TimeObstacles.withoutServers(facts.chrony()));
+        if (isRunning() && !isSynchronized() && servers.isEmpty()) {
+            return Optional.of(TimeObstacles.withoutServers(state.chrony()));
         }
         if (!isSynchronized() && !servers.isEmpty()) {
-            if (facts.chrony().readsSources().orThrow()) {
-                sources(runs);
-            } else if (runs) {
-                return TimeObstacles.ofConfiguration(facts.chrony());
+            if (state.chrony().readsSources().orThrow()) {
+                addValidatedSources();
+                if (isRunning()) {
+                    addReload();
+                }
+            } else if (isRunning()) {
+                return TimeObstacles.ofConfiguration(state.chrony());
             } else {
                 notes.add(
                         "the chrony configuration does not include %s, so chrony starts with its existing sources and without time.servers"
                                 .formatted(TimeState.SOURCES));
             }
         }
-        for (String daemon : facts.active()) {
-            ServiceUnit other = facts.units().get(daemon);
+        for (String daemon : state.active()) {
+            ServiceUnit other = state.units().get(daemon);
             if (other != null && !daemon.equals("chrony")) {
                 changes.add(other.stop(SERVICE));
             }
         }
-        if (!runs) {
-            Change.Run start = unit().start(SERVICE);
-            changes.add(reportingStep(new Change.Run(
-                            start.command() + " && " + SLEW,
-                            start.purpose(),
-                            start.undo(),
-                            start.touches(),
-                            start.limit())
-                    .declaring(start.effects())
-                    .manual(start.manual())));
+        if (!isRunning()) {
+            changes.add(reportingStep(startWithoutStep()));
         }
         return Optional.empty();
     }
 
     /** chronyd responds with "200 OK" even for a file that it cannot use, so the file is validated separately first. */
-    private void sources(boolean runs) {
-        changes.add(new Change.WriteFile(
-                FILE,
-                "time/holdfast.sources",
-                new Sources(servers.stream().map(HostName::new).toList())));
+    private void addValidatedSources() {
+        changes.add(sourcesFile());
         changes.add(
                 new Change.Validate("chronyd -p -f %s >/dev/null".formatted(FILE), "the new time sources").manual(""));
         changes.add(new Change.Validate("chronyd -p >/dev/null", "the complete chrony configuration"));
-        if (runs) {
-            changes.add(reportingStep(new Change.Run(
-                    STEP_AGAIN + " && " + RELOAD.command(),
-                    "wait for the new time sources",
-                    "",
-                    List.of(),
-                    SERVICE,
-                    "")));
-            changes.add(RELOAD);
-        }
+    }
+
+    private Change sourcesFile() {
+        List<HostName> names = servers.stream().map(HostName::new).toList();
+        return new Change.WriteFile(FILE, "time/holdfast.sources", new Sources(names));
+    }
+
+    private void addReload() {
+        String command = STEP_AGAIN + " && " + RELOAD.command();
+        changes.add(
+                reportingStep(new Change.Run(command, "wait for the new time sources", "", List.of(), SERVICE, "")));
+        changes.add(RELOAD);
+    }
+
+    private Change.Run startWithoutStep() {
+        Change.Run start = unit().start(SERVICE);
+        return new Change.Run(
+                        start.command() + " && " + SLEW, start.purpose(), start.undo(), start.touches(), start.limit())
+                .declaring(start.effects())
+                .manual(start.manual());
     }
 
     /** Debian's package enables and starts the service, and apt removes the conflicting daemon. */
     private void install() {
         List<String> replaced = OTHERS.stream()
-                .filter(name -> facts.chrony().packages().get(name) == TimeState.PackageStatus.INSTALLED)
+                .filter(name -> state.chrony().packages().get(name) == TimeState.PackageStatus.INSTALLED)
                 .toList();
         if (!servers.isEmpty()) {
             // The directory does not exist yet, and the package adopts it.
-            changes.add(new Change.WriteFile(
-                    FILE,
-                    "time/holdfast.sources",
-                    new Sources(servers.stream().map(HostName::new).toList())));
+            changes.add(sourcesFile());
             notes.add("chrony's default configuration also uses Debian's NTP pool, if it can be reached");
         } else {
             notes.add(
                     "the policy sets no time.servers, so chrony uses Debian's NTP pool, which requires outbound internet access on UDP port 123");
         }
         changes.add(AptLock.USABLE);
-        changes.add(reportingStep(new Change.Run(
-                        INSTALL_COMMAND,
-                        replaced.isEmpty()
-                                ? "install chrony"
-                                : "install chrony, replacing " + String.join(", ", replaced),
-                        uninstall(replaced),
-                        List.of(),
-                        INSTALL)
-                .declaring(Stream.concat(
-                                Stream.of(Effect.Kind.PACKAGE.of("chrony"), Effect.unit(CHRONY)),
-                                replaced.stream()
-                                        .flatMap(name -> Stream.of(
-                                                Effect.Kind.PACKAGE.of(name).reversed(), Effect.unit(name))))
-                        .toList())
-                .manual("apt install chrony")));
+        changes.add(reportingStep(installation(replaced)));
         notes.add(
                 "packages are installed from the node's repositories, and nothing is removed except other time daemons");
         if (!replaced.isEmpty()) {
@@ -454,24 +431,37 @@ public final class ChronyFix {
         }
     }
 
+    private Change.Run installation(List<String> replaced) {
+        String purpose =
+                replaced.isEmpty() ? "install chrony" : "install chrony, replacing " + String.join(", ", replaced);
+        List<Effect> effects = new ArrayList<>(List.of(Effect.Kind.PACKAGE.of("chrony"), Effect.unit(CHRONY)));
+        for (String name : replaced) {
+            effects.add(Effect.Kind.PACKAGE.of(name).reversed());
+            effects.add(Effect.unit(name));
+        }
+        return new Change.Run(INSTALL_COMMAND, purpose, uninstall(replaced), List.of(), INSTALL)
+                .declaring(List.copyOf(effects))
+                .manual("apt install chrony");
+    }
+
     private String uninstall(List<String> replaced) {
         // Preserve what existed before the installation: the configuration of a previously removed chrony.
-        boolean left = facts.chrony().packages().get("chrony") == TimeState.PackageStatus.CONFIG_FILES;
+        boolean hadConfiguration = state.chrony().packages().get("chrony") == TimeState.PackageStatus.CONFIG_FILES;
         StringBuilder undo = new StringBuilder(AptLock.WAIT + AptLock.RECOVERY + AptLock.KEEPING_DATA)
                 .append(
                         "export LC_ALL=C DEBIAN_FRONTEND=noninteractive; recover_dpkg chrony %s && keeping_data %s chrony "
                                 .formatted(String.join(" ", replaced), INSTALLED));
         if (replaced.isEmpty()) {
             return undo.append(APT)
-                    .append(left ? " -y remove chrony" : " -y purge chrony")
+                    .append(hadConfiguration ? " -y remove chrony" : " -y purge chrony")
                     .toString();
         }
         undo.append(APT)
-                .append(left ? " -y" : " -y --purge")
+                .append(hadConfiguration ? " -y" : " -y --purge")
                 .append(" --no-install-recommends install ")
                 .append(String.join(" ", replaced));
         for (String name : replaced) {
-            ServiceUnit unit = facts.units().get(name);
+            ServiceUnit unit = state.units().get(name);
             if (unit != null) {
                 undo.append(" && ").append(unit.restore());
             }
@@ -480,7 +470,7 @@ public final class ChronyFix {
     }
 
     private ServiceUnit unit() {
-        return facts.units().getOrDefault("chrony", new ServiceUnit(CHRONY, "", "", "", false));
+        return state.units().getOrDefault("chrony", new ServiceUnit(CHRONY, "", "", "", false));
     }
 
     private boolean writesSources() {
@@ -488,10 +478,10 @@ public final class ChronyFix {
     }
 
     private boolean isRunning() {
-        return facts.active().contains("chrony");
+        return state.active().contains("chrony");
     }
 
     private boolean isSynchronized() {
-        return facts.isSynchronized("chrony");
+        return state.isSynchronized("chrony");
     }
 }

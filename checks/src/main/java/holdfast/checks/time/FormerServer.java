@@ -15,7 +15,7 @@ record FormerServer(
     static Reading<List<FormerServer>> of(Sections sections) {
         return sections.section("former-servers").isEmpty()
                 ? Reading.known(List.of())
-                : sections.text("former-servers").map(text -> sections.rows("former-servers", FormerServer.class));
+                : sections.text("former-servers").map(_ -> sections.rows("former-servers", FormerServer.class));
     }
 
     String describe() {

@@ -19,11 +19,17 @@ import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Remedy;
 import holdfast.remote.remedy.Service;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
 
-/** Checks that the members of a cluster agree on the time, measured against the controller's clock. */
+/**
+ * Checks that the members of a cluster agree on the time, measured against the controller's clock.
+ *
+ * <p>Network latency makes each measurement a range. For example, pve1 is at 0 ± 10 ms and pve2 at 70 ± 10 ms, so they
+ * are between 50 and 90 ms apart. The check fails with a limit of 40 ms, passes with 100 ms, and is unknown with 60 ms.
+ */
 @CheckInfo(
         id = "time.skew",
         title = "The clocks of the cluster members agree",
@@ -46,6 +52,47 @@ public final class Skew implements Check.OfCluster<ClockOffset> {
         double latest() {
             return clock.millis() + clock.uncertaintyMillis();
         }
+
+        String evidence() {
+            return "%s: %+.0f ms ± %.0f ms relative to this machine"
+                    .formatted(node, clock.millis(), clock.uncertaintyMillis());
+        }
+    }
+
+    /** The two clocks whose ranges are farthest apart. */
+    private record ClockPair(Measured slow, Measured fast) {
+
+        static ClockPair of(List<Measured> measured) {
+            return new ClockPair(
+                    Collections.min(measured, Comparator.comparingDouble(Measured::latest)),
+                    Collections.max(measured, Comparator.comparingDouble(Measured::earliest)));
+        }
+
+        double minimumSkew() {
+            return fast.earliest() - slow.latest();
+        }
+
+        double measuredSkew() {
+            return fast.clock().millis() - slow.clock().millis();
+        }
+
+        String text(int limit) {
+            double uncertainty = slow.clock().uncertaintyMillis() + fast.clock().uncertaintyMillis();
+            return "the clocks of %s and %s are %.0f ms apart (measured to ±%.0f ms), which exceeds the limit of %d ms"
+                    .formatted(slow.node(), fast.node(), measuredSkew(), uncertainty, limit);
+        }
+
+        Remedy remedy() {
+            Advice sameSources = Advice.onNode(
+                    "if they differ, configure the same sources in /etc/chrony, comment out makestep in chrony.conf until the clocks agree, and restart chrony",
+                    "systemctl restart chrony");
+            return Remedy.refused(
+                    "aligning the clocks immediately would make the time jump, which HA and Ceph treat as a fault",
+                    Advice.holdfast("if time.synchronized fails, fix it first", "fix --checks time.synchronized"),
+                    "compare the time sources of %s and %s: chronyc -n sources".formatted(slow.node(), fast.node()),
+                    sameSources.loading(Service.CHRONY.restart()),
+                    "wait for chrony to slew the clocks, then scan again; never step the clock of a running member");
+        }
     }
 
     @Override
@@ -59,8 +106,8 @@ public final class Skew implements Check.OfCluster<ClockOffset> {
         List<String> unread = new ArrayList<>();
         for (Member<ClockOffset> member : members) {
             switch (member.reading()) {
-                case Reading.Known<ClockOffset>(var clock) -> measured.add(new Measured(member.node(), clock));
-                case Reading.Unknown<ClockOffset> unknown -> unread.add(member.node());
+                case Reading.Known(var clock) -> measured.add(new Measured(member.node(), clock));
+                case Reading.Unknown<ClockOffset> _ -> unread.add(member.node());
             }
         }
         if (members.size() == 1) {
@@ -69,75 +116,44 @@ public final class Skew implements Check.OfCluster<ClockOffset> {
         if (measured.size() < 2) {
             return unknown("the clocks of fewer than two members could be read");
         }
-        // Each clock is within its uncertainty range. The pair whose ranges are farthest apart gives the minimum skew.
-        Measured slow = measured.stream()
-                .min(Comparator.comparingDouble(Measured::latest))
-                .orElseThrow();
-        Measured fast = measured.stream()
-                .max(Comparator.comparingDouble(Measured::earliest))
-                .orElseThrow();
-        double most = measured.stream().mapToDouble(Measured::latest).max().orElseThrow()
-                - measured.stream().mapToDouble(Measured::earliest).min().orElseThrow();
+        int limit = policy.get(PolicyKeys.TIME_MAX_SKEW_MS);
+        ClockPair widest = ClockPair.of(measured);
+        return widest.minimumSkew() > limit ? failure(widest, measured, limit) : passOrUnknown(measured, unread, limit);
+    }
+
+    private static Verdict failure(ClockPair pair, List<Measured> measured, int limit) {
+        return fail("%s", pair.text(limit))
+                .comparedOn("outlier", outliers(measured, limit))
+                .comparedOn("max-skew-ms", limit)
+                .expected("at most %d ms".formatted(limit))
+                .actual("%.0f ms".formatted(pair.measuredSkew()))
+                .evidence(measured.stream().map(Measured::evidence).toList())
+                .remedy(pair.remedy());
+    }
+
+    private static Verdict passOrUnknown(List<Measured> measured, List<String> unread, int limit) {
+        double latest = measured.stream().mapToDouble(Measured::latest).max().orElseThrow();
+        double earliest =
+                measured.stream().mapToDouble(Measured::earliest).min().orElseThrow();
+        double maximumSkew = latest - earliest;
         DoubleSummaryStatistics offsets =
                 measured.stream().mapToDouble(one -> one.clock().millis()).summaryStatistics();
         double skew = offsets.getMax() - offsets.getMin();
-        double uncertainty = most - skew;
-        int limit = policy.get(PolicyKeys.TIME_MAX_SKEW_MS);
-        if (fast.earliest() - slow.latest() > limit) {
-            double apart = fast.clock().millis() - slow.clock().millis();
-            return fail(
-                            "the clocks of %s and %s are %s, which exceeds the limit of %d ms",
-                            slow.node(),
-                            fast.node(),
-                            "%.0f ms apart (measured to ±%.0f ms)"
-                                    .formatted(
-                                            apart,
-                                            slow.clock().uncertaintyMillis()
-                                                    + fast.clock().uncertaintyMillis()),
-                            limit)
-                    .comparedOn("outlier", outliers(measured, limit))
-                    .comparedOn("max-skew-ms", limit)
-                    .expected("at most %d ms".formatted(limit))
-                    .actual("%.0f ms".formatted(apart))
-                    .evidence(measured.stream()
-                            .map(one -> "%s: %s relative to this machine"
-                                    .formatted(
-                                            one.node(),
-                                            "%+.0f ms ± %.0f ms"
-                                                    .formatted(
-                                                            one.clock().millis(),
-                                                            one.clock().uncertaintyMillis())))
-                            .toList())
-                    .remedy(
-                            Remedy.refused(
-                                    "aligning the clocks immediately would make the time jump, which HA and Ceph treat as a fault",
-                                    Advice.holdfast(
-                                            "if time.synchronized fails, fix it first",
-                                            "fix --checks time.synchronized"),
-                                    "compare the time sources of %s and %s: chronyc -n sources"
-                                            .formatted(slow.node(), fast.node()),
-                                    Advice.onNode(
-                                                    "if they differ, configure the same sources in /etc/chrony, comment out makestep in chrony.conf until the clocks agree, and restart chrony",
-                                                    "systemctl restart chrony")
-                                            .loading(Service.CHRONY.restart()),
-                                    "wait for chrony to slew the clocks, then scan again; never step the clock of a running member"));
-        }
-        if (most > limit && uncertainty <= limit) {
-            return unknown(
-                    "the clocks appear to be %s ms apart, but network latency limits the accuracy to ±%s ms",
-                    "%.0f".formatted(skew), "%.0f".formatted(uncertainty));
-        }
+        double uncertainty = maximumSkew - skew;
         if (uncertainty > limit) {
             return unknown(
-                    "network latency is too high to measure a clock skew of %d ms: the accuracy is ±%s ms",
-                    limit, "%.0f".formatted(uncertainty));
+                    "network latency is too high to measure a clock skew of %d ms: the accuracy is ±%.0f ms",
+                    limit, uncertainty);
+        }
+        if (maximumSkew > limit) {
+            return unknown(
+                    "the clocks appear to be %.0f ms apart, but network latency limits the accuracy to ±%.0f ms",
+                    skew, uncertainty);
         }
         if (!unread.isEmpty()) {
             return unknown("the clock of %s could not be read; the other clocks agree", String.join(", ", unread));
         }
-        return pass(
-                        "the clocks of %d members agree to within %s",
-                        measured.size(), "%.0f ms (±%.0f ms)".formatted(skew, uncertainty))
+        return pass("the clocks of %d members agree to within %.0f ms (±%.0f ms)", measured.size(), skew, uncertainty)
                 .evidence("the clocks differ by at most %d ms".formatted(limit), "date +%s.%N on each member");
     }
 

@@ -1,6 +1,5 @@
 package holdfast.checks.time;
 
-import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
 
@@ -11,7 +10,6 @@ import holdfast.audit.check.OwnFile;
 import holdfast.audit.check.PresentFiles;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
-import holdfast.base.text.Plural;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.probe.ClockOffset;
@@ -22,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalDouble;
 
 /**
  * Checks that exactly one time daemon runs, is synchronized to a real source, is within the policy's maximum
@@ -75,13 +74,13 @@ public final class Synchronized implements Check.WithFiles<Synchronized.Facts> {
     }
 
     private static Optional<Verdict> unusedServers(Facts facts, List<String> servers, Policy policy) {
-        if (facts.sources() instanceof Reading.Unknown<TimeSources>(var why)) {
+        if (facts.sources() instanceof Reading.Unknown(var why)) {
             return Optional.of(new Verdict.Unknown(why));
         }
         TimeSources found = facts.sources().orThrow();
         // A server that responds now is used at the daemon's next poll.
-        boolean hasRecovered = found.trial().gotResponse() && servers.stream().allMatch(found::include);
-        if (hasRecovered || servers.stream().anyMatch(found::includeWorking)) {
+        boolean hasRecovered = found.trial().gotResponse() && servers.stream().allMatch(found::includes);
+        if (hasRecovered || servers.stream().anyMatch(found::includesWorking)) {
             return Optional.empty();
         }
         if (found.timedOut().isPresent()) {
@@ -90,87 +89,63 @@ public final class Synchronized implements Check.WithFiles<Synchronized.Facts> {
                     found.timedOut().get()));
         }
         String daemon = facts.state().active().getFirst();
-        List<String> loaded = servers.stream().filter(found::include).toList();
-        if (!loaded.isEmpty()) {
-            return Optional.of(fail(
-                            "%s has never received the time from the policy's time servers: %s",
-                            daemon, Plural.list(loaded, 5))
-                    .comparedOn("silent-servers", loaded)
-                    .expected("a response from one of " + Plural.list(servers, 5))
-                    .actual("none since %s started".formatted(daemon))
-                    .remedy(
-                            loaded.size() == servers.size()
-                                    ? TimeObstacles.ofTrial(found.trial(), servers)
-                                            .orElse(TimeObstacles.silent(servers))
-                                    : ChronyFix.adding(daemon, facts, policy)));
-        }
-        return Optional.of(
-                fail("%s has none of the policy's time servers among its sources: %s", daemon, Plural.list(servers, 5))
-                        .comparedOn("other-servers", servers)
-                        .expected("one of " + Plural.list(servers, 5))
-                        .actual(Plural.list(found.sources(), 8))
-                        .remedy(ChronyFix.adding(daemon, facts, policy)));
+        List<String> loaded = servers.stream().filter(found::includes).toList();
+        TimeFault fault = loaded.isEmpty()
+                ? new TimeFault.OtherServers(daemon, found.sources())
+                : new TimeFault.SilentServers(daemon, loaded, found.trial());
+        return Optional.of(fault.failure(facts, policy));
     }
 
-    private static Verdict evaluateClock(Facts all, Policy policy) {
-        TimeState facts = all.state();
-        List<String> evidence = facts.statuses().entrySet().stream()
-                .map(entry -> entry.getKey() + ": " + describe(entry.getValue()))
-                .sorted()
-                .toList();
-        String wanted =
-                "one time daemon, synchronized to within %d ms".formatted(policy.get(PolicyKeys.TIME_MAX_OFFSET_MS));
-        List<Verdict> faults = new ArrayList<>();
-        if (!facts.unmanaged().isEmpty()) {
-            String unmanaged = String.join(", ", facts.unmanaged());
-            faults.add(fail(
-                            "%s is running outside its systemd service%s",
-                            unmanaged,
-                            facts.active().isEmpty()
-                                    ? " and will not start at the next boot"
-                                    : " and conflicts with %s".formatted(String.join(" and ", facts.active())))
-                    .comparedOn(
-                            "unmanaged-daemon",
-                            facts.unmanaged().stream()
-                                    .map(line -> line.split(" ", 2)[0])
-                                    .toList())
-                    .comparedOn("daemon", facts.active())
-                    .expected(wanted)
-                    .actual(unmanaged)
-                    .evidence(evidence)
-                    .remedy(Remedy.refused(
-                            "%s may have been started intentionally".formatted(unmanaged),
-                            "find out what started the process: systemctl status PID",
-                            "stop the process, and run a single time daemon as a systemd service")));
-        } else if (facts.active().isEmpty()) {
-            boolean masked = facts.masked().contains("chrony");
-            faults.add(fail("no time daemon is running%s", masked ? ": chrony.service is masked" : "")
-                    .comparedOn(masked ? "chrony-masked" : "no-daemon")
-                    .expected(wanted)
-                    .actual("chrony, systemd-timesyncd, ntpsec and openntpd are all inactive")
-                    .remedy(ChronyFix.of(all, policy)));
+    private static Verdict evaluateClock(Facts facts, Policy policy) {
+        List<Verdict> results = new ArrayList<>();
+        daemonFaults(facts.state()).forEach(fault -> results.add(fault.failure(facts, policy)));
+        facts.state().active().forEach(daemon -> results.add(evaluateDaemon(daemon, facts, policy)));
+        return results.stream().reduce(FaultId::withFurther).orElseThrow();
+    }
+
+    private static List<TimeFault> daemonFaults(TimeState state) {
+        List<TimeFault> faults = new ArrayList<>();
+        if (!state.unmanaged().isEmpty()) {
+            faults.add(new TimeFault.UnmanagedDaemon(state.unmanaged(), state.active()));
+        } else if (state.active().isEmpty()) {
+            faults.add(new TimeFault.NoDaemon(state.masked().contains("chrony")));
         }
-        if (facts.active().size() > 1) {
-            faults.add(fail(
-                            "%d conflicting time daemons are running: %s",
-                            facts.active().size(), String.join(", ", facts.active()))
-                    .comparedOn("several-daemons", facts.active())
-                    .expected(wanted)
-                    .actual(String.join(" and ", facts.active()))
-                    .evidence(evidence)
-                    .remedy(ChronyFix.of(all, policy)));
+        if (state.active().size() > 1) {
+            faults.add(new TimeFault.SeveralDaemons(state.active()));
         }
-        for (String daemon : facts.active()) {
-            faults.add(
-                    switch (facts.statuses().get(daemon)) {
-                        case null -> unknown("%s was not queried", daemon);
-                        case Reading.Unknown<TimeState.DaemonStatus>(var why) ->
-                            unknown("%s is running but did not respond: %s", daemon, why);
-                        case Reading.Known<TimeState.DaemonStatus>(var status) ->
-                            evaluate(daemon, status, all, wanted, evidence, policy);
-                    });
+        return faults;
+    }
+
+    private static Verdict evaluateDaemon(String daemon, Facts facts, Policy policy) {
+        return switch (facts.state().statuses().get(daemon)) {
+            case null -> unknown("%s was not queried", daemon);
+            case Reading.Unknown(var why) -> unknown("%s is running but did not respond: %s", daemon, why);
+            case Reading.Known(var status) ->
+                statusFault(daemon, status, policy)
+                        .<Verdict>map(fault -> fault.failure(facts, policy))
+                        .orElseGet(() -> passed(daemon, status));
+        };
+    }
+
+    private static Optional<TimeFault> statusFault(String daemon, DaemonStatus status, Policy policy) {
+        if (!status.isSynchronized()) {
+            return Optional.of(new TimeFault.NotSynchronized(daemon, status));
         }
-        return faults.stream().reduce(FaultId::withFurther).orElseThrow();
+        int limit = policy.get(PolicyKeys.TIME_MAX_OFFSET_MS);
+        OptionalDouble offset = status.offsetMillis();
+        if (offset.isPresent() && offset.getAsDouble() > limit) {
+            return Optional.of(new TimeFault.OffsetTooLarge(daemon, status.source(), offset.getAsDouble(), limit));
+        }
+        return Optional.empty();
+    }
+
+    private static Verdict passed(String daemon, DaemonStatus status) {
+        String offset = status.offsetMillis().isPresent()
+                ? "with an offset of %.1f ms".formatted(status.offsetMillis().getAsDouble())
+                : "and does not report its offset";
+        String command = daemon.equals("chrony") ? "chronyc tracking" : "timedatectl";
+        return pass("%s is synchronized to %s, %s", daemon, status.source(), offset)
+                .evidence("%s is synchronized".formatted(daemon), command);
     }
 
     @Override
@@ -183,66 +158,7 @@ public final class Synchronized implements Check.WithFiles<Synchronized.Facts> {
         boolean isInUse = facts.state().active().equals(List.of("chrony"))
                 && facts.state().chrony().readsSources().orElse(false);
         return present.text(ChronyFix.FILE)
-                .filter(text -> isInUse)
+                .filter(_ -> isInUse)
                 .flatMap(text -> ChronyFix.replacing(text, facts, policy));
-    }
-
-    private static String describe(Reading<TimeState.DaemonStatus> reading) {
-        return switch (reading) {
-            case Reading.Unknown<TimeState.DaemonStatus>(var why) -> why;
-            case Reading.Known<TimeState.DaemonStatus>(var status) ->
-                "%s, source %s, offset %s"
-                        .formatted(
-                                status.detail(),
-                                status.source().isEmpty() ? "none" : status.source(),
-                                status.offsetMillis().isPresent()
-                                        ? "%.3f ms"
-                                                .formatted(status.offsetMillis().getAsDouble())
-                                        : "not reported");
-        };
-    }
-
-    private static Verdict evaluate(
-            String daemon,
-            TimeState.DaemonStatus status,
-            Facts all,
-            String wanted,
-            List<String> evidence,
-            Policy policy) {
-        if (!status.isSynchronized()) {
-            return fail("the clock is not synchronized: %s", status.detail())
-                    .comparedOn(status.state(), daemon)
-                    .expected(wanted)
-                    .actual(status.detail())
-                    .evidence(evidence)
-                    .remedy(ChronyFix.of(all, policy));
-        }
-        if (status.offsetMillis().isPresent()
-                && status.offsetMillis().getAsDouble() > policy.get(PolicyKeys.TIME_MAX_OFFSET_MS)) {
-            return fail(
-                            "the clock is %s ms off from %s, which exceeds the limit of %d ms",
-                            "%.1f".formatted(status.offsetMillis().getAsDouble()),
-                            status.source(),
-                            policy.get(PolicyKeys.TIME_MAX_OFFSET_MS))
-                    .comparedOn("offset-too-large", daemon)
-                    .comparedOn("max-offset-ms", policy.get(PolicyKeys.TIME_MAX_OFFSET_MS))
-                    .expected(wanted)
-                    .actual("%.1f ms".formatted(status.offsetMillis().getAsDouble()))
-                    .evidence(evidence)
-                    .advice(
-                            "wait for the time daemon to slew the clock, then scan again; never step the clock of a running cluster member");
-        }
-        return pass(
-                        "%s is synchronized to %s%s",
-                        daemon,
-                        status.source(),
-                        status.offsetMillis().isPresent()
-                                ? ", with an offset of %s ms"
-                                        .formatted("%.1f"
-                                                .formatted(status.offsetMillis().getAsDouble()))
-                                : ", and does not report its offset")
-                .evidence(
-                        "%s is synchronized".formatted(daemon),
-                        daemon.toString().contains("chrony") ? "chronyc tracking" : "timedatectl");
     }
 }

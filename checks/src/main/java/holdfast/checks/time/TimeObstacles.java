@@ -108,7 +108,7 @@ record TimeObstacles(Remedy.Steps fix, boolean isRunning, boolean ignoresServers
 
     /** Refuses a file in the source directory if a running chrony would not load it. */
     static Optional<Remedy> ofConfiguration(TimeState.Chrony chrony) {
-        if (chrony.readsSources() instanceof Reading.Unknown<Boolean>(var why)) {
+        if (chrony.readsSources() instanceof Reading.Unknown(var why)) {
             return Optional.of(Remedy.refused(
                     "chronyd rejects its configuration: " + why, "fix the line that this command reports: chronyd -p"));
         }
@@ -140,6 +140,22 @@ record TimeObstacles(Remedy.Steps fix, boolean isRunning, boolean ignoresServers
         return Remedy.refused(
                 "these time sources do not respond, or are not synchronized themselves: " + Plural.list(servers, 5),
                 ALLOW_NTP);
+    }
+
+    static Remedy authenticatedServer(FormerServer server) {
+        return Remedy.refused(
+                "chrony cannot take over the time server %s, which uses authentication".formatted(server.describe()),
+                "repair that daemon: systemctl status " + server.daemon(),
+                Advice.or(
+                        "install chrony manually, and add that server with its option nts or key to /etc/chrony/chrony.conf"));
+    }
+
+    static Remedy invalidFormerServer(FormerServer server) {
+        return Remedy.refused(
+                "chrony cannot take over the time server %s, which is not a valid host name"
+                        .formatted(server.describe()),
+                "repair that daemon: systemctl status " + server.daemon(),
+                Advice.or(LIST_SERVERS));
     }
 
     /** For a synchronized daemon other than chrony, which lacks the policy's servers. */

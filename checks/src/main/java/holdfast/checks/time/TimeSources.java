@@ -81,12 +81,12 @@ record TimeSources(
                 trials.isEmpty() ? Trial.NONE : trials.getFirst().result());
     }
 
-    boolean include(String server) {
+    boolean includes(String server) {
         return matching(server).findAny().isPresent();
     }
 
     /** Whether the server is a source that has supplied the time, or still has time to. */
-    boolean includeWorking(String server) {
+    boolean includesWorking(String server) {
         return matching(server).anyMatch(source -> !silent.contains(source));
     }
 

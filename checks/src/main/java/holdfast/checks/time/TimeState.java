@@ -18,9 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalDouble;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -46,18 +44,6 @@ record TimeState(
         boolean isCutOff,
         List<String> unmanaged,
         Map<String, Reading<DaemonStatus>> statuses) {
-
-    /**
-     * The status that one daemon reports.
-     *
-     * @param state the fingerprint key for this status
-     * @param isSynchronized whether it is synchronized to a source other than its own clock
-     * @param offsetMillis the clock's offset from that source; empty if the daemon does not report it
-     * @param source the source's name or address
-     * @param detail what is wrong, or the command that reported the status
-     */
-    record DaemonStatus(
-            String state, boolean isSynchronized, OptionalDouble offsetMillis, String source, String detail) {}
 
     /**
      * The chrony installation, whether or not its daemon is running.
@@ -162,14 +148,7 @@ record TimeState(
                 .orElseThrow(() -> new IllegalArgumentException("the node's time is missing"));
         Map<String, Reading<DaemonStatus>> statuses = new TreeMap<>();
         for (String daemon : active) {
-            statuses.put(
-                    daemon,
-                    switch (daemon) {
-                        case "chrony" -> chrony(sections, now);
-                        case "systemd-timesyncd" -> timesyncd(sections);
-                        case "openntpd" -> openntpd(sections);
-                        default -> ntp(sections);
-                    });
+            statuses.put(daemon, DaemonStatusParser.parse(daemon, sections, now));
         }
         return new TimeState(
                 active,
@@ -177,20 +156,25 @@ record TimeState(
                 found,
                 chrony(sections),
                 FormerServer.of(sections),
-                sections.text("unread-servers")
-                        .orElse("")
-                        .lines()
-                        .filter(Names::isHost)
-                        .toList(),
+                unreadServers(sections),
                 isCutOff(sections, statuses),
-                sections.section("strays")
-                        .filter(Sections.Section::ok)
-                        .orElseThrow(() -> new IllegalArgumentException("the output of the time probe is incomplete"))
-                        .text()
-                        .lines()
-                        .filter(line -> !line.isBlank())
-                        .toList(),
+                unmanaged(sections),
                 statuses);
+    }
+
+    private static List<String> unreadServers(Sections sections) {
+        return sections.text("unread-servers")
+                .orElse("")
+                .lines()
+                .filter(Names::isHost)
+                .toList();
+    }
+
+    private static List<String> unmanaged(Sections sections) {
+        Sections.Section processes = sections.section("strays")
+                .filter(Sections.Section::ok)
+                .orElseThrow(() -> new IllegalArgumentException("the output of the time probe is incomplete"));
+        return processes.text().lines().filter(line -> !line.isBlank()).toList();
     }
 
     boolean isSynchronized(String daemon) {
@@ -231,24 +215,32 @@ record TimeState(
         sections.section("packages").stream()
                 .flatMap(section -> RowFormat.words(PackageRow.class).recognized(section.text()).stream())
                 .forEach(row -> packages.put(row.name(), row.status()));
+        Reading<String> configuration = sections.text("chrony-config");
+        // The first two fields count the online and the offline sources.
+        boolean isOffline = sections.text("chrony-activity").orElse("").matches("0,[1-9]\\d*,.*");
         return new Chrony(
                 sections.section("chronyd").filter(Sections.Section::ok).isPresent(),
                 packages,
-                sections.text("chrony-config")
-                        .map(text -> text.lines()
-                                .map(line -> List.of(line.strip().split("\\s+")))
-                                .filter(words -> words.get(0).equalsIgnoreCase("sourcedir"))
-                                .anyMatch(words -> words.contains(SOURCES) || words.contains(SOURCES + "/"))),
-                configuredSources(sections.text("chrony-config").orElse("")),
+                configuration.map(TimeState::readsSources),
+                configuredSources(configuration.orElse("")),
                 polledSources(sections.text("chrony-sources").orElse("")),
-                // The first two fields count the online and the offline sources.
-                sections.text("chrony-activity").orElse("").matches("0,[1-9]\\d*,.*"),
-                sections.text("chrony-selection")
-                        .orElse("")
-                        .lines()
-                        .filter(line -> line.startsWith("d,"))
-                        .map(line -> line.split(",", -1)[1])
-                        .toList());
+                isOffline,
+                distantSources(sections.text("chrony-selection").orElse("")));
+    }
+
+    private static boolean readsSources(String configuration) {
+        return configuration
+                .lines()
+                .map(line -> List.of(line.strip().split("\\s+")))
+                .filter(words -> words.getFirst().equalsIgnoreCase("sourcedir"))
+                .anyMatch(words -> words.contains(SOURCES) || words.contains(SOURCES + "/"));
+    }
+
+    private static List<String> distantSources(String csv) {
+        return csv.lines()
+                .filter(line -> line.startsWith("d,"))
+                .map(line -> line.split(",", -1)[1])
+                .toList();
     }
 
     private static List<ConfiguredSource> configuredSources(String configuration) {
@@ -265,23 +257,6 @@ record TimeState(
     /** The first CSV fields of chronyc(1) sources. {@code reach} has a bit for each of the last eight responses. */
     private record SourceRow(String mode, String state, String address, String stratum, String poll, String reach) {}
 
-    /** The CSV output of chronyc(1) tracking. Times are in seconds. */
-    private record Tracking(
-            String referenceId,
-            @FieldSyntax(".*") String source,
-            String stratum,
-            double referenceTime,
-            double offset,
-            String lastOffset,
-            String rmsOffset,
-            String frequency,
-            String residualFrequency,
-            String skew,
-            String rootDelay,
-            String rootDispersion,
-            double updateInterval,
-            String leapStatus) {}
-
     private static List<PolledSource> polledSources(String csv) {
         List<PolledSource> sources = new ArrayList<>();
         for (String line : csv.lines().toList()) {
@@ -290,172 +265,5 @@ record TimeState(
                             new PolledSource(row.address(), !row.reach().equals("0"))));
         }
         return sources;
-    }
-
-    static Reading<DaemonStatus> chrony(Sections sections, double now) {
-        Sections.Section tracking = sections.section("chrony-tracking").orElse(new Sections.Section("", 1));
-        List<String> fields = List.of(tracking.text().strip().split(",", -1));
-        if (!tracking.ok() || fields.size() < 14) {
-            return noResponse("chronyc", tracking);
-        }
-        Tracking clock = RowFormat.ofLeading(Tracking.class, fields);
-        double offset = Math.abs(clock.offset()) * 1e3;
-        String reference = clock.referenceId().toUpperCase(Locale.ROOT);
-        String source = clock.source().isEmpty() ? reference : clock.source();
-        if (clock.leapStatus().equals("Not synchronised") || reference.equals("00000000")) {
-            return Reading.known(new DaemonStatus(
-                    "unsynchronized", false, OptionalDouble.empty(), "", "chrony reports 'Not synchronised'"));
-        }
-        // 127.127.1.1 is chrony's own clock (the "local" directive), not a real source.
-        if (reference.equals("7F7F0101")) {
-            return Reading.known(new DaemonStatus(
-                    "local-clock", false, OptionalDouble.empty(), "", "chrony uses only its local clock (7F7F0101)"));
-        }
-        Sections.Section sources = sections.section("chrony-sources").orElse(new Sections.Section("", 1));
-        if (!sources.ok()) {
-            return noResponse("chronyc sources", sources);
-        }
-        boolean selected = sources.text().lines().anyMatch(line -> line.matches("[\\^=#],\\*,.*"));
-        if (!selected) {
-            return Reading.known(new DaemonStatus(
-                    "no-source", false, OptionalDouble.of(offset), source, "chrony has not selected a time source"));
-        }
-        double age = now - clock.referenceTime();
-        double interval = clock.updateInterval();
-        if (age > Math.max(3600, 4 * interval)) {
-            return Reading.known(new DaemonStatus(
-                    "stale",
-                    false,
-                    OptionalDouble.of(offset),
-                    source,
-                    "chrony's last update from %s is %.0f minutes old".formatted(source, age / 60)));
-        }
-        return Reading.known(
-                new DaemonStatus("synchronized", true, OptionalDouble.of(offset), source, "chronyc tracking"));
-    }
-
-    /** Parses timedatectl show-timesync. The server's last packet gives the offset only indirectly. */
-    static Reading<DaemonStatus> timesyncd(Sections sections) {
-        Sections.Section section = sections.section("timesyncd").orElse(new Sections.Section("", 1));
-        if (!section.ok()) {
-            return noResponse("timedatectl show-timesync", section);
-        }
-        String server = value(section.text(), "ServerAddress").orElse("");
-        String message = value(section.text(), "NTPMessage").orElse("");
-        boolean synced = sections.section("timedatectl")
-                .flatMap(part -> value(part.text(), "NTPSynchronized"))
-                .equals(Optional.of("yes"));
-        if (server.isEmpty() || message.isEmpty()) {
-            return Reading.known(new DaemonStatus(
-                    "no-response",
-                    false,
-                    OptionalDouble.empty(),
-                    server,
-                    "systemd-timesyncd has received no response from any server"));
-        }
-        if (!synced) {
-            return Reading.known(new DaemonStatus(
-                    "unsynchronized",
-                    false,
-                    OptionalDouble.empty(),
-                    server,
-                    "the kernel reports the clock as unsynchronized"));
-        }
-        // The kernel's flag and the last message remain after the server becomes unreachable.
-        double now = sections.section("now")
-                .map(part -> Double.parseDouble(part.text().strip()))
-                .orElseThrow(() -> new IllegalArgumentException("the node's time is missing"));
-        Optional<Double> lastSync = sections.section("timesyncd-last")
-                .filter(Sections.Section::ok)
-                .map(part -> Double.parseDouble(part.text().strip()));
-        if (lastSync.isEmpty()) {
-            return Reading.known(new DaemonStatus(
-                    "never-synchronized",
-                    false,
-                    OptionalDouble.empty(),
-                    server,
-                    "systemd-timesyncd has not synchronized since it started"));
-        }
-        if (now - lastSync.get() > TIMESYNCD_STALE_SECONDS) {
-            return Reading.known(new DaemonStatus(
-                    "stale",
-                    false,
-                    OptionalDouble.empty(),
-                    server,
-                    "the last synchronization with %s was %s minutes ago"
-                            .formatted(server, "%.0f".formatted((now - lastSync.get()) / 60))));
-        }
-        return Reading.known(
-                new DaemonStatus("synchronized", true, OptionalDouble.empty(), server, "timedatectl show-timesync"));
-    }
-
-    /** Three times the longest polling interval: PollIntervalMaxSec is 2048 s (timesyncd.conf(5)). */
-    private static final double TIMESYNCD_STALE_SECONDS = 3 * 2048;
-
-    private static final Pattern NTP_OFFSET = Pattern.compile("\\boffset=([-+]?\\d+(?:\\.\\d+)?)");
-
-    /** Parses the system variables of ntpq(1), with the offset in milliseconds, and the selected peer. */
-    static Reading<DaemonStatus> ntp(Sections sections) {
-        Sections.Section variables = sections.section("ntp-rv").orElse(new Sections.Section("", 1));
-        Sections.Section peers = sections.section("ntp-peers").orElse(new Sections.Section("", 1));
-        if (!variables.ok()
-                || variables.text().contains("Connection refused")
-                || !variables.text().contains("leap")) {
-            return noResponse("ntpq", variables);
-        }
-        Optional<String> peer = peers.text()
-                .lines()
-                .filter(line -> line.startsWith("*") || line.startsWith("o"))
-                .map(line -> line.substring(1).strip().split("\\s+")[0])
-                .findFirst();
-        Matcher offset = NTP_OFFSET.matcher(variables.text());
-        OptionalDouble millis = offset.find()
-                ? OptionalDouble.of(Math.abs(Double.parseDouble(offset.group(1))))
-                : OptionalDouble.empty();
-        if (!variables.text().contains("leap_none") && !variables.text().contains("leap=00")) {
-            return Reading.known(new DaemonStatus(
-                    "unsynchronized",
-                    false,
-                    OptionalDouble.empty(),
-                    "",
-                    "ntpd reports the clock as unsynchronized (leap alarm)"));
-        }
-        if (peer.isEmpty() || peer.get().startsWith("127.127.1.") || peer.get().startsWith("LOCAL")) {
-            return Reading.known(new DaemonStatus("no-source", false, millis, "", "ntpd has not selected a peer"));
-        }
-        return Reading.known(new DaemonStatus("synchronized", true, millis, peer.get(), "ntpq -c rv"));
-    }
-
-    private static final Pattern OPENNTPD_OFFSET = Pattern.compile("clock offset is ([-+]?\\d+(?:\\.\\d+)?)ms");
-
-    /** Parses ntpctl(8), which prints "clock synced" or "clock unsynced", and an offset only if it is significant. */
-    static Reading<DaemonStatus> openntpd(Sections sections) {
-        Sections.Section section = sections.section("openntpd").orElse(new Sections.Section("", 1));
-        if (!section.ok()) {
-            return noResponse("ntpctl", section);
-        }
-        Matcher offset = OPENNTPD_OFFSET.matcher(section.text());
-        return section.text().contains("clock synced")
-                ? Reading.known(new DaemonStatus(
-                        "synchronized",
-                        true,
-                        offset.find()
-                                ? OptionalDouble.of(Math.abs(Double.parseDouble(offset.group(1))))
-                                : OptionalDouble.empty(),
-                        "its peers",
-                        "ntpctl -s status"))
-                : Reading.known(new DaemonStatus(
-                        "unsynchronized", false, OptionalDouble.empty(), "", "openntpd reports 'clock unsynced'"));
-    }
-
-    private static Reading<DaemonStatus> noResponse(String tool, Sections.Section section) {
-        return Reading.unknown("%s: %s", tool, section.error());
-    }
-
-    private static Optional<String> value(String text, String key) {
-        return text.lines()
-                .filter(line -> line.startsWith(key + "="))
-                .map(line -> line.substring(key.length() + 1).strip())
-                .findFirst();
     }
 }
