@@ -29,7 +29,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** Checks that every member runs corosync with the cluster's configuration, and would rejoin after a restart. */
 @CheckInfo(
@@ -76,7 +75,7 @@ public final class Config implements Check.OfCluster<Config.Facts> {
     private static Verdict failure(ClusterState cluster, Rejoin rejoin, List<String> faults) {
         List<FaultId> ids = new ArrayList<>();
         if (!cluster.divergences(Set.of()).isEmpty()) {
-            ids.addAll(ids(cluster).toList());
+            ids.addAll(differenceIds(cluster));
         }
         rejoin.sharedFault().ifPresent(fault -> ids.add(FaultId.of(Rejoin.SHARED_KEY, fault)));
         for (RejoinFault fault : rejoin.faults()) {
@@ -97,31 +96,46 @@ public final class Config implements Check.OfCluster<Config.Facts> {
                 .expected(
                         "one valid configuration and one key on every member, both in the running corosync and in its files")
                 .actual(Plural.count(faults.size(), "fault"))
-                .evidence(evidence(cluster))
+                .evidence(cluster.configs().stream().map(Config::evidence).toList())
                 .remedy(Remedy.refused(
                         "holdfast cannot determine which configuration is correct, and a wrong one stops corosync on all members at once",
                         new ConfigAdvice(cluster, rejoin).steps().toArray(String[]::new)));
     }
 
     private static Verdict withoutFault(ClusterState cluster, Rejoin rejoin) {
+        List<String> unread = unread(cluster, rejoin);
+        Optional<Long> version = cluster.configs().stream()
+                .flatMap(view -> view.local().orElse(Optional.empty()).stream())
+                .map(copy -> copy.conf().configVersion())
+                .findFirst();
+        if (!unread.isEmpty() || version.isEmpty()) {
+            return unknown("%s", String.join("; ", unread));
+        }
+        String former = MemberProbes.former(cluster);
+        return pass(
+                        "corosync.conf version %d is loaded and matches both files on every member that was checked%s",
+                        version.get(), former)
+                .evidence(
+                        "config_version " + version.get(),
+                        "corosync-cmapctl totem.config_version; /etc/corosync/corosync.conf; /etc/pve/corosync.conf")
+                .evidence("corosync accepts the file, and no key file differs", "corosync -t; /etc/corosync/authkey");
+    }
+
+    private static List<String> unread(ClusterState cluster, Rejoin rejoin) {
         List<String> unread = new ArrayList<>();
         for (ClusterState.MemberView view : cluster.queried()) {
-            if (view.state() instanceof Reading.Unknown<MemberState>(var why)) {
+            if (view.state() instanceof Reading.Unknown(var why)) {
                 unread.add("%s could not be queried (%s)".formatted(view.node(), why));
             }
         }
-        Optional<Long> version = Optional.empty();
         for (ClusterState.ConfigView view : cluster.configs()) {
-            if (view.running() instanceof Reading.Unknown<CorosyncConf>(var why)) {
+            if (view.running() instanceof Reading.Unknown(var why)) {
                 unread.add("the running corosync configuration on %s is unknown (%s)".formatted(view.node(), why));
             }
-            if (view.local() instanceof Reading.Known<Optional<ClusterState.Copy>>(var local)) {
-                if (local.isEmpty()) {
-                    unread.add("%s has no /etc/corosync/corosync.conf".formatted(view.node()));
-                }
-                version = version.or(() -> local.map(copy -> copy.conf().configVersion()));
+            if (view.local().matches(Optional::isEmpty)) {
+                unread.add("%s has no /etc/corosync/corosync.conf".formatted(view.node()));
             }
-            if (view.shared() instanceof Reading.Unknown<Optional<ClusterState.Copy>>(var why)) {
+            if (view.shared() instanceof Reading.Unknown(var why)) {
                 unread.add("/etc/pve/corosync.conf on %s could not be read (%s)".formatted(view.node(), why));
             }
         }
@@ -131,74 +145,76 @@ public final class Config implements Check.OfCluster<Config.Facts> {
                             unread.add("%s reported no vote count (%s)".formatted(member.node(), member.why())));
             rejoin.unread().forEach((node, why) -> unread.add(undetermined(node, why)));
         }
-        return unread.isEmpty() && version.isPresent()
-                ? pass(
-                                "corosync.conf version %d is loaded and matches both files on every member that was checked%s",
-                                version.get(), MemberProbes.former(cluster))
-                        .evidence(
-                                "config_version " + version.get(),
-                                "corosync-cmapctl totem.config_version; /etc/corosync/corosync.conf; /etc/pve/corosync.conf")
-                        .evidence(
-                                "corosync accepts the file, and no key file differs",
-                                "corosync -t; /etc/corosync/authkey")
-                : unknown("%s", String.join("; ", unread));
+        return unread;
     }
 
     private static String undetermined(String node, String why) {
         return "could not determine whether %s would rejoin after a restart: %s".formatted(node, why);
     }
 
-    private static List<String> evidence(ClusterState cluster) {
-        return cluster.configs().stream()
-                .map(view -> "%s: running %s, /etc/corosync %s, /etc/pve %s"
-                        .formatted(
-                                view.node(),
-                                switch (view.running()) {
-                                    case Reading.Known<CorosyncConf>(var conf) -> conf.configVersion();
-                                    case Reading.Unknown<CorosyncConf>(var why) -> "unknown (%s)".formatted(why);
-                                },
-                                version(view.local()),
-                                version(view.shared())))
-                .toList();
+    private static String evidence(ClusterState.ConfigView view) {
+        String running = switch (view.running()) {
+            case Reading.Known(var conf) -> Long.toString(conf.configVersion());
+            case Reading.Unknown(var why) -> "unknown (%s)".formatted(why);
+        };
+        return "%s: running %s, /etc/corosync %s, /etc/pve %s"
+                .formatted(view.node(), running, version(view.local()), version(view.shared()));
     }
 
     private static String version(Reading<Optional<ClusterState.Copy>> file) {
         return switch (file) {
-            case Reading.Unknown<Optional<ClusterState.Copy>>(var why) -> "unknown (%s)".formatted(why);
-            case Reading.Known<Optional<ClusterState.Copy>>(var copy) ->
-                copy.map(there -> Long.toString(there.conf().configVersion())).orElse("no file");
+            case Reading.Unknown(var why) -> "unknown (%s)".formatted(why);
+            case Reading.Known(var copy) ->
+                copy.map(present -> Long.toString(present.conf().configVersion()))
+                        .orElse("no file");
         };
     }
 
     /** Each member's versions, and which of the configurations are equal. */
-    private static Stream<FaultId> ids(ClusterState cluster) {
-        Map<String, List<String>> sameText = new HashMap<>();
+    private static List<FaultId> differenceIds(ClusterState cluster) {
         List<FaultId> ids = new ArrayList<>();
+        Map<String, List<String>> filesByText = new HashMap<>();
         for (ClusterState.ConfigView view : cluster.configs()) {
-            Map.of("local", view.local(), "shared", view.shared()).forEach((place, file) -> {
-                if (file instanceof Reading.Known<Optional<ClusterState.Copy>>(var copy)) {
-                    ids.add(FaultId.of(
-                            place + "-version",
-                            view.node(),
-                            copy.stream()
-                                    .map(there -> there.conf().configVersion())
-                                    .toList()));
-                    copy.ifPresent(
-                            there -> sameText.computeIfAbsent(there.text().strip(), text -> new ArrayList<>())
-                                    .add(view.node() + "/" + place));
-                }
-            });
-            if (view.running() instanceof Reading.Known<CorosyncConf>(var running)) {
-                ids.add(FaultId.of(
-                        "running-version",
-                        view.node(),
-                        running.configVersion(),
-                        view.local()
-                                .matches(local -> local.filter(
-                                                copy -> copy.conf().equals(running))
-                                        .isPresent())));
+            for (ConfigFile file : ConfigFile.known(view)) {
+                ids.add(file.versionId());
+                file.text()
+                        .ifPresent(text -> filesByText
+                                .computeIfAbsent(text, _ -> new ArrayList<>())
+                                .add(file.name()));
             }
+            view.running().ifKnown(running -> ids.add(runningId(view, running)));
         }
-        return Stream.concat(ids.stream(), sameText.values().stream().map(files -> FaultId.of("same-text", files)));
+        filesByText.values().forEach(files -> ids.add(FaultId.of("same-text", files)));
+        return ids;
+    }
+
+    private static FaultId runningId(ClusterState.ConfigView view, CorosyncConf running) {
+        Optional<CorosyncConf> local = view.local().orElse(Optional.empty()).map(ClusterState.Copy::conf);
+        return FaultId.of("running-version", view.node(), running.configVersion(), local.equals(Optional.of(running)));
+    }
+
+    /** A member's local or shared corosync.conf. The copy is empty if the file does not exist. */
+    private record ConfigFile(String node, String place, Optional<ClusterState.Copy> copy) {
+
+        static List<ConfigFile> known(ClusterState.ConfigView view) {
+            List<ConfigFile> files = new ArrayList<>();
+            view.local().ifKnown(copy -> files.add(new ConfigFile(view.node(), "local", copy)));
+            view.shared().ifKnown(copy -> files.add(new ConfigFile(view.node(), "shared", copy)));
+            return files;
+        }
+
+        String name() {
+            return node + "/" + place;
+        }
+
+        Optional<String> text() {
+            return copy.map(file -> file.text().strip());
+        }
+
+        FaultId versionId() {
+            List<Long> version =
+                    copy.stream().map(file -> file.conf().configVersion()).toList();
+            return FaultId.of(place + "-version", node, version);
+        }
     }
 }

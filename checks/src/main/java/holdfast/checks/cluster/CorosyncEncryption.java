@@ -19,6 +19,8 @@ import holdfast.remote.probe.Reading;
 import holdfast.remote.remedy.Remedy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** Checks that the running corosync encrypts and authenticates the traffic between members. */
 @CheckInfo(
@@ -33,6 +35,32 @@ import java.util.List;
         })
 public final class CorosyncEncryption implements Check.OfCluster<MemberState> {
 
+    /** How the running corosync of one member protects its traffic, and whether its file enables encryption. */
+    private record MemberProtection(String node, CorosyncConf.Protection running, boolean isEnabledInFile) {
+
+        static MemberProtection of(ClusterState.ConfigView view, CorosyncConf running) {
+            boolean isEnabledInFile = view.local()
+                    .orElse(Optional.empty())
+                    .filter(copy -> copy.conf().protection().encrypted())
+                    .isPresent();
+            return new MemberProtection(view.node(), running.protection(), isEnabledInFile);
+        }
+
+        FaultId id() {
+            return FaultId.of(
+                    "unencrypted", node, running.transport(), running.cipher(), running.hash(), isEnabledInFile);
+        }
+
+        String settings() {
+            return "transport %s, cipher %s, hash %s".formatted(running.transport(), running.cipher(), running.hash());
+        }
+
+        String evidence() {
+            String inFile = isEnabledInFile ? "encrypted" : "not encrypted";
+            return "%s: running with %s; /etc/corosync/corosync.conf: %s".formatted(node, settings(), inFile);
+        }
+    }
+
     @Override
     public Probe<MemberState> probe(Policy policy) {
         return MemberProbes.RUNNING;
@@ -41,74 +69,56 @@ public final class CorosyncEncryption implements Check.OfCluster<MemberState> {
     @Override
     public Verdict evaluate(List<Member<MemberState>> members, Policy policy) {
         ClusterState cluster = MemberProbes.of(members);
-        List<String> unencrypted = new ArrayList<>();
-        List<String> evidence = new ArrayList<>();
+        List<MemberProtection> found = new ArrayList<>();
         List<String> unread = new ArrayList<>();
-        List<String> found = new ArrayList<>();
-        List<FaultId> ids = new ArrayList<>();
-        boolean onlyInFile = false;
         for (ClusterState.MemberView view : cluster.queried()) {
-            if (view.state() instanceof Reading.Unknown<MemberState>(var why)) {
+            if (view.state() instanceof Reading.Unknown(var why)) {
                 unread.add("%s (%s)".formatted(view.node(), why));
             }
         }
         for (ClusterState.ConfigView view : cluster.configs()) {
             switch (view.running()) {
-                case Reading.Unknown<CorosyncConf>(var why) -> unread.add("%s (%s)".formatted(view.node(), why));
-                case Reading.Known<CorosyncConf>(var running) -> {
-                    String description = description(running.protection());
-                    found.add(description);
-                    boolean enabledInFile = view.local()
-                            .matches(file -> file.filter(
-                                            copy -> copy.conf().protection().encrypted())
-                                    .isPresent());
-                    if (!running.protection().encrypted()) {
-                        unencrypted.add(view.node());
-                        ids.add(FaultId.of(
-                                "unencrypted",
-                                view.node(),
-                                running.protection().transport(),
-                                running.protection().cipher(),
-                                running.protection().hash(),
-                                enabledInFile));
-                        onlyInFile |= enabledInFile;
-                    }
-                    evidence.add("%s: running with %s; /etc/corosync/corosync.conf: %s"
-                            .formatted(view.node(), description, enabledInFile ? "encrypted" : "not encrypted"));
-                }
+                case Reading.Unknown(var why) -> unread.add("%s (%s)".formatted(view.node(), why));
+                case Reading.Known(var running) -> found.add(MemberProtection.of(view, running));
             }
         }
+        List<MemberProtection> unencrypted =
+                found.stream().filter(member -> !member.running().encrypted()).toList();
         if (!unencrypted.isEmpty()) {
-            return FaultId.addTo(
-                            fail(
-                                    "corosync on %s does not encrypt cluster traffic%s",
-                                    String.join(", ", unencrypted),
-                                    onlyInFile ? ": corosync.conf enables encryption, but has not been loaded" : ""),
-                            ids.stream())
-                    .expected("transport knet with a cipher and a hash: secauth: on")
-                    .actual(String.join("; ", found.stream().distinct().toList()))
-                    .evidence(evidence)
-                    .remedy(Remedy.refused(
-                            "members with and without encryption cannot communicate, so the cluster loses quorum during the change",
-                            "schedule a maintenance window and disarm HA, because a member without quorum is fenced",
-                            "if /etc/corosync/authkey does not exist, create it and copy it to all members: corosync-keygen",
-                            "in a copy of /etc/pve/corosync.conf, set 'secauth: on' in the totem section, remove its transport, crypto_cipher and crypto_hash, and increase config_version, then move the copy into place (see the Administration Guide)",
-                            "on all members: systemctl restart corosync",
-                            "when the cluster is quorate, arm HA again"));
+            return failure(unencrypted, found);
         }
-        return unread.isEmpty() && !found.isEmpty()
-                ? pass(
-                                "corosync traffic is encrypted on every member that was checked: %s",
-                                String.join("; ", found.stream().distinct().toList()))
-                        .evidence(
-                                "running totem settings",
-                                found.stream().distinct().toList(),
-                                "corosync-cmapctl totem")
-                : unknown("the running corosync configuration could not be read on %s", String.join("; ", unread));
+        if (!unread.isEmpty() || found.isEmpty()) {
+            return unknown("the running corosync configuration could not be read on %s", String.join("; ", unread));
+        }
+        List<String> settings = settings(found);
+        return pass("corosync traffic is encrypted on every member that was checked: %s", String.join("; ", settings))
+                .evidence("running totem settings", settings, "corosync-cmapctl totem");
     }
 
-    private static String description(CorosyncConf.Protection protection) {
-        return "transport %s, cipher %s, hash %s"
-                .formatted(protection.transport(), protection.cipher(), protection.hash());
+    private static Verdict failure(List<MemberProtection> unencrypted, List<MemberProtection> all) {
+        String names = unencrypted.stream().map(MemberProtection::node).collect(Collectors.joining(", "));
+        String cause = unencrypted.stream().anyMatch(MemberProtection::isEnabledInFile)
+                ? ": corosync.conf enables encryption, but has not been loaded"
+                : "";
+        Verdict.Fail failure = fail("corosync on %s does not encrypt cluster traffic%s", names, cause)
+                .expected("transport knet with a cipher and a hash: secauth: on")
+                .actual(String.join("; ", settings(all)))
+                .evidence(all.stream().map(MemberProtection::evidence).toList())
+                .remedy(remedy());
+        return FaultId.addTo(failure, unencrypted.stream().map(MemberProtection::id));
+    }
+
+    private static List<String> settings(List<MemberProtection> members) {
+        return members.stream().map(MemberProtection::settings).distinct().toList();
+    }
+
+    private static Remedy remedy() {
+        return Remedy.refused(
+                "members with and without encryption cannot communicate, so the cluster loses quorum during the change",
+                "schedule a maintenance window and disarm HA, because a member without quorum is fenced",
+                "if /etc/corosync/authkey does not exist, create it and copy it to all members: corosync-keygen",
+                "in a copy of /etc/pve/corosync.conf, set 'secauth: on' in the totem section, remove its transport, crypto_cipher and crypto_hash, and increase config_version, then move the copy into place (see the Administration Guide)",
+                "on all members: systemctl restart corosync",
+                "when the cluster is quorate, arm HA again");
     }
 }

@@ -49,7 +49,7 @@ public final class FileSystem implements Check.OfNode<FileSystem.Facts> {
                     .actual(state.replace('-', ' '))
                     .advice(pmxcfs.repair());
         }
-        if (facts.services() instanceof Reading.Unknown<Map<String, ServiceState>>(var why)) {
+        if (facts.services() instanceof Reading.Unknown(var why)) {
             return unknown("the state of %s is unknown: %s", UNIT, why);
         }
         ServiceState service = facts.services().orThrow().get(UNIT);

@@ -8,7 +8,6 @@ import static holdfast.audit.check.Verdict.unknown;
 
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
-import holdfast.audit.check.FaultId;
 import holdfast.audit.check.InventoryGap;
 import holdfast.audit.check.Member;
 import holdfast.audit.check.Severity;
@@ -21,7 +20,6 @@ import holdfast.remote.probe.Probe;
 import holdfast.remote.remedy.Advice;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** Checks that the inventory has a host for each member of a cluster, and none for a former member. */
 @CheckInfo(
@@ -68,7 +66,7 @@ public final class InventoryMatch implements Check.OfInventory<Membership> {
     }
 
     private static Verdict failure(List<String> missing, List<InventoryGap.Former> hosts) {
-        List<String> former = hosts.stream().map(found -> found.host()).toList();
+        List<String> former = hosts.stream().map(InventoryGap.Former::host).toList();
         List<String> parts = new ArrayList<>();
         if (!missing.isEmpty()) {
             parts.add("not in the inventory, and so never checked: " + Plural.list(missing, NAMES));
@@ -76,11 +74,9 @@ public final class InventoryMatch implements Check.OfInventory<Membership> {
         if (!former.isEmpty()) {
             parts.add("in the inventory, but not a member: " + Plural.list(former, NAMES));
         }
-        return FaultId.addTo(
-                        fail("%s", String.join("; ", parts)),
-                        Stream.concat(
-                                missing.stream().map(name -> FaultId.of("missing-member", name)),
-                                former.stream().map(name -> FaultId.of("former-member", name))))
+        return fail("%s", String.join("; ", parts))
+                .comparedOn("missing-member", missing)
+                .comparedOn("former-member", former)
                 .expected("one host for each member")
                 .actual(Plural.count(missing.size() + former.size(), "difference"))
                 .evidence(hosts.stream()

@@ -14,10 +14,10 @@ import holdfast.model.proxmox.LinkStatistics;
 import holdfast.model.proxmox.Membership;
 import holdfast.remote.probe.Probe;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Checks that the corosync links are fast and stable. Whether they are up is the subject of {@link Links}. */
@@ -42,6 +42,26 @@ public final class Latency implements Check.OfCluster<Latency.Facts> {
         }
     }
 
+    /** A link between two members, whose names are in alphabetical order. */
+    private record LinkEnds(int number, String first, String second) {
+
+        static LinkEnds of(Facts member, LinkStatistics.Link link) {
+            List<String> names = Stream.of(member.membership().nodeName(), member.name(link.peer()))
+                    .sorted()
+                    .toList();
+            return new LinkEnds(link.number(), names.getFirst(), names.getLast());
+        }
+
+        /** The values are part of stored fingerprints, which omit a leading "and" or "between" of a name. */
+        FaultId id(String kind) {
+            return FaultId.of(kind, describe().replaceAll(" (between|and)", ""));
+        }
+
+        String describe() {
+            return number + " between " + first + " and " + second;
+        }
+    }
+
     /** Each reboot of a member takes its links down once. */
     private static final int REPEATEDLY = 3;
 
@@ -57,13 +77,11 @@ public final class Latency implements Check.OfCluster<Latency.Facts> {
         int limit = policy.get(PolicyKeys.CLUSTER_MAX_LATENCY_MS);
         Collection<Facts> known = Member.known(members).values();
         // Both ends report a link.
-        Map<String, Long> slow = new TreeMap<>();
-        Map<String, Long> unstable = new TreeMap<>();
+        Map<LinkEnds, Long> slow = new TreeMap<>(Comparator.comparing(LinkEnds::describe));
+        Map<LinkEnds, Long> unstable = new TreeMap<>(Comparator.comparing(LinkEnds::describe));
         for (Facts member : known) {
             for (LinkStatistics.Link link : member.statistics().links()) {
-                String ends = Stream.of(member.membership().nodeName(), member.name(link.peer()))
-                        .sorted()
-                        .collect(Collectors.joining(" and ", link.number() + " between ", ""));
+                LinkEnds ends = LinkEnds.of(member, link);
                 if (link.millis() > limit) {
                     slow.merge(ends, link.millis(), Math::max);
                 }
@@ -74,12 +92,12 @@ public final class Latency implements Check.OfCluster<Latency.Facts> {
         }
         Faults faults = new Faults();
         slow.forEach((link, millis) -> faults.add(
-                FaultId.of("latency", link.replaceAll(" (between|and)", "")),
-                "link %s has an average latency of %d ms".formatted(link, millis),
+                link.id("latency"),
+                "link %s has an average latency of %d ms".formatted(link.describe(), millis),
                 "give corosync a network without storage, backup and migration traffic"));
         unstable.forEach((link, times) -> faults.add(
-                FaultId.of("link-failures", link.replaceAll(" (between|and)", "")),
-                "link %s went down %d times since the last scan".formatted(link, times),
+                link.id("link-failures"),
+                "link %s went down %d times since the last scan".formatted(link.describe(), times),
                 "show when the link went down: journalctl -u corosync -g 'is down'"));
         return faults.failure(
                         "at most %d ms, and fewer than %d failures between two scans".formatted(limit, REPEATEDLY))
@@ -91,18 +109,12 @@ public final class Latency implements Check.OfCluster<Latency.Facts> {
         List<LinkStatistics.Link> links = members.stream()
                 .flatMap(member -> member.statistics().links().stream())
                 .toList();
-        return Verdict.pass(
-                        "no link has an average latency above %d ms%s",
-                        limit,
-                        links.stream().allMatch(link -> link.failures().isPresent())
-                                ? ", and none went down repeatedly since the last scan"
-                                : "; counting link failures needs an earlier scan in the history")
-                .evidence(
-                        "latency_ave is at most %d ms"
-                                .formatted(links.stream()
-                                        .mapToLong(LinkStatistics.Link::millis)
-                                        .max()
-                                        .orElse(0)),
-                        LinkStatistics.SOURCE);
+        String failures = links.stream().allMatch(link -> link.failures().isPresent())
+                ? ", and none went down repeatedly since the last scan"
+                : "; counting link failures needs an earlier scan in the history";
+        long highest =
+                links.stream().mapToLong(LinkStatistics.Link::millis).max().orElse(0);
+        return Verdict.pass("no link has an average latency above %d ms%s", limit, failures)
+                .evidence("latency_ave is at most %d ms".formatted(highest), LinkStatistics.SOURCE);
     }
 }

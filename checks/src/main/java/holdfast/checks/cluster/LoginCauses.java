@@ -50,15 +50,7 @@ final class LoginCauses {
         Optional<Effective> client = client(from, to);
         Matcher connection = NO_CONNECTION.matcher(error);
         if (connection.find()) {
-            String host = connection.group(1);
-            String port = connection.group(2);
-            Optional<Cause> otherPort = client.filter(ssh -> !port.equals("22"))
-                    .filter(ssh ->
-                            server.filter(sshd -> !listens(sshd, host, "22")).isEmpty())
-                    .map(ssh -> inClient(from, ssh, "Port", "22"));
-            otherPort
-                    .or(() -> server.flatMap(sshd -> notListening(to, sshd, host, port)))
-                    .ifPresent(causes::add);
+            ofConnection(from, to, connection.group(1), connection.group(2)).ifPresent(causes::add);
         } else if (error.contains("Permission denied")) {
             server.ifPresent(sshd -> causes.addAll(rejectedKey(to, sshd)));
             client.ifPresent(ssh -> causes.addAll(unofferedKey(from, ssh)));
@@ -72,6 +64,18 @@ final class LoginCauses {
             }
         });
         return causes;
+    }
+
+    /** Another port in the client's settings is the cause, unless sshd is known not to listen on port 22 either. */
+    private Optional<Cause> ofConnection(String from, String to, String host, String port) {
+        Optional<Effective> server = server(from, to);
+        Optional<Effective> client = client(from, to);
+        boolean mayListenOnDefault =
+                server.map(sshd -> listens(sshd, host, "22")).orElse(true);
+        if (client.isPresent() && !port.equals("22") && mayListenOnDefault) {
+            return Optional.of(inClient(from, client.get(), "Port", "22"));
+        }
+        return server.flatMap(sshd -> notListening(to, sshd, host, port));
     }
 
     /** Returns why the variable with a console's password does not reach the target. */
@@ -138,18 +142,16 @@ final class LoginCauses {
         if (sshd.origin("ListenAddress").isPresent()) {
             boolean hasOtherPort =
                     sshd.origin("Port").isPresent() && !sshd.words("Port").contains(port);
-            return Optional.of(new Cause(
-                    describe("sshd", node, sshd, hasOtherPort ? "Port" : "ListenAddress"),
-                    SshRepairs.dropIn(
-                            instruction,
-                            "members-on-" + host.replace(':', '-'),
-                            List.of("ListenAddress " + socket(host, port)))));
+            String dropIn = "members-on-" + host.replace(':', '-');
+            Advice repair = SshRepairs.dropIn(instruction, dropIn, List.of("ListenAddress " + socket(host, port)));
+            return Optional.of(
+                    new Cause(describe("sshd", node, sshd, hasOtherPort ? "Port" : "ListenAddress"), repair));
         }
         if (sshd.words("Port").contains(port)) {
             return restricted("sshd", node, sshd, "AddressFamily");
         }
         return sshd.origin("Port")
-                .map(line -> new Cause(
+                .map(_ -> new Cause(
                         describe("sshd", node, sshd, "Port"),
                         SshRepairs.dropIn(instruction, "members-port", List.of("Port " + port))));
     }
@@ -193,23 +195,17 @@ final class LoginCauses {
     }
 
     private static Optional<Cause> unofferedHostKey(String node, Effective sshd) {
+        String instruction = "on %s, make sshd also offer its RSA host key, which is the only one that the members know"
+                .formatted(name(node));
         if (lacks(sshd, "HostKey", file -> file.contains("rsa"))) {
-            return Optional.of(new Cause(
-                    describe("sshd", node, sshd, "HostKey"),
-                    SshRepairs.dropIn(
-                            "on %s, make sshd also offer its RSA host key, which is the only one that the members know"
-                                    .formatted(name(node)),
-                            "members-host-key",
-                            List.of("HostKey /etc/ssh/ssh_host_rsa_key"))));
+            Advice repair =
+                    SshRepairs.dropIn(instruction, "members-host-key", List.of("HostKey /etc/ssh/ssh_host_rsa_key"));
+            return Optional.of(new Cause(describe("sshd", node, sshd, "HostKey"), repair));
         }
         if (lacks(sshd, "HostKeyAlgorithms", LoginCauses::hasRsa)) {
-            return Optional.of(new Cause(
-                    describe("sshd", node, sshd, "HostKeyAlgorithms"),
-                    SshRepairs.dropIn(
-                            "on %s, make sshd also offer its RSA host key, which is the only one that the members know"
-                                    .formatted(name(node)),
-                            "members-host-key-algorithms",
-                            List.of("HostKeyAlgorithms " + withRsa(sshd, "HostKeyAlgorithms")))));
+            String setting = "HostKeyAlgorithms " + withRsa(sshd, "HostKeyAlgorithms");
+            Advice repair = SshRepairs.dropIn(instruction, "members-host-key-algorithms", List.of(setting));
+            return Optional.of(new Cause(describe("sshd", node, sshd, "HostKeyAlgorithms"), repair));
         }
         return Optional.empty();
     }

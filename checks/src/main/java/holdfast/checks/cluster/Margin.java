@@ -13,13 +13,17 @@ import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyKeys;
+import holdfast.model.proxmox.Quorum;
 import holdfast.model.quorum.ClusterState;
+import holdfast.model.quorum.ClusterState.RespondingMember;
 import holdfast.model.quorum.MemberState;
 import holdfast.model.quorum.VoteAdvice;
+import holdfast.model.quorum.Votes;
 import holdfast.model.quorum.Votes.CriticalVoter;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.remedy.Advice;
+import holdfast.remote.remedy.Remedy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -49,60 +53,101 @@ public final class Margin implements Check.OfCluster<MemberState> {
     @Override
     public Verdict evaluate(List<Member<MemberState>> members, Policy policy) {
         ClusterState cluster = MemberProbes.of(members);
-        Optional<ClusterState.RespondingMember> reference = cluster.referenceMember();
+        Optional<RespondingMember> reference = cluster.referenceMember();
         if (reference.isEmpty()) {
             return MemberProbes.noResponse(cluster).orElseThrow();
         }
-        ClusterState.RespondingMember responder = reference.get();
+        RespondingMember responder = reference.get();
         if (responder.count().quorate()
                 && cluster.names().size() == 1
                 && responder.count().deviceVotes() == 0) {
             return notApplicable("%s is the only member, so no other node's quorum depends on it", responder.node());
         }
-        int wanted = policy.get(PolicyKeys.CLUSTER_MIN_MARGIN);
-        int margin = cluster.margin(responder, Set.of());
-        String voteSummary = MemberProbes.votes(responder.count());
-        String shared = cluster.deviceMember()
-                .map(member -> "; " + VoteAdvice.deviceOn(member))
-                .orElse("");
-        return tooFewVotes(cluster, responder, margin, wanted, voteSummary + shared)
-                .or(() -> twoNode(cluster, voteSummary))
-                .map(first -> criticalVoters(cluster, voteSummary)
-                        .filter(later -> wanted > 0)
-                        .map(later -> FaultId.withFurther(first, later))
-                        .orElse(first))
-                .or(() -> wanted > 0 ? criticalVoters(cluster, voteSummary) : Optional.empty())
+        VoteMargin margin = new VoteMargin(
+                cluster,
+                responder.count(),
+                cluster.margin(responder, Set.of()),
+                policy.get(PolicyKeys.CLUSTER_MIN_MARGIN));
+        return failure(margin)
                 .or(() -> MemberProbes.unreachable(cluster))
                 .or(() -> MemberProbes.configUnread(cluster))
-                .or(() -> cluster.votes() instanceof Reading.Unknown<?>(var why)
-                        ? Optional.of(Verdict.unknown("%s", why))
-                        : Optional.empty())
-                .orElseGet(() -> pass("%s%s; spare votes: %s", voteSummary, shared, margin == 0 ? "none" : margin)
-                        .evidence(voteSummary, "pvecm status"));
+                .or(() -> votesUnread(cluster))
+                .orElseGet(() -> passed(margin));
     }
 
-    private static Optional<Verdict> tooFewVotes(
-            ClusterState cluster, ClusterState.RespondingMember responder, int margin, int wanted, String voteSummary) {
-        if (margin >= wanted && responder.count().quorate()) {
-            return Optional.empty();
+    /** The spare votes that the cluster has, and those that the policy requires. */
+    private record VoteMargin(ClusterState cluster, Quorum count, int spare, int required) {
+
+        boolean isTooSmall() {
+            return spare < required || !count.quorate();
         }
-        return Optional.of(FaultId.addTo(
-                        responder.count().quorate()
-                                ? fail(
-                                                "the cluster is quorate but has %s, and the policy requires %d: %s",
-                                                Plural.count(Math.max(0, margin), "spare vote"), wanted, voteSummary)
-                                        .comparedOn("margin-too-small", margin)
-                                : fail("the cluster has no quorum, and therefore no spare votes: %s", voteSummary)
-                                        .comparedOn("no-quorum"),
-                        MemberProbes.ids(cluster))
-                .comparedOn("min-margin", wanted)
-                .expected(Plural.count(wanted, "spare vote"))
-                .actual("%d".formatted(margin))
-                .evidence(MemberProbes.evidence(cluster))
-                .remedy(MemberProbes.refused(
-                        "another member or a QDevice is needed to gain %s"
-                                .formatted(Plural.count(Math.max(1, wanted - margin), "more spare vote")),
-                        advice(cluster).toArray(CharSequence[]::new))));
+
+        /** A policy without a margin accepts that the failure of one voter stops the cluster. */
+        List<CriticalVoter> criticalVoters() {
+            return required > 0 ? cluster.votes().map(Votes::criticalVoters).orElse(List.of()) : List.of();
+        }
+
+        String votes() {
+            return MemberProbes.votes(count);
+        }
+
+        String votesAndDevice() {
+            return votes()
+                    + cluster.deviceMember()
+                            .map(member -> "; " + VoteAdvice.deviceOn(member))
+                            .orElse("");
+        }
+    }
+
+    private static Optional<Verdict> failure(VoteMargin margin) {
+        List<Verdict> failures = new ArrayList<>();
+        if (margin.isTooSmall()) {
+            failures.add(tooFewVotes(margin));
+        } else if (!twoNodeMembers(margin.cluster()).isEmpty()) {
+            failures.add(twoNode(margin));
+        }
+        if (!margin.criticalVoters().isEmpty()) {
+            failures.add(criticalVoters(margin));
+        }
+        return failures.stream().reduce(FaultId::withFurther);
+    }
+
+    private static Optional<Verdict> votesUnread(ClusterState cluster) {
+        return cluster.votes() instanceof Reading.Unknown(var why)
+                ? Optional.of(Verdict.unknown("%s", why))
+                : Optional.empty();
+    }
+
+    private static Verdict passed(VoteMargin margin) {
+        return pass("%s; spare votes: %s", margin.votesAndDevice(), margin.spare() == 0 ? "none" : margin.spare())
+                .evidence(margin.votes(), "pvecm status");
+    }
+
+    private static Verdict tooFewVotes(VoteMargin margin) {
+        String needed = Plural.count(Math.max(1, margin.required() - margin.spare()), "more spare vote");
+        return MemberProbes.withViews(
+                        margin.count().quorate() ? smallMargin(margin) : noQuorum(margin), margin.cluster())
+                .comparedOn("min-margin", margin.required())
+                .expected(Plural.count(margin.required(), "spare vote"))
+                .actual("%d".formatted(margin.spare()))
+                .remedy(remedy("another member or a QDevice is needed to gain " + needed, margin.cluster()));
+    }
+
+    private static Verdict.Fail smallMargin(VoteMargin margin) {
+        String spare = Plural.count(Math.max(0, margin.spare()), "spare vote");
+        return fail(
+                        "the cluster is quorate but has %s, and the policy requires %d: %s",
+                        spare, margin.required(), margin.votesAndDevice())
+                .comparedOn("margin-too-small", margin.spare());
+    }
+
+    private static Verdict.Fail noQuorum(VoteMargin margin) {
+        return fail("the cluster has no quorum, and therefore no spare votes: %s", margin.votesAndDevice())
+                .comparedOn("no-quorum");
+    }
+
+    private static Remedy remedy(String reason, ClusterState cluster) {
+        return MemberProbes.refused(reason, advice(cluster).toArray(CharSequence[]::new));
     }
 
     private static List<CharSequence> advice(ClusterState cluster) {
@@ -125,53 +170,43 @@ public final class Margin implements Check.OfCluster<MemberState> {
     private static List<String> twoNodeMembers(ClusterState cluster) {
         return cluster.responding().stream()
                 .filter(member -> member.count().twoNode())
-                .map(ClusterState.RespondingMember::node)
+                .map(RespondingMember::node)
                 .toList();
     }
 
     /** Fails whatever margin the policy requires: a cluster that may stop must still not split. */
-    private static Optional<Verdict> twoNode(ClusterState cluster, String voteSummary) {
-        List<String> members = twoNodeMembers(cluster);
-        if (members.isEmpty()) {
-            return Optional.empty();
-        }
-        return Optional.of(fail("%s, because %s", voteSummary, VoteAdvice.TWO_NODE)
-                .comparedOn("two-node", members)
+    private static Verdict twoNode(VoteMargin margin) {
+        ClusterState cluster = margin.cluster();
+        return fail("%s, because %s", margin.votes(), VoteAdvice.TWO_NODE)
+                .comparedOn("two-node", twoNodeMembers(cluster))
                 .expected("at most one partition has quorum")
                 .actual("two_node: 1")
                 .evidence(MemberProbes.evidence(cluster))
-                .remedy(MemberProbes.refused(
-                        "a third vote from another machine is needed",
-                        advice(cluster).toArray(CharSequence[]::new))));
+                .remedy(remedy("a third vote from another machine is needed", cluster));
     }
 
     /** Fails if the margin is sufficient, but a single voter has more votes than the margin. */
-    private static Optional<Verdict> criticalVoters(ClusterState cluster, String voteSummary) {
-        if (!(cluster.votes() instanceof Reading.Known<holdfast.model.quorum.Votes>(var votes))
-                || votes.criticalVoters().isEmpty()) {
-            return Optional.empty();
-        }
-        List<CriticalVoter> criticalVoters = votes.criticalVoters();
-        String names = criticalVoters.stream().map(CriticalVoter::label).collect(Collectors.joining(" or "));
-        return Optional.of(FaultId.addTo(
-                        fail(
-                                "%s, but the cluster would lose quorum if %s alone failed: %s",
-                                voteSummary, names, criticalVoters.get(0).because()),
-                        MemberProbes.ids(cluster))
+    private static Verdict criticalVoters(VoteMargin margin) {
+        ClusterState cluster = margin.cluster();
+        List<CriticalVoter> voters = margin.criticalVoters();
+        String names = voters.stream().map(CriticalVoter::label).collect(Collectors.joining(" or "));
+        Verdict.Fail failure = fail(
+                "%s, but the cluster would lose quorum if %s alone failed: %s",
+                margin.votes(), names, voters.getFirst().because());
+        return MemberProbes.withViews(failure, cluster)
                 .comparedOn(
                         "critical-voter",
-                        criticalVoters.stream()
-                                .map(criticalVoter -> (cluster.names().containsValue(criticalVoter.name())
-                                                ? criticalVoter.name()
-                                                : "qdevice")
-                                        + ":" + criticalVoter.votes())
-                                .toList())
+                        voters.stream().map(voter -> id(voter, cluster)).toList())
                 .expected("quorum survives the loss of any single member or QDevice")
                 .actual("quorum depends on " + names)
-                .evidence(MemberProbes.evidence(cluster))
                 .remedy(MemberProbes.refused(
                         "an administrator must decide how many votes each member gets",
                         "restore the missing votes: see cluster.votes",
-                        Advice.or("balance quorum_votes in /etc/pve/corosync.conf (see the Administration Guide)"))));
+                        Advice.or("balance quorum_votes in /etc/pve/corosync.conf (see the Administration Guide)")));
+    }
+
+    private static String id(CriticalVoter voter, ClusterState cluster) {
+        String name = cluster.names().containsValue(voter.name()) ? voter.name() : "qdevice";
+        return name + ":" + voter.votes();
     }
 }

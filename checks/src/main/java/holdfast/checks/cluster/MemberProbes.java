@@ -8,6 +8,7 @@ import holdfast.model.proxmox.Membership;
 import holdfast.model.proxmox.Quorum;
 import holdfast.model.proxmox.RunningCorosync;
 import holdfast.model.quorum.ClusterState;
+import holdfast.model.quorum.ClusterState.RespondingMember;
 import holdfast.model.quorum.MemberState;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
@@ -85,46 +86,45 @@ final class MemberProbes {
 
     /** Returns one line for each member's view, in inventory order. */
     static List<String> evidence(ClusterState cluster) {
-        List<String> lines = new ArrayList<>();
-        for (ClusterState.MemberView view : cluster.queried()) {
-            lines.add("%s: %s"
-                    .formatted(
-                            view.node(),
-                            switch (view.state()) {
-                                case Reading.Unknown<MemberState>(var why) -> "could not be queried: " + why;
-                                case Reading.Known<MemberState>(var state) ->
-                                    switch (state.count()) {
-                                        case Reading.Unknown<Quorum>(var why) -> why;
-                                        case Reading.Known<Quorum>(var count) -> describe(count);
-                                    };
-                            }));
-        }
-        return lines;
+        return cluster.queried().stream()
+                .map(view -> "%s: %s".formatted(view.node(), describe(view)))
+                .toList();
+    }
+
+    private static String describe(ClusterState.MemberView view) {
+        return switch (view.state().map(MemberState::count)) {
+            case Reading.Unknown(var why) -> "could not be queried: " + why;
+            case Reading.Known(var count) -> describe(count);
+        };
+    }
+
+    private static String describe(Reading<Quorum> reading) {
+        return switch (reading) {
+            case Reading.Unknown(var why) -> why;
+            case Reading.Known(var count) -> describe(count);
+        };
     }
 
     private static String describe(Quorum count) {
-        return "%s, %s, ring %s, sees %s"
-                .formatted(
-                        count.quorate() ? "quorate" : "not quorate",
-                        votes(count),
-                        count.ringId(),
-                        count.members().stream()
-                                .filter(row -> row.id() != 0)
-                                .map(Quorum.Voter::name)
-                                .collect(Collectors.joining(", ")));
+        String state = count.quorate() ? "quorate" : "not quorate";
+        String members = count.members().stream()
+                .filter(row -> row.id() != 0)
+                .map(Quorum.Voter::name)
+                .collect(Collectors.joining(", "));
+        return "%s, %s, ring %s, sees %s".formatted(state, votes(count), count.ringId(), members);
     }
 
     static String votes(Quorum count) {
-        return "%d of %d votes, %d needed%s"
-                .formatted(
-                        count.total(),
-                        count.expected(),
-                        count.needed(),
-                        count.deviceVotes() > 0 ? ", QDevice included" : "");
+        String device = count.deviceVotes() > 0 ? ", QDevice included" : "";
+        return "%d of %d votes, %d needed%s".formatted(count.total(), count.expected(), count.needed(), device);
     }
 
-    static String names(List<ClusterState.RespondingMember> responding) {
-        return responding.stream().map(ClusterState.RespondingMember::node).collect(Collectors.joining(", "));
+    static List<String> nodes(List<RespondingMember> members) {
+        return members.stream().map(RespondingMember::node).toList();
+    }
+
+    static String names(List<RespondingMember> members) {
+        return String.join(", ", nodes(members));
     }
 
     /** Returns a message suffix that names scanned nodes which are no longer members; empty if there are none. */
@@ -142,24 +142,23 @@ final class MemberProbes {
 
     /** Returns unknown if a member reported no vote count, because its view may differ. */
     static Optional<Verdict> unreachable(ClusterState cluster) {
-        List<ClusterState.UnresponsiveMember> unreachable = cluster.unresponsive();
-        return unreachable.isEmpty()
+        String why = cluster.unresponsive().stream()
+                .map(member -> "%s could not be queried (%s)".formatted(member.node(), member.why()))
+                .collect(Collectors.joining("; "));
+        return why.isEmpty()
                 ? Optional.empty()
-                : Optional.of(Verdict.unknown(
-                        "no fault was found on the other members, but %s",
-                        unreachable.stream()
-                                .map(one -> "%s could not be queried (%s)".formatted(one.node(), one.why()))
-                                .collect(Collectors.joining("; "))));
+                : Optional.of(Verdict.unknown("no fault was found on the other members, but %s", why));
     }
 
     /** Returns unknown if a member did not report its running corosync configuration. */
     static Optional<Verdict> configUnread(ClusterState cluster) {
-        String why = cluster.queried().stream()
-                .flatMap(view -> view.state().then(MemberState::settings)
-                                instanceof Reading.Unknown<RunningCorosync.Settings>(var reason)
-                        ? Stream.of("%s (%s)".formatted(view.node(), reason))
-                        : Stream.<String>empty())
-                .collect(Collectors.joining("; "));
+        List<String> unread = new ArrayList<>();
+        for (ClusterState.MemberView view : cluster.queried()) {
+            if (view.state().then(MemberState::settings) instanceof Reading.Unknown(var reason)) {
+                unread.add("%s (%s)".formatted(view.node(), reason));
+            }
+        }
+        String why = String.join("; ", unread);
         return why.isEmpty()
                 ? Optional.empty()
                 : Optional.of(Verdict.unknown("the running corosync configuration could not be read on %s", why));
@@ -170,19 +169,24 @@ final class MemberProbes {
         return Remedy.refused("holdfast does not force quorum with 'pvecm expected': " + missing, instead);
     }
 
-    /** Each member's view of the votes, for the fingerprint. The ring id is left out, because it is a counter. */
-    static Stream<FaultId> ids(ClusterState cluster) {
-        return Stream.concat(
-                cluster.responding().stream()
-                        .map(member -> FaultId.of(
-                                "view",
-                                member.node(),
-                                member.count().quorate(),
-                                member.count().total(),
-                                member.count().expected(),
-                                member.count().needed(),
-                                member.count().device(),
-                                member.sees())),
-                cluster.unresponsive().stream().map(member -> FaultId.of("no-view", member.node())));
+    /** Adds each member's view of the votes to a failure, as its evidence and to its fingerprint. */
+    static Verdict.Fail withViews(Verdict.Fail failure, ClusterState cluster) {
+        Stream<FaultId> views = cluster.responding().stream().map(MemberProbes::viewId);
+        Stream<FaultId> missing = cluster.unresponsive().stream().map(member -> FaultId.of("no-view", member.node()));
+        return FaultId.addTo(failure, Stream.concat(views, missing)).evidence(evidence(cluster));
+    }
+
+    /** The ring id is left out, because it is a counter. */
+    private static FaultId viewId(RespondingMember member) {
+        Quorum count = member.count();
+        return FaultId.of(
+                "view",
+                member.node(),
+                count.quorate(),
+                count.total(),
+                count.expected(),
+                count.needed(),
+                count.device(),
+                member.sees());
     }
 }

@@ -72,30 +72,31 @@ public final class MigrationEncryption implements Check.OfCluster<MigrationEncry
     private static final String NAME = "cluster.migration";
     private static final String PART = "(?:(?:type=)?(?:in)?secure|network=[0-9A-Fa-f:.]+/\\d{1,3})";
 
+    private static final String KNOWN_LINES =
+            "(?:migration|replication):\\s*%s(?:,%s)?|migration_unsecure:\\s*[01]".formatted(PART, PART);
+
+    private static final String SCRIPT = ClusterFiles.COMMON + SourceReader.code(SourceReader.DATACENTER) + """
+            mounted();
+            section("settings", datacenter_lines(needed("/etc/pve/datacenter.cfg"), qr/^(?:migration|replication$)/));
+            """;
+
+    private static final Probe<Map<String, String>> SETTINGS = Probe.command(
+            NAME,
+            Perl.command(SCRIPT),
+            Duration.ofSeconds(4),
+            output -> settings(Sections.parse(output.stdout()).text("settings").orThrow()));
+
     private static final Probe<Facts> PROBE = Probe.both(
-            ExpectedLines.of(
-                    Probe.command(
-                            NAME,
-                            Perl.command(ClusterFiles.COMMON + SourceReader.code(SourceReader.DATACENTER) + """
-                                    mounted();
-                                    section("settings", datacenter_lines(needed("/etc/pve/datacenter.cfg"), qr/^(?:migration|replication$)/));
-                                    """),
-                            Duration.ofSeconds(4),
-                            output -> settings(Sections.parse(output.stdout())
-                                    .text("settings")
-                                    .orThrow())),
-                    NAME,
-                    Map.of(
-                            "settings",
-                            "(?:migration|replication):\\s*%s(?:,%s)?|migration_unsecure:\\s*[01]"
-                                    .formatted(PART, PART))),
+            ExpectedLines.of(SETTINGS, NAME, Map.of("settings", KNOWN_LINES)),
             Membership.PROBE,
-            (settings, membership) -> new Facts(
-                    migration(settings),
-                    parts(settings.getOrDefault("replication", "")),
-                    membership.members().orThrow().nodes().values().stream()
-                            .flatMap(node -> node.ip().flatMap(Cidr::parse).stream())
-                            .toList()));
+            MigrationEncryption::facts);
+
+    private static Facts facts(Map<String, String> settings, Membership membership) {
+        List<Cidr> addresses = membership.members().orThrow().nodes().values().stream()
+                .flatMap(node -> node.ip().flatMap(Cidr::parse).stream())
+                .toList();
+        return new Facts(migration(settings), parts(settings.getOrDefault("replication", "")), addresses);
+    }
 
     private static Map<String, String> settings(String lines) {
         Map<String, String> settings = new HashMap<>();
@@ -137,14 +138,19 @@ public final class MigrationEncryption implements Check.OfCluster<MigrationEncry
                     .comparedOn(Traffic.REPLICATION.fault)
                     .remedy(remedy(read.iterator().next(), List.of(Traffic.values())));
         }
-        return migration instanceof Verdict.Fail || replication instanceof Verdict.Pass ? migration : replication;
+        return worse(migration, replication);
+    }
+
+    /** Prefers a failure to an unknown result, and that to a pass. */
+    private static Verdict worse(Verdict first, Verdict second) {
+        return first instanceof Verdict.Fail || second instanceof Verdict.Pass ? first : second;
     }
 
     private static Verdict evaluate(Collection<Facts> members, Traffic traffic) {
         return members.stream()
                 .filter(facts -> traffic.options(facts).contains("insecure"))
                 .map(facts -> insecure(facts, traffic))
-                .reduce((one, other) -> one instanceof Verdict.Fail || other instanceof Verdict.Pass ? one : other)
+                .reduce(MigrationEncryption::worse)
                 .orElseGet(() -> Verdict.pass("%s are encrypted", traffic.subject)
                         .evidence(traffic.property + " type secure, or not set", FILE));
     }
@@ -182,16 +188,17 @@ public final class MigrationEncryption implements Check.OfCluster<MigrationEncry
 
     /** An unencrypted migration of a VM needs no forwarding, so it may have been disabled unnoticed. */
     private static Change.Precondition tunnels(Facts facts) {
+        String addresses = facts.addresses().stream()
+                .map(Cidr::shortest)
+                .map(Shell::quote)
+                .sorted()
+                .collect(Collectors.joining(" "));
         return Change.Precondition.unused(
                 """
                 for address in %s; do
                     settings=$(sshd -T -C "user=root,host=$address,addr=$address") || exit
                     if printf '%%s\\n' "$settings" | grep -Eiqx 'disableforwarding yes|allow(tcp|streamlocal)forwarding (no|remote)'; then echo "$address"; fi
-                done""".formatted(facts.addresses().stream()
-                        .map(Cidr::shortest)
-                        .map(Shell::quote)
-                        .sorted()
-                        .collect(Collectors.joining(" "))),
+                done""".formatted(addresses),
                 "encrypted migrations need SSH forwarding, which sshd denies to these members",
                 "on every member, allow AllowTcpForwarding and AllowStreamLocalForwarding for root from the other members");
     }

@@ -7,7 +7,6 @@ import static holdfast.audit.check.Verdict.unknown;
 
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
-import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Member;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.SkipReason;
@@ -15,8 +14,10 @@ import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
 import holdfast.model.policy.Policy;
 import holdfast.model.quorum.ClusterState;
+import holdfast.model.quorum.ClusterState.RespondingMember;
 import holdfast.model.quorum.MemberState;
 import holdfast.remote.probe.Probe;
+import holdfast.remote.remedy.Remedy;
 import java.util.List;
 import java.util.Optional;
 
@@ -46,45 +47,46 @@ public final class Partition implements Check.OfCluster<MemberState> {
                 .or(() -> MemberProbes.unreachable(cluster))
                 .or(() -> unseen(cluster))
                 .or(() -> singleMember(cluster))
-                .orElseGet(() -> {
-                    ClusterState.RespondingMember first = cluster.responding().get(0);
-                    return cluster.names().size() == 1
-                            ? pass("%s is the only member", first.node())
-                                    .withReason(SkipReason.NOTHING_TO_EXAMINE)
-                                    .evidence("members", cluster.names().values(), "pvecm nodes")
-                            : pass(
-                                            "%s see the same %d members (ring %s)%s",
-                                            MemberProbes.names(cluster.responding()),
-                                            first.sees().size(),
-                                            first.count().ringId(),
-                                            MemberProbes.former(cluster))
-                                    .evidence("members", cluster.names().values(), "pvecm nodes");
-                });
+                .orElseGet(() ->
+                        passed(cluster).evidence("members", cluster.names().values(), "pvecm nodes"));
+    }
+
+    private static Verdict.Pass passed(ClusterState cluster) {
+        RespondingMember first = cluster.responding().getFirst();
+        if (cluster.names().size() == 1) {
+            return pass("%s is the only member", first.node()).withReason(SkipReason.NOTHING_TO_EXAMINE);
+        }
+        return pass(
+                "%s see the same %d members (ring %s)%s",
+                MemberProbes.names(cluster.responding()),
+                first.sees().size(),
+                first.count().ringId(),
+                MemberProbes.former(cluster));
     }
 
     private static Optional<Verdict> split(ClusterState cluster) {
-        List<ClusterState.Partition> partitions = cluster.partitions();
-        if (partitions.size() < 2) {
-            return Optional.empty();
-        }
-        List<String> views = partitions.stream().map(cluster::describe).toList();
-        return Optional.of(
-                FaultId.addTo(
-                                fail(
-                                        "members disagree on the cluster membership: %s; the cluster is split, or the membership has just changed",
-                                        String.join("; ", views)),
-                                MemberProbes.ids(cluster))
-                        .comparedOn("split")
-                        .expected("the same membership on all members")
-                        .actual("%d different memberships".formatted(partitions.size()))
-                        .evidence(MemberProbes.evidence(cluster))
-                        .remedy(
-                                MemberProbes.refused(
-                                        "the corosync links between %s must be restored"
-                                                .formatted(MemberProbes.names(cluster.responding())),
-                                        "scan again in a few seconds",
-                                        "if the split persists, check the links on each member: corosync-cfgtool -s",
-                                        "do not run 'pvecm expected' while the other partition may be running: it causes split-brain")));
+        return cluster.partitions().size() < 2 ? Optional.empty() : Optional.of(failure(cluster));
+    }
+
+    private static Verdict failure(ClusterState cluster) {
+        List<String> views =
+                cluster.partitions().stream().map(cluster::describe).toList();
+        Verdict.Fail failure = fail(
+                "members disagree on the cluster membership: %s; the cluster is split, or the membership has just changed",
+                String.join("; ", views));
+        return MemberProbes.withViews(failure, cluster)
+                .comparedOn("split")
+                .expected("the same membership on all members")
+                .actual("%d different memberships".formatted(views.size()))
+                .remedy(remedy(cluster));
+    }
+
+    private static Remedy remedy(ClusterState cluster) {
+        return MemberProbes.refused(
+                "the corosync links between %s must be restored".formatted(MemberProbes.names(cluster.responding())),
+                "scan again in a few seconds",
+                "if the split persists, check the links on each member: corosync-cfgtool -s",
+                "do not run 'pvecm expected' while the other partition may be running: it causes split-brain");
     }
 
     /** A member that is down looks the same as one that is running but cut off. */

@@ -19,14 +19,14 @@ import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.remedy.Remedy;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Checks that all members have the same QEMU release, so that a running guest can migrate between any two. */
 @CheckInfo(
@@ -47,6 +47,44 @@ public final class Versions implements Check.OfCluster<NodeFacts> {
     /** A machine type is named after QEMU's major and minor version, and an older QEMU does not support it. */
     private static final Pattern SERIES = Pattern.compile("(?:\\d+:)?(\\d{1,4}\\.\\d{1,4})\\b.*");
 
+    /** The members by their QEMU release, the newest last. */
+    private record MixedReleases(NavigableMap<String, List<String>> bySeries) {
+
+        Verdict.Fail failure() {
+            Stream<FaultId> ids = bySeries.entrySet().stream()
+                    .map(entry -> FaultId.of("qemu-release", entry.getKey(), entry.getValue()));
+            return FaultId.addTo(fail("%s", text()), ids)
+                    .expected("the same QEMU release on all members")
+                    .actual(String.join(", ", bySeries.keySet()))
+                    .remedy(remedy());
+        }
+
+        /** Returns the release of each member that does not have the newest. */
+        private Map<String, String> outdated() {
+            Map<String, String> byNode = new TreeMap<>();
+            bySeries.headMap(bySeries.lastKey())
+                    .forEach((series, nodes) -> nodes.forEach(node -> byNode.put(node, series)));
+            return byNode;
+        }
+
+        private String text() {
+            String sources = String.join(", ", bySeries.lastEntry().getValue());
+            String targets = outdated().entrySet().stream()
+                    .map(node -> "%s (%s)".formatted(node.getKey(), node.getValue()))
+                    .collect(Collectors.joining(", "));
+            return "a guest started with QEMU %s on %s cannot live-migrate to %s"
+                    .formatted(bySeries.lastKey(), sources, targets);
+        }
+
+        private Remedy remedy() {
+            return Remedy.refused(
+                    "upgrades must be planned and run manually",
+                    "upgrade %s, one node at a time (for a major version, follow the upgrade guide and run 'pve8to9 --full' first): apt update && apt full-upgrade"
+                            .formatted(String.join(", ", outdated().keySet())),
+                    "until then, migrate running guests only to members with the same or a newer version");
+        }
+    }
+
     @Override
     public Probe<NodeFacts> probe(Policy policy) {
         return NodeFacts.PROBE;
@@ -54,53 +92,19 @@ public final class Versions implements Check.OfCluster<NodeFacts> {
 
     @Override
     public Verdict evaluate(List<Member<NodeFacts>> members, Policy policy) {
-        Map<String, List<String>> bySeries = new TreeMap<>(PackageVersion.ORDER);
+        NavigableMap<String, List<String>> bySeries = new TreeMap<>(PackageVersion.ORDER);
         List<String> unread = new ArrayList<>();
         List<String> evidence = new ArrayList<>();
         for (Member<NodeFacts> member : members) {
-            switch (member.reading()) {
-                case Reading.Unknown<NodeFacts>(var why) -> unread.add("%s: %s".formatted(member.node(), why));
-                case Reading.Known<NodeFacts>(var facts) -> {
-                    Optional<String> series = Optional.ofNullable(
-                                    facts.packages().get(QEMU))
-                            .map(SERIES::matcher)
-                            .filter(Matcher::matches)
-                            .map(match -> match.group(1));
-                    series.ifPresentOrElse(
-                            known -> bySeries.computeIfAbsent(known, key -> new ArrayList<>())
-                                    .add(member.node()),
-                            () -> unread.add(
-                                    "%s: dpkg did not report the version of %s".formatted(member.node(), QEMU)));
-                    evidence.add(describe(member.node(), facts));
-                }
+            member.reading().ifKnown(facts -> evidence.add(describe(member.node(), facts)));
+            switch (member.reading().then(Versions::series)) {
+                case Reading.Unknown(var why) -> unread.add("%s: %s".formatted(member.node(), why));
+                case Reading.Known(var series) ->
+                    bySeries.computeIfAbsent(series, _ -> new ArrayList<>()).add(member.node());
             }
         }
         if (bySeries.size() > 1) {
-            List<String> series = List.copyOf(bySeries.keySet());
-            String newest = series.get(series.size() - 1);
-            List<String> behind = bySeries.entrySet().stream()
-                    .filter(entry -> !entry.getKey().equals(newest))
-                    .flatMap(entry -> entry.getValue().stream())
-                    .sorted(Comparator.naturalOrder())
-                    .toList();
-            return FaultId.addTo(
-                            fail(
-                                    "a guest started with QEMU %s on %s cannot live-migrate to %s",
-                                    newest,
-                                    String.join(", ", bySeries.getOrDefault(newest, List.of())),
-                                    behind.stream()
-                                            .map(node -> "%s (%s)".formatted(node, seriesOf(bySeries, node)))
-                                            .collect(Collectors.joining(", "))),
-                            bySeries.entrySet().stream()
-                                    .map(entry -> FaultId.of("qemu-release", entry.getKey(), entry.getValue())))
-                    .expected("the same QEMU release on all members")
-                    .actual(String.join(", ", series))
-                    .evidence(evidence)
-                    .remedy(Remedy.refused(
-                            "upgrades must be planned and run manually",
-                            "upgrade %s, one node at a time (for a major version, follow the upgrade guide and run 'pve8to9 --full' first): apt update && apt full-upgrade"
-                                    .formatted(String.join(", ", behind)),
-                            "until then, migrate running guests only to members with the same or a newer version"));
+            return new MixedReleases(bySeries).failure().evidence(evidence);
         }
         if (!unread.isEmpty()) {
             return unknown("%s", String.join("; ", unread));
@@ -111,12 +115,11 @@ public final class Versions implements Check.OfCluster<NodeFacts> {
                         .evidence("QEMU " + String.join(", ", bySeries.keySet()), "dpkg -l pve-qemu-kvm");
     }
 
-    private static String seriesOf(Map<String, List<String>> bySeries, String node) {
-        return bySeries.entrySet().stream()
-                .filter(entry -> entry.getValue().contains(node))
-                .map(Map.Entry::getKey)
-                .findFirst()
-                .orElse("");
+    private static Reading<String> series(NodeFacts facts) {
+        Matcher version = SERIES.matcher(facts.packages().getOrDefault(QEMU, ""));
+        return version.matches()
+                ? Reading.known(version.group(1))
+                : Reading.unknown("dpkg did not report the version of %s", QEMU);
     }
 
     private static String describe(String node, NodeFacts facts) {
