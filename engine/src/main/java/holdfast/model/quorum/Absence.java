@@ -1,5 +1,6 @@
 package holdfast.model.quorum;
 
+import holdfast.base.text.Plural;
 import holdfast.model.proxmox.Quorum;
 import holdfast.remote.probe.Reading;
 import java.util.ArrayList;
@@ -50,14 +51,13 @@ record Absence(String name, Kind kind) {
     }
 
     private static Kind kind(ClusterState.MemberView view) {
-        return switch (view.state()) {
-            case Reading.Unknown<MemberState> unknown ->
-                view.failure() == ClusterState.QueryFailure.UNREACHABLE ? Kind.UNREACHABLE : Kind.LOGIN_FAILED;
-            case Reading.Known<MemberState>(var state) ->
-                state.count().isKnown()
-                        ? Kind.ISOLATED
-                        : Quorum.stopped(state.count()) ? Kind.STOPPED : Kind.COROSYNC_UNRESPONSIVE;
-        };
+        if (!(view.state() instanceof Reading.Known(var state))) {
+            return view.failure() == ClusterState.QueryFailure.UNREACHABLE ? Kind.UNREACHABLE : Kind.LOGIN_FAILED;
+        }
+        if (state.count().isKnown()) {
+            return Kind.ISOLATED;
+        }
+        return Quorum.stopped(state.count()) ? Kind.STOPPED : Kind.COROSYNC_UNRESPONSIVE;
     }
 
     private static Map<Kind, List<String>> byKind(List<Absence> absences) {
@@ -70,48 +70,29 @@ record Absence(String name, Kind kind) {
 
     /** Describes the absent members, as the end of a sentence; empty if none are missing. */
     static Optional<String> describe(List<Absence> absences) {
-        List<String> describe = new ArrayList<>();
-        byKind(absences).forEach((kind, members) -> {
-            String names = String.join(", ", members);
-            boolean one = members.size() == 1;
-            describe.add(
-                    switch (kind) {
-                        case STOPPED -> "corosync is stopped on " + names;
-                        case ISOLATED ->
-                            names
-                                    + (one
-                                            ? " is up but isolated: its guests may still be running"
-                                            : " are up but isolated: their guests may still be running");
-                        case COROSYNC_UNRESPONSIVE ->
-                            names + (one ? " is up" : " are up") + ", but corosync is not responding there";
-                        case LOGIN_FAILED -> names + (one ? " is up" : " are up") + ", but could not be queried";
-                        case UNREACHABLE -> names + (one ? " is" : " are") + " offline and did not respond";
-                        case NOT_QUERIED -> names + (one ? " is" : " are") + " missing";
-                    });
-        });
-        return describe.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", describe));
+        List<String> clauses = new ArrayList<>();
+        byKind(absences).forEach((kind, members) -> clauses.add(describe(kind, members)));
+        return clauses.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", clauses));
+    }
+
+    private static String describe(Kind kind, List<String> members) {
+        String names = String.join(", ", members);
+        String subject = names + Plural.of(members.size(), " is", " are");
+        String guests = Plural.of(members.size(), "its guests", "their guests");
+        return switch (kind) {
+            case STOPPED -> "corosync is stopped on " + names;
+            case ISOLATED -> "%s up but isolated: %s may still be running".formatted(subject, guests);
+            case COROSYNC_UNRESPONSIVE -> subject + " up, but corosync is not responding there";
+            case LOGIN_FAILED -> subject + " up, but could not be queried";
+            case UNREACHABLE -> subject + " offline and did not respond";
+            case NOT_QUERIED -> subject + " missing";
+        };
     }
 
     /** Returns the steps that bring the members back, or remove them. */
     static List<String> remedies(List<Absence> absences, ClusterState cluster) {
         List<String> remedies = new ArrayList<>();
-        byKind(absences).forEach((kind, members) -> {
-            String names = String.join(", ", members);
-            remedies.add(
-                    switch (kind) {
-                        case STOPPED -> "on %s: systemctl start corosync".formatted(names);
-                        case ISOLATED ->
-                            "repair the cluster network; to see which links are down, run on %s: corosync-cfgtool -s"
-                                    .formatted(names);
-                        case COROSYNC_UNRESPONSIVE -> "on %s: systemctl status corosync".formatted(names);
-                        case LOGIN_FAILED ->
-                            "see the error shown for each member; on the console of %s: systemctl status corosync pve-cluster"
-                                    .formatted(names);
-                        case UNREACHABLE, NOT_QUERIED ->
-                            "if this is a reboot, wait for %s (--wait 15m); otherwise check power, network and console"
-                                    .formatted(names);
-                    });
-        });
+        byKind(absences).forEach((kind, members) -> remedies.add(remedy(kind, String.join(", ", members))));
         List<String> down = absences.stream()
                 .filter(absence -> !absence.isUp())
                 .map(Absence::name)
@@ -126,5 +107,21 @@ record Absence(String name, Kind kind) {
             VoteAdvice.removalWithoutQuorum(cluster).forEach(step -> remedies.add(step.toString()));
         }
         return remedies;
+    }
+
+    private static String remedy(Kind kind, String names) {
+        return switch (kind) {
+            case STOPPED -> "on %s: systemctl start corosync".formatted(names);
+            case ISOLATED ->
+                "repair the cluster network; to see which links are down, run on %s: corosync-cfgtool -s"
+                        .formatted(names);
+            case COROSYNC_UNRESPONSIVE -> "on %s: systemctl status corosync".formatted(names);
+            case LOGIN_FAILED ->
+                "see the error shown for each member; on the console of %s: systemctl status corosync pve-cluster"
+                        .formatted(names);
+            case UNREACHABLE, NOT_QUERIED ->
+                "if this is a reboot, wait for %s (--wait 15m); otherwise check power, network and console"
+                        .formatted(names);
+        };
     }
 }

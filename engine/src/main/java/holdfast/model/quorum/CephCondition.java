@@ -24,21 +24,14 @@ public record CephCondition(String queriedOn, Reading<CephStatus> status, Collec
     /** Warnings are notes. No response is a NO-GO if the stopped monitors explain it, and otherwise unknown. */
     public QuorumDecision addTo(QuorumDecision decision) {
         return switch (status) {
-            case Reading.Known<CephStatus>(var known) ->
-                known.healthy()
-                        ? decision
-                        : decision.noting(List.of("Ceph reports %s: %s"
-                                .formatted(known.health(), QuorumAssessment.listed(known.warnings()))));
-            case Reading.Unknown<CephStatus>(var why) -> noResponse(decision, why);
+            case Reading.Known(var known) ->
+                known.healthy() ? decision : decision.noting(List.of(describeHealth(known)));
+            case Reading.Unknown(var why) -> noResponse(decision, why);
         };
     }
 
     private QuorumDecision noResponse(QuorumDecision decision, String why) {
-        List<MemberLoad> known = loads.stream()
-                .<MemberLoad>mapMulti((load, sink) -> {
-                    load.ifKnown(sink);
-                })
-                .toList();
+        List<MemberLoad> known = loads.stream().flatMap(Reading::stream).toList();
         List<String> stopped = monitors(known.stream().flatMap(load -> load.cephStopped().stream()));
         List<String> running = monitors(known.stream().flatMap(load -> load.cephRunning().stream()));
         // A member that could not be read may run a monitor.
@@ -56,5 +49,9 @@ public record CephCondition(String queriedOn, Reading<CephStatus> status, Collec
 
     private static List<String> monitors(Stream<String> daemons) {
         return daemons.filter(name -> name.startsWith("mon.")).sorted().toList();
+    }
+
+    private static String describeHealth(CephStatus status) {
+        return "Ceph reports %s: %s".formatted(status.health(), QuorumAssessment.listed(status.warnings()));
     }
 }

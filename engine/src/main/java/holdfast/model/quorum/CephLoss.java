@@ -7,7 +7,6 @@ import holdfast.model.proxmox.CephStatus;
 import holdfast.model.quorum.QuorumDecision.Decision;
 import holdfast.remote.probe.Reading;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -59,75 +58,96 @@ public record CephLoss(
             Set<String> running,
             Map<CephDaemons.Type, Reading<CephDaemons.OkToStop>> responses,
             CephStatus status) {
-        List<String> against = new ArrayList<>();
-        List<String> unknown = new ArrayList<>();
-        List<String> notes = new ArrayList<>();
-        Set<String> next = new LinkedHashSet<>();
+        Assessment assessment = new Assessment(queriedOn, listed, down, status, new QuorumFindings());
         for (CephDaemons.Type type : CephDaemons.Type.values()) {
             Reading<CephDaemons.OkToStop> response = responses.get(type);
-            if (response == null) {
-                continue;
-            }
-            String names = QuorumAssessment.listed(new CephDaemons(
-                            Map.of(type, listed.ids().getOrDefault(type, Set.of())))
-                    .names());
-            switch (response) {
-                case Reading.Unknown<CephDaemons.OkToStop>(var why) -> {
-                    unknown.add("could not determine whether Ceph can tolerate losing %s: %s".formatted(names, why));
-                    next.add("on %s: ceph -s".formatted(queriedOn));
-                }
-                case Reading.Known<CephDaemons.OkToStop>(var known) -> {
-                    List<CephStatus.Pool> pools = type == CephDaemons.Type.OSD ? status.pools() : List.of();
-                    if (known.possible()) {
-                        pools.stream()
-                                .filter(pool -> pool.size() == 2 && pool.minSize() == 1)
-                                .forEach(pool ->
-                                        notes.add("Ceph pool %s has size 2: only one replica is left while %s down"
-                                                .formatted(
-                                                        pool.name(), names + (names.contains(",") ? " are" : " is"))));
-                        continue;
-                    }
-                    against.add("Ceph cannot tolerate losing %s: %s".formatted(names, known.message()));
-                    List<String> others = down.matching(name -> name.startsWith(type.word() + "."))
-                            .names();
-                    if (!others.isEmpty()) {
-                        against.add(
-                                "daemons on other members that also count as down: " + QuorumAssessment.listed(others));
-                        next.add(
-                                "wait for these daemons or start them; on their nodes: systemctl list-units --all 'ceph*'");
-                    }
-                    boolean isTight = tightPools(pools, queriedOn, against, next);
-                    if (!status.healthy() || (others.isEmpty() && !isTight)) {
-                        next.add("check Ceph's health on %s: ceph health detail".formatted(queriedOn));
-                    }
-                }
+            if (response != null) {
+                assessment.assess(type, response);
             }
         }
-        // If Ceph knows a host under another name, its daemons were not included in the query.
-        Set<String> unlisted = new TreeSet<>(running);
-        unlisted.removeAll(Set.copyOf(listed.names()));
-        if (!unlisted.isEmpty()) {
-            unknown.add(notCovered(unlisted));
-            next.add("on %s: ceph node ls".formatted(queriedOn));
+        assessment.requireListed(running);
+        return assessment.result();
+    }
+
+    /** Collects the findings for one daemon type after the other. */
+    private record Assessment(
+            String queriedOn, CephDaemons listed, CephDaemons down, CephStatus status, QuorumFindings findings) {
+
+        void assess(CephDaemons.Type type, Reading<CephDaemons.OkToStop> response) {
+            CephDaemons daemons = new CephDaemons(Map.of(type, listed.ids().getOrDefault(type, Set.of())));
+            String names = QuorumAssessment.listed(daemons.names());
+            if (response instanceof Reading.Unknown(var why)) {
+                findings.addUnknown(
+                        "could not determine whether Ceph can tolerate losing %s: %s".formatted(names, why));
+                findings.addStep("on %s: ceph -s".formatted(queriedOn));
+            } else if (response.orThrow().possible()) {
+                noteLastReplicas(type, names);
+            } else {
+                findings.addObstacle("Ceph cannot tolerate losing %s: %s"
+                        .formatted(names, response.orThrow().message()));
+                explainRefusal(type);
+            }
         }
-        if (against.isEmpty() && unknown.isEmpty()) {
-            return new CephLoss(
-                    Decision.GO,
-                    listed.names(),
-                    listed.names().isEmpty()
-                            ? List.of()
-                            : List.of("Ceph can tolerate losing %s".formatted(QuorumAssessment.listed(listed.names()))),
-                    List.of(),
-                    notes);
+
+        private List<CephStatus.Pool> poolsThatNeed(CephDaemons.Type type) {
+            return type == CephDaemons.Type.OSD ? status.pools() : List.of();
         }
-        List<String> reasons = new ArrayList<>(against);
-        reasons.addAll(unknown);
-        return new CephLoss(
-                against.isEmpty() ? Decision.CANNOT_TELL : Decision.NO_GO,
-                listed.names(),
-                reasons,
-                List.copyOf(next),
-                notes);
+
+        private void noteLastReplicas(CephDaemons.Type type, String names) {
+            String subject = names + (names.contains(",") ? " are" : " is");
+            for (CephStatus.Pool pool : poolsThatNeed(type)) {
+                if (pool.size() == 2 && pool.minSize() == 1) {
+                    findings.addNote("Ceph pool %s has size 2: only one replica is left while %s down"
+                            .formatted(pool.name(), subject));
+                }
+            }
+        }
+
+        private void explainRefusal(CephDaemons.Type type) {
+            List<String> alsoDown =
+                    down.matching(name -> name.startsWith(type.word() + ".")).names();
+            if (!alsoDown.isEmpty()) {
+                findings.addObstacle(
+                        "daemons on other members that also count as down: " + QuorumAssessment.listed(alsoDown));
+                findings.addStep(
+                        "wait for these daemons or start them; on their nodes: systemctl list-units --all 'ceph*'");
+            }
+            List<CephStatus.Pool> withoutSpare = poolsThatNeed(type).stream()
+                    .filter(pool -> pool.size() <= pool.minSize())
+                    .toList();
+            withoutSpare.forEach(this::reportNoSpareReplica);
+            if (!status.healthy() || (alsoDown.isEmpty() && withoutSpare.isEmpty())) {
+                findings.addStep("check Ceph's health on %s: ceph health detail".formatted(queriedOn));
+            }
+        }
+
+        private void reportNoSpareReplica(CephStatus.Pool pool) {
+            findings.addObstacle("Ceph pool %s has size %d and min_size %d: I/O stops when one of its OSDs is down"
+                    .formatted(pool.name(), pool.size(), pool.minSize()));
+            findings.addStep(
+                    "if the pool is replicated and has enough space, add a replica by running this on %s: pveceph pool set %s --size %d"
+                            .formatted(queriedOn, Shell.quote(pool.name()), pool.minSize() + 1));
+        }
+
+        /** If Ceph knows a host under another name, its daemons were not included in the query. */
+        void requireListed(Set<String> running) {
+            Set<String> unlisted = new TreeSet<>(running);
+            unlisted.removeAll(Set.copyOf(listed.names()));
+            if (!unlisted.isEmpty()) {
+                findings.addUnknown(notCovered(unlisted));
+                findings.addStep("on %s: ceph node ls".formatted(queriedOn));
+            }
+        }
+
+        CephLoss result() {
+            List<String> daemons = listed.names();
+            List<String> reasons = new ArrayList<>(findings.obstacles());
+            reasons.addAll(findings.unknowns());
+            if (reasons.isEmpty() && !daemons.isEmpty()) {
+                reasons.add("Ceph can tolerate losing %s".formatted(QuorumAssessment.listed(daemons)));
+            }
+            return new CephLoss(findings.decision(), daemons, reasons, findings.steps(), findings.notes());
+        }
     }
 
     private static String notCovered(Set<String> unlisted) {
@@ -137,20 +157,5 @@ public record CephLoss(
                         Plural.of(unlisted.size(), "runs", "run"),
                         Plural.of(unlisted.size(), "it", "them"),
                         Plural.of(unlisted.size(), "it", "them"));
-    }
-
-    /** Adds the pools that stop without one OSD, and returns whether there are any. */
-    private static boolean tightPools(
-            List<CephStatus.Pool> pools, String queriedOn, List<String> against, Set<String> next) {
-        List<CephStatus.Pool> tight =
-                pools.stream().filter(pool -> pool.size() <= pool.minSize()).toList();
-        for (CephStatus.Pool pool : tight) {
-            against.add("Ceph pool %s has size %d and min_size %d: I/O stops when one of its OSDs is down"
-                    .formatted(pool.name(), pool.size(), pool.minSize()));
-            next.add(
-                    "if the pool is replicated and has enough space, add a replica by running this on %s: pveceph pool set %s --size %d"
-                            .formatted(queriedOn, Shell.quote(pool.name()), pool.minSize() + 1));
-        }
-        return !tight.isEmpty();
     }
 }

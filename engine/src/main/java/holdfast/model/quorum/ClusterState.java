@@ -24,7 +24,10 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A cluster as seen by all of its queried members. Frequently used values are computed once. */
 public final class ClusterState {
@@ -114,7 +117,7 @@ public final class ClusterState {
 
         /** Returns the member's running configuration, or its file if that is unknown. */
         public Optional<CorosyncConf> conf() {
-            return state.settings() instanceof Reading.Known<RunningCorosync.Settings>(var settings)
+            return state.settings() instanceof Reading.Known(var settings)
                     ? Optional.of(settings.conf())
                     : state.membership().corosync();
         }
@@ -130,11 +133,9 @@ public final class ClusterState {
          * recalculate_quorum).
          */
         private OptionalInt leastExpected() {
-            return conf().map(conf -> OptionalInt.of(conf.expectedVotes()
-                            .orElse(conf.nodes().stream()
-                                    .mapToInt(CorosyncConf.ConfNode::votes)
-                                    .sum())))
-                    .orElseGet(OptionalInt::empty);
+            return conf().stream()
+                    .mapToInt(conf -> conf.expectedVotes().orElse(QuorumOptions.memberVotes(conf)))
+                    .findFirst();
         }
 
         /** The names of the configured members that it does not see. */
@@ -190,7 +191,7 @@ public final class ClusterState {
     /** A parsed file and its text. */
     public record Copy(CorosyncConf conf, String text) {
 
-        private boolean sameAs(Copy other) {
+        boolean sameAs(Copy other) {
             return text.strip().equals(other.text.strip());
         }
     }
@@ -254,8 +255,7 @@ public final class ClusterState {
     static List<RespondingMember> responding(List<MemberView> queried) {
         List<RespondingMember> responding = new ArrayList<>();
         for (MemberView view : queried) {
-            if (view.state() instanceof Reading.Known<MemberState>(var state)
-                    && state.count() instanceof Reading.Known<Quorum>(var count)) {
+            if (view.state() instanceof Reading.Known(var state) && state.count() instanceof Reading.Known(var count)) {
                 responding.add(new RespondingMember(view.node(), state, count));
             }
         }
@@ -267,10 +267,9 @@ public final class ClusterState {
         List<UnresponsiveMember> unresponsive = new ArrayList<>();
         for (MemberView view : queried) {
             switch (view.state()) {
-                case Reading.Unknown<MemberState>(var why) ->
-                    unresponsive.add(new UnresponsiveMember(view.node(), why));
-                case Reading.Known<MemberState>(var state) -> {
-                    if (state.count() instanceof Reading.Unknown<Quorum>(var why)) {
+                case Reading.Unknown(var why) -> unresponsive.add(new UnresponsiveMember(view.node(), why));
+                case Reading.Known(var state) -> {
+                    if (state.count() instanceof Reading.Unknown(var why)) {
                         unresponsive.add(new UnresponsiveMember(view.node(), why));
                     }
                 }
@@ -303,24 +302,24 @@ public final class ClusterState {
      * rejoined after a manual change may need more than the others until the next membership change.
      */
     public Reading<Votes> votes() {
-        return referenceMember()
-                .<Reading<RespondingMember>>map(Reading::known)
-                .orElseGet(() -> Reading.unknown("no member reported a corosync vote count"))
-                .then(responder -> {
-                    List<Quorum> counts = responding().stream()
-                            .map(RespondingMember::count)
-                            .filter(count -> count.quorate()
-                                            == responder.count().quorate()
-                                    && count.ringId().equals(responder.count().ringId()))
-                            .toList();
-                    int needed = counts.stream().mapToInt(Quorum::needed).max().orElse(0);
-                    int expected =
-                            counts.stream().mapToInt(Quorum::expected).max().orElse(0);
-                    boolean agreed =
-                            counts.stream().allMatch(count -> count.needed() == needed && count.expected() == expected);
-                    return responder.state().votes().map(votes -> agreed ? votes : votes.disputed(expected, needed));
-                })
-                .then(this::withDeviceMember);
+        Optional<RespondingMember> reference = referenceMember();
+        if (reference.isEmpty()) {
+            return Reading.unknown("no member reported a corosync vote count");
+        }
+        return votesInPartitionOf(reference.get()).then(this::withDeviceMember);
+    }
+
+    private Reading<Votes> votesInPartitionOf(RespondingMember reference) {
+        Quorum own = reference.count();
+        List<Quorum> counts = responding.stream()
+                .map(RespondingMember::count)
+                .filter(count ->
+                        count.quorate() == own.quorate() && count.ringId().equals(own.ringId()))
+                .toList();
+        int needed = counts.stream().mapToInt(Quorum::needed).max().orElse(0);
+        int expected = counts.stream().mapToInt(Quorum::expected).max().orElse(0);
+        boolean allAgree = counts.stream().allMatch(count -> count.needed() == needed && count.expected() == expected);
+        return reference.state().votes().map(votes -> allAgree ? votes : votes.disputed(expected, needed));
     }
 
     /** Only a member itself knows all of its addresses. */
@@ -332,7 +331,7 @@ public final class ClusterState {
                 if (serves.matches(known -> known)) {
                     return Reading.known(votes.withDeviceOn(Optional.of(state.name())));
                 }
-                result = result.then(known -> serves.map(ignored -> known));
+                result = result.then(known -> serves.map(_ -> known));
             }
         }
         return result;
@@ -348,7 +347,7 @@ public final class ClusterState {
         Map<String, List<RespondingMember>> byMembership = new LinkedHashMap<>();
         for (RespondingMember responder : responding()) {
             byMembership
-                    .computeIfAbsent(responder.count().ringId() + " " + responder.sees(), key -> new ArrayList<>())
+                    .computeIfAbsent(responder.count().ringId() + " " + responder.sees(), _ -> new ArrayList<>())
                     .add(responder);
         }
         return byMembership.values().stream()
@@ -359,14 +358,11 @@ public final class ClusterState {
 
     /** Describes what the members of a partition see. */
     public String describe(Partition partition) {
-        return "%s %s %s (ring %s)"
-                .formatted(
-                        partition.members().stream().map(RespondingMember::node).collect(Collectors.joining(", ")),
-                        Plural.of(partition.members().size(), "sees", "see"),
-                        partition.ids().stream()
-                                .map(id -> names.getOrDefault(id, "node " + id))
-                                .collect(Collectors.joining(", ")),
-                        partition.ringId());
+        String members =
+                partition.members().stream().map(RespondingMember::node).collect(Collectors.joining(", "));
+        String verb = Plural.of(partition.members().size(), "sees", "see");
+        String seen = partition.ids().stream().map(this::nameOf).collect(Collectors.joining(", "));
+        return "%s %s %s (ring %s)".formatted(members, verb, seen, partition.ringId());
     }
 
     /** Returns the members whose expected votes were lowered manually. */
@@ -387,16 +383,30 @@ public final class ClusterState {
     }
 
     private static Map<Integer, String> names(List<MemberState> states) {
+        List<CorosyncConf> configurations = new ArrayList<>();
+        for (MemberState state : states) {
+            state.settings().ifKnown(settings -> configurations.add(settings.conf()));
+            state.membership().corosync().ifPresent(configurations::add);
+        }
         Map<Integer, String> names = new LinkedHashMap<>();
-        states.forEach(state -> {
-            state.settings()
-                    .ifKnown(settings ->
-                            settings.conf().nodes().forEach(node -> names.putIfAbsent(node.id(), node.name())));
-            state.membership()
-                    .corosync()
-                    .ifPresent(conf -> conf.nodes().forEach(node -> names.putIfAbsent(node.id(), node.name())));
-        });
+        for (CorosyncConf conf : configurations) {
+            conf.nodes().forEach(node -> names.putIfAbsent(node.id(), node.name()));
+        }
         return names;
+    }
+
+    String nameOf(int id) {
+        return names.getOrDefault(id, "node " + id);
+    }
+
+    /** Lists the names of members in the order of their IDs. */
+    String namesOf(Set<Integer> ids) {
+        return ids.stream().sorted().map(this::nameOf).collect(Collectors.joining(", "));
+    }
+
+    /** Whether the member with this name has one of these IDs. */
+    boolean isAmong(String node, Set<Integer> ids) {
+        return idOf(node).stream().anyMatch(ids::contains);
     }
 
     /** The addresses of every configured member, by its name in lower case. */
@@ -406,21 +416,26 @@ public final class ClusterState {
 
     private static Map<String, Set<String>> addresses(List<MemberState> states) {
         Map<String, Set<String>> addresses = new LinkedHashMap<>();
-        states.forEach(state -> {
-            state.membership()
-                    .corosync()
-                    .ifPresent(conf -> conf.nodes()
-                            .forEach(node -> addresses
-                                    .computeIfAbsent(node.name().toLowerCase(Locale.ROOT), key -> new LinkedHashSet<>())
-                                    .addAll(node.addresses())));
-            if (state.membership().members() instanceof Reading.Known<Membership.Members>(var members)) {
+        Function<String, Set<String>> addressesOf =
+                name -> addresses.computeIfAbsent(name.toLowerCase(Locale.ROOT), _ -> new LinkedHashSet<>());
+        for (MemberState state : states) {
+            Membership membership = state.membership();
+            for (CorosyncConf.ConfNode node :
+                    membership.corosync().map(CorosyncConf::nodes).orElse(List.of())) {
+                addressesOf.apply(node.name()).addAll(node.addresses());
+            }
+            if (membership.members() instanceof Reading.Known(var members)) {
                 members.nodes()
-                        .forEach((name, node) -> addresses
-                                .computeIfAbsent(name.toLowerCase(Locale.ROOT), key -> new LinkedHashSet<>())
+                        .forEach((name, node) -> addressesOf
+                                .apply(name)
                                 .addAll(node.ip().stream().toList()));
             }
-        });
+        }
         return addresses;
+    }
+
+    private Set<String> addressesOf(String member) {
+        return addresses.getOrDefault(member.toLowerCase(Locale.ROOT), Set.of());
     }
 
     /** Whether a member is in the partition of the reference member. */
@@ -442,8 +457,7 @@ public final class ClusterState {
                 .flatMap(members ->
                         Optional.ofNullable(members.nodes().get(name)).flatMap(Membership.MemberNode::ip).stream())
                 .findFirst()
-                .or(() -> addresses.getOrDefault(name.toLowerCase(Locale.ROOT), Set.of()).stream()
-                        .findFirst())
+                .or(() -> addressesOf(name).stream().findFirst())
                 .orElse(name);
     }
 
@@ -465,29 +479,23 @@ public final class ClusterState {
                 .flatMap(view -> view.name().stream())
                 .findFirst()
                 .orElse(name);
-        Map<Integer, String> names = names();
-        OptionalInt byName = only(names, member -> member.equalsIgnoreCase(own));
+        OptionalInt byName = uniqueId(member -> member.equalsIgnoreCase(own));
         if (byName.isPresent() || (!own.contains(".") && !own.contains(":"))) {
             return byName;
         }
-        Map<String, Set<String>> addresses = addresses();
-        OptionalInt byAddress = only(
-                names,
-                member -> addresses
-                        .getOrDefault(member.toLowerCase(Locale.ROOT), Set.of())
-                        .contains(own));
+        OptionalInt byAddress = uniqueId(member -> addressesOf(member).contains(own));
         // The first octet of an address is not a name.
         return byAddress.isPresent() || own.matches("[0-9.]+")
                 ? byAddress
-                : only(names, member -> member.equalsIgnoreCase(own.replaceFirst("\\..*", "")));
+                : uniqueId(member -> member.equalsIgnoreCase(own.replaceFirst("\\..*", "")));
     }
 
     /** Unlike {@link #idOf}, it accepts only the name in the cluster, which can be another member's inventory name. */
     OptionalInt idOfMember(String name) {
-        return only(names, name::equalsIgnoreCase);
+        return uniqueId(name::equalsIgnoreCase);
     }
 
-    private static OptionalInt only(Map<Integer, String> names, java.util.function.Predicate<String> wanted) {
+    private OptionalInt uniqueId(Predicate<String> wanted) {
         int[] ids = names.entrySet().stream()
                 .filter(entry -> wanted.test(entry.getValue()))
                 .mapToInt(Map.Entry::getKey)
@@ -499,10 +507,10 @@ public final class ClusterState {
     public List<ConfigView> configs() {
         List<ConfigView> views = new ArrayList<>();
         for (MemberView view : queried) {
-            if (view.state() instanceof Reading.Known<MemberState>(var state)) {
+            if (view.state() instanceof Reading.Known(var state)) {
                 views.add(new ConfigView(
                         view.node(),
-                        state.settings().map(settings -> settings.conf()),
+                        state.settings().map(RunningCorosync.Settings::conf),
                         copy(StartingMember.LOCAL_FILE, state.membership().corosyncText()),
                         state.files()
                                 .then(ClusterFiles::corosyncConf)
@@ -527,84 +535,9 @@ public final class ClusterState {
      * @param without the IDs of members to ignore
      */
     public List<String> divergences(Set<Integer> without) {
-        List<ConfigView> views = configs().stream()
-                .filter(view -> idOf(view.node()).stream().noneMatch(without::contains))
-                .toList();
-        List<String> sentences = new ArrayList<>();
-        Map<Long, List<String>> running = new TreeMap<>();
-        views.forEach(view -> {
-            view.running()
-                    .ifKnown(conf -> running.computeIfAbsent(conf.configVersion(), version -> new ArrayList<>())
-                            .add(view.node()));
-        });
-        if (running.size() > 1) {
-            sentences.add("members are running different corosync configuration versions: "
-                    + running.entrySet().stream()
-                            .map(entry -> "%s with %d".formatted(String.join(", ", entry.getValue()), entry.getKey()))
-                            .collect(Collectors.joining("; ")));
-        }
-        views.forEach(view -> divergence(view).ifPresent(why -> sentences.add(view.node() + ": " + why)));
-        Map<String, List<String>> texts = new LinkedHashMap<>();
-        views.forEach(view -> {
-            view.local()
-                    .ifKnown(local -> local.ifPresent(
-                            copy -> texts.computeIfAbsent(copy.text().strip(), text -> new ArrayList<>())
-                                    .add(view.node())));
-        });
-        // Report this only if no earlier message explains it.
-        if (sentences.isEmpty() && texts.size() > 1) {
-            sentences.add("/etc/corosync/corosync.conf differs between members: "
-                    + texts.values().stream()
-                            .map(nodes -> String.join(", ", nodes))
-                            .collect(Collectors.joining(" vs. ")));
-        }
-        return sentences;
-    }
-
-    private static Optional<String> divergence(ConfigView view) {
-        Optional<CorosyncConf> running = value(view.running());
-        Optional<Optional<Copy>> sharedRead = value(view.shared());
-        // The text of the local file is always known, so only parsing can have failed.
-        if (view.local() instanceof Reading.Unknown<Optional<Copy>>(var why)) {
-            return Optional.of(why);
-        }
-        Optional<Copy> read = view.local().orThrow();
-        if (read.isEmpty()) {
-            return running.map(conf ->
-                    "corosync is running configuration version %d, but /etc/corosync/corosync.conf does not exist: corosync would fail to restart"
-                            .formatted(conf.configVersion()));
-        }
-        Copy local = read.get();
-        if (running.isPresent() && running.get().configVersion() != local.conf().configVersion()) {
-            return Optional.of(
-                    "corosync is running configuration version %d, but /etc/corosync/corosync.conf is version %d: a restart would load a different configuration"
-                            .formatted(
-                                    running.get().configVersion(), local.conf().configVersion()));
-        }
-        if (running.isPresent() && !running.get().equals(local.conf())) {
-            return Optional.of(
-                    "/etc/corosync/corosync.conf differs from the running configuration, although both are version %d: it was edited without incrementing the version, or has settings that require a restart"
-                            .formatted(local.conf().configVersion()));
-        }
-        if (sharedRead.isPresent() && sharedRead.get().isEmpty()) {
-            return Optional.of("/etc/pve/corosync.conf does not exist");
-        }
-        return sharedRead
-                .flatMap(shared -> shared)
-                .filter(shared -> !shared.sameAs(local))
-                .map(shared ->
-                        "/etc/corosync/corosync.conf (version %d) differs from /etc/pve/corosync.conf (version %d): %s"
-                                .formatted(
-                                        local.conf().configVersion(),
-                                        shared.conf().configVersion(),
-                                        shared.conf().configVersion()
-                                                        < local.conf().configVersion()
-                                                ? "pmxcfs does not apply an older version"
-                                                : "a restart would load a different configuration"));
-    }
-
-    private static <T> Optional<T> value(Reading<T> reading) {
-        return reading.toOptional();
+        return ConfigDifferences.describe(configs().stream()
+                .filter(view -> !isAmong(view.node(), without))
+                .toList());
     }
 
     /**
@@ -616,8 +549,8 @@ public final class ClusterState {
     public int margin(RespondingMember responder, Set<Integer> without) {
         boolean shared = deviceMember().isPresent();
         return responding().stream()
-                .filter(other -> other.count().quorate() == responder.count().quorate()
-                        && idOf(other.node()).stream().noneMatch(without::contains))
+                .filter(other ->
+                        other.count().quorate() == responder.count().quorate() && !isAmong(other.node(), without))
                 .mapToInt(other -> margin(other.count(), shared))
                 .min()
                 .orElse(margin(responder.count(), shared));
@@ -664,7 +597,7 @@ public final class ClusterState {
         Map<Integer, SystemState> states = new TreeMap<>();
         for (int id : referenceMember().map(RespondingMember::sees).orElse(Set.of())) {
             queried(id)
-                    .flatMap(view -> value(view.state().then(MemberState::system)))
+                    .flatMap(view -> view.state().then(MemberState::system).toOptional())
                     .filter(state -> state != SystemState.RUNNING)
                     .ifPresent(state -> states.put(id, state));
         }
@@ -704,20 +637,26 @@ public final class ClusterState {
 
     /** Returns the links reported down to members that are up: counted by corosync, or responding to this run. */
     public List<DeadLink> deadLinks() {
-        Map<Integer, String> names = names();
-        List<DeadLink> dead = new ArrayList<>();
         Set<Integer> responded = new TreeSet<>();
-        responding.forEach(responder -> idOf(responder.node()).ifPresent(responded::add));
-        for (RespondingMember responder : responding()) {
-            if (responder.state().corosync().then(RunningCorosync::links)
-                    instanceof Reading.Known<LinkStates>(var links)) {
-                Set<Integer> seen = new TreeSet<>(responder.sees());
-                seen.addAll(responded);
-                for (LinkStates.Link link : links.links()) {
-                    link.peers().keySet().stream()
-                            .filter(id -> !link.reaches(id) && seen.contains(id))
-                            .forEach(id -> dead.add(new DeadLink(
-                                    responder.state().name(), names.getOrDefault(id, "node " + id), link.number())));
+        responding.forEach(member -> idOf(member.node()).ifPresent(responded::add));
+        List<DeadLink> dead = new ArrayList<>();
+        for (RespondingMember member : responding) {
+            Set<Integer> up = new TreeSet<>(member.sees());
+            up.addAll(responded);
+            dead.addAll(deadLinks(member.state(), up));
+        }
+        return dead;
+    }
+
+    private List<DeadLink> deadLinks(MemberState member, Set<Integer> up) {
+        List<DeadLink> dead = new ArrayList<>();
+        for (LinkStates.Link link : member.corosync()
+                .then(RunningCorosync::links)
+                .map(LinkStates::links)
+                .orElse(List.of())) {
+            for (int peer : link.peers().keySet()) {
+                if (up.contains(peer) && !link.reaches(peer)) {
+                    dead.add(new DeadLink(member.name(), nameOf(peer), link.number()));
                 }
             }
         }
@@ -726,13 +665,13 @@ public final class ClusterState {
 
     /** Returns all guests of the cluster, from the first member that can report them. */
     public Reading<List<Guest>> guests() {
-        return first(files -> files.guests());
+        return fromBestMember(ClusterFiles::guests);
     }
 
     /** Returns the text of {@code /etc/pve/corosync.conf}, which is the same on all quorate members. Without them, it is the newest one. */
     Reading<Optional<String>> sharedText() {
-        Reading<Optional<String>> best = first(ClusterFiles::corosyncConf);
-        if (responding.stream().anyMatch(member -> member.count().quorate())) {
+        Reading<Optional<String>> best = fromBestMember(ClusterFiles::corosyncConf);
+        if (isQuorate()) {
             return best;
         }
         for (MemberState state : states().toList()) {
@@ -748,11 +687,11 @@ public final class ClusterState {
 
     /** Returns the HA state, from the first member that can report it. */
     public Reading<HighAvailability> highAvailability() {
-        return first(files -> files.highAvailability());
+        return fromBestMember(ClusterFiles::highAvailability);
     }
 
     /** Prefers quorate members: the files of an isolated member are stale. */
-    private <T> Reading<T> first(java.util.function.Function<ClusterFiles, Reading<T>> part) {
+    private <T> Reading<T> fromBestMember(Function<ClusterFiles, Reading<T>> part) {
         Reading<T> last = Reading.unknown("no member could be queried");
         List<MemberState> order = new ArrayList<>();
         referenceMember().ifPresent(responder -> order.add(responder.state()));
@@ -769,7 +708,7 @@ public final class ClusterState {
         return last;
     }
 
-    private java.util.stream.Stream<MemberState> states() {
+    private Stream<MemberState> states() {
         return queried.stream().flatMap(view -> view.state().stream());
     }
 }

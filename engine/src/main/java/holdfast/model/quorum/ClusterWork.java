@@ -38,8 +38,8 @@ public record ClusterWork(
         for (ClusterState.RespondingMember member : responding) {
             MemberWork report = reports.getOrDefault(member.node(), MemberWork.unknown("it was not queried"));
             switch (report.changes()) {
-                case Reading.Known<Optional<NodeWork>>(var work) -> work.ifPresent(locks::add);
-                case Reading.Unknown<Optional<NodeWork>>(var why) -> unreadNodes.put(member.node(), why);
+                case Reading.Known(var work) -> work.ifPresent(locks::add);
+                case Reading.Unknown(var why) -> unreadNodes.put(member.node(), why);
             }
             // Without quorum, a member's /etc/pve can be outdated.
             if (!member.count().quorate()) {
@@ -47,8 +47,8 @@ public record ClusterWork(
             }
             isMaintenanceKnown |= report.maintenance().isKnown();
             switch (report.maintenance()) {
-                case Reading.Known<Optional<RunActivity>>(var maintenance) -> maintenance.ifPresent(activities::add);
-                case Reading.Unknown<Optional<RunActivity>>(var why) -> errors.add(member.node() + ": " + why);
+                case Reading.Known(var maintenance) -> maintenance.ifPresent(activities::add);
+                case Reading.Unknown(var why) -> errors.add(member.node() + ": " + why);
             }
         }
         NodeWork.pendingAmong(locks).forEach(change -> activities.add(RunActivity.of(change)));

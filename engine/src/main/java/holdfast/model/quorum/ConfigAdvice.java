@@ -22,6 +22,10 @@ import java.util.Set;
 /**
  * The steps that repair corosync's configuration without a loss of quorum. Keys and names come first, because each write
  * to the shared file makes all members reload them. Members outside the quorum come last, and get the corrected file.
+ *
+ * <p>For example, pve1 and pve2 have quorum, and corosync rejects the shared file, so it has not started on pve3. The
+ * steps are then: correct a copy of the shared file on pve1, test it and move it into place, copy it to pve3, and
+ * restart corosync on pve3 only.
  */
 public final class ConfigAdvice {
 
@@ -31,6 +35,14 @@ public final class ConfigAdvice {
 
         Optional<String> local() {
             return state.membership().corosyncText();
+        }
+
+        Optional<String> shared() {
+            return state.files().then(ClusterFiles::corosyncConf).orElse(Optional.empty());
+        }
+
+        long localVersion() {
+            return CorosyncConf.versionOf(local().orElse(""));
         }
 
         Optional<CorosyncConf> running() {
@@ -192,10 +204,7 @@ public final class ConfigAdvice {
     }
 
     private void correctWithoutQuorum() {
-        Member first = Collections.max(
-                all,
-                Comparator.comparingLong(
-                        member -> CorosyncConf.versionOf(member.local().orElse(""))));
+        Member first = Collections.max(all, Comparator.comparingLong(Member::localVersion));
         steps.add("/etc/pve is read-only without quorum, so edit %s on %s: %s, and set config_version to %d"
                 .formatted(LOCAL_FILE, first.node(), correction(), nextVersion()));
         steps.add("test it on %s: corosync -t".formatted(first.node()));
@@ -240,12 +249,10 @@ public final class ConfigAdvice {
         steps.add(
                 "reload corosync on all members, which keeps their votes; on %s: corosync-cfgtool -R".formatted(node));
         if (rejoin.has(Cause.REFUSED_RELOAD)) {
+            String withLog = refusing.map(Member::node).orElse(node);
             steps.add(
                     "if corosync refuses again, undo the last change of %s and set config_version to %d; for the reason, on %s: journalctl -e -u corosync"
-                            .formatted(
-                                    SHARED_FILE,
-                                    nextVersion(),
-                                    refusing.map(Member::node).orElse(node)));
+                            .formatted(SHARED_FILE, nextVersion(), withLog));
         } else {
             outdated.filter(this::needsOnlyRestart)
                     .ifPresent(member -> steps.addAll(RestartAdvice.ofMember(cluster, member.node())));
@@ -268,15 +275,10 @@ public final class ConfigAdvice {
     /** Such a member has no vote that a restart could cost, and its own {@code /etc/pve} receives no changes. */
     private void repairOutsideQuorum(Member member, boolean changesShared) {
         boolean needsFile = shared.isPresent() && (changesShared || !isSame(member.local(), shared));
-        Optional<Member> source = (inQuorum.isEmpty() ? all : inQuorum)
-                .stream()
-                        .filter(other -> isSame(
-                                other.state()
-                                        .files()
-                                        .then(ClusterFiles::corosyncConf)
-                                        .orElse(Optional.empty()),
-                                shared))
-                        .findFirst();
+        List<Member> candidates = inQuorum.isEmpty() ? all : inQuorum;
+        Optional<Member> source = candidates.stream()
+                .filter(other -> isSame(other.shared(), shared))
+                .findFirst();
         if (needsFile && source.isPresent()) {
             String command = source.get().equals(member)
                     ? "cp %s %s".formatted(SHARED_FILE, LOCAL_FILE)
@@ -297,7 +299,7 @@ public final class ConfigAdvice {
     private long nextVersion() {
         long highest = CorosyncConf.versionOf(shared.orElse(""));
         for (Member member : all) {
-            highest = Math.max(highest, CorosyncConf.versionOf(member.local().orElse("")));
+            highest = Math.max(highest, member.localVersion());
             highest = Math.max(
                     highest, member.running().map(CorosyncConf::configVersion).orElse(0L));
         }

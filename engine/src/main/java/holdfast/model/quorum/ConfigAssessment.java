@@ -11,10 +11,7 @@ import java.util.TreeSet;
 /** The part of a {@link QuorumAssessment} that concerns corosync's configuration, and the members' return after a restart. */
 final class ConfigAssessment {
 
-    final List<String> against = new ArrayList<>();
-    final List<String> unknown = new ArrayList<>();
-    final List<String> next = new ArrayList<>();
-    final List<String> notes = new ArrayList<>();
+    final QuorumFindings findings = new QuorumFindings();
 
     private final ClusterState cluster;
     private final QuorumQuery query;
@@ -29,14 +26,14 @@ final class ConfigAssessment {
             assessFaults();
             assessUnread();
             if (!rejoin.warnings().isEmpty()) {
-                notes.addAll(rejoin.warnings());
-                notes.add("to see the repair of these services: holdfast scan --checks host.boots");
+                rejoin.warnings().forEach(findings::addNote);
+                findings.addNote("to see the repair of these services: holdfast scan --checks host.boots");
             }
         } else if (!cluster.divergences(query.without()).isEmpty()) {
             // The result is a NO-GO already. A fault in a file is the better explanation.
             List<RejoinFault> inFiles =
                     rejoin.faults().stream().filter(RejoinFault::isInFile).toList();
-            against.addAll(rejoin.describeWithDifferences(inFiles, cluster, query.without()));
+            rejoin.describeWithDifferences(inFiles, cluster, query.without()).forEach(findings::addObstacle);
         }
     }
 
@@ -54,23 +51,24 @@ final class ConfigAssessment {
                 rejoin.faults().stream().filter(this::blocks).toList();
         List<RejoinFault> warnings =
                 rejoin.faults().stream().filter(fault -> !blocks(fault)).toList();
-        against.addAll(rejoin.describeWithDifferences(blocking, cluster, query.without()));
+        rejoin.describeWithDifferences(blocking, cluster, query.without()).forEach(findings::addObstacle);
         boolean hasCorosyncFault = rejoin.faults().stream().anyMatch(fault -> fault.cause() != Cause.HOST);
         if (hasCorosyncFault
                 || rejoin.isSharedFileRejected()
                 || !cluster.divergences(query.without()).isEmpty()) {
             advice = Optional.of(new ConfigAdvice(cluster, rejoin));
-            next.addAll(advice.get().steps());
+            advice.get().steps().forEach(findings::addStep);
         }
-        overrides(blocking).forEach(fault -> next.add(fault.advice()));
-        notes.addAll(Rejoin.describe(warnings));
-        if (!warnings.isEmpty() && against.isEmpty()) {
+        overrides(blocking).forEach(fault -> findings.addStep(fault.advice()));
+        Rejoin.describe(warnings).forEach(findings::addNote);
+        if (!warnings.isEmpty() && findings.obstacles().isEmpty()) {
             String node = warnings.stream()
                     .map(RejoinFault::node)
-                    .filter(this::isNamed)
+                    .filter(this::isTakenDown)
                     .findFirst()
                     .orElse(warnings.getFirst().node());
-            notes.add("to see the repair: holdfast quorum --without %s --all-present".formatted(Shell.word(node)));
+            findings.addNote(
+                    "to see the repair: holdfast quorum --without %s --all-present".formatted(Shell.word(node)));
         }
     }
 
@@ -99,7 +97,7 @@ final class ConfigAssessment {
         if (fault.cause() == Cause.SHARED_FILE) {
             return true;
         }
-        if (isNamed(fault.node())) {
+        if (isTakenDown(fault.node())) {
             // Without that option, a broken member can be taken down for its repair.
             return query.allPresent();
         }
@@ -107,48 +105,59 @@ final class ConfigAssessment {
     }
 
     private void assessUnread() {
-        if (rejoin.sharedError() instanceof Reading.Unknown<?>(var why)
+        if (rejoin.sharedError() instanceof Reading.Unknown(var why)
                 && cluster.referenceMember().isPresent()) {
-            unknown.add(
+            findings.addUnknown(
                     "could not determine whether corosync accepts %s: %s".formatted(StartingMember.SHARED_FILE, why));
-            next.add("on any member: corosync -t -c " + StartingMember.SHARED_FILE);
+            findings.addStep("on any member: corosync -t -c " + StartingMember.SHARED_FILE);
         }
         cluster.names().forEach((id, name) -> {
-            Optional<ClusterState.MemberView> view = cluster.queried(id);
-            boolean isNamed = query.without().contains(id);
-            boolean hasResponded = view.filter(known -> known.state().isKnown()).isPresent();
-            // Nothing is to be predicted for a member that is down already.
-            boolean isConcerned = isNamed
-                    ? hasResponded || cluster.isPresent(name)
-                    : hasResponded && query.without().isEmpty();
-            if (isConcerned) {
-                Optional<String> why = view.isEmpty()
-                        ? Optional.of("it was not queried")
-                        : Optional.ofNullable(rejoin.unread().get(view.get().node()));
-                why.ifPresent(reason -> reportUnread(name, reason, isNamed && query.allPresent()));
-                if (why.isPresent() && hasResponded && isNamed && query.allPresent()) {
-                    next.add(Rejoin.ofUnread(view.orElseThrow().node()).advice());
-                }
-                view.map(known -> rejoin.unexamined().get(known.node()))
-                        .ifPresent(line -> notes.add(
-                                "the next boot of %s was not fully examined, because a line was not recognized: %s"
-                                        .formatted(name, line)));
+            if (needsPrediction(id, name)) {
+                assessUnread(id, name);
             }
         });
     }
 
-    private void reportUnread(String name, String why, boolean decides) {
-        String sentence = "could not determine whether %s would rejoin after a restart: %s".formatted(name, why);
-        if (decides) {
-            unknown.add(sentence);
-            next.add(
-                    "make sure that %s can be queried; to take it down regardless, omit --all-present".formatted(name));
-        } else {
-            notes.add(sentence);
+    /** Nothing is to be predicted for a member that is down already. */
+    private boolean needsPrediction(int id, String name) {
+        if (query.without().contains(id)) {
+            return hasResponded(id) || cluster.isPresent(name);
+        }
+        return hasResponded(id) && query.without().isEmpty();
+    }
+
+    private boolean hasResponded(int id) {
+        return cluster.queried(id).filter(view -> view.state().isKnown()).isPresent();
+    }
+
+    private void assessUnread(int id, String name) {
+        Optional<String> node = cluster.queried(id).map(ClusterState.MemberView::node);
+        Optional<String> whyUnread =
+                node.isEmpty() ? Optional.of("it was not queried") : node.map(rejoin.unread()::get);
+        whyUnread.ifPresent(why -> reportUnread(id, name, why));
+        Optional<String> unrecognized = node.map(rejoin.unexamined()::get);
+        if (unrecognized.isPresent()) {
+            findings.addNote("the next boot of %s was not fully examined, because a line was not recognized: %s"
+                    .formatted(name, unrecognized.get()));
         }
     }
 
-    private boolean isNamed(String node) {
-        return cluster.idOf(node).stream().anyMatch(query.without()::contains);
+    private void reportUnread(int id, String name, String why) {
+        String sentence = "could not determine whether %s would rejoin after a restart: %s".formatted(name, why);
+        if (!query.without().contains(id) || !query.allPresent()) {
+            findings.addNote(sentence);
+            return;
+        }
+        findings.addUnknown(sentence);
+        findings.addStep(
+                "make sure that %s can be queried; to take it down regardless, omit --all-present".formatted(name));
+        if (hasResponded(id)) {
+            findings.addStep(
+                    Rejoin.ofUnread(cluster.queried(id).orElseThrow().node()).advice());
+        }
+    }
+
+    private boolean isTakenDown(String node) {
+        return cluster.isAmong(node, query.without());
     }
 }

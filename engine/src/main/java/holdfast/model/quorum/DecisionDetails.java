@@ -1,21 +1,20 @@
 package holdfast.model.quorum;
 
+import holdfast.model.proxmox.CorosyncConf;
+import holdfast.model.proxmox.Guest;
 import holdfast.model.proxmox.HighAvailability;
-import holdfast.model.proxmox.LinkStates;
-import holdfast.model.proxmox.QuorumDevice;
+import holdfast.model.proxmox.Quorum;
 import holdfast.model.proxmox.RunningCorosync;
 import holdfast.remote.probe.Reading;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.TreeSet;
 
 /**
- * The details that an {@link QuorumDecision} shows with its decision: votes, members, the QDevice and losses.
+ * The details that a {@link QuorumDecision} shows with its decision: votes, members, the QDevice and losses.
  *
  * @param cluster the cluster as its members see it
  * @param without the IDs of the members that are about to be lost
@@ -36,29 +35,30 @@ record DecisionDetails(ClusterState cluster, Set<Integer> without) {
 
     /** Returns the QDevice and the members that count its votes; empty if there is none. */
     Optional<QuorumDecision.DeviceView> deviceView(Votes votes) {
-        return votes.device().map(device -> {
-            List<String> counting = new ArrayList<>();
-            List<String> notCounting = new ArrayList<>();
-            for (Votes.Voter voter : votes.present()) {
-                if (voter.deviceVote()) {
-                    counting.add(voter.name());
-                } else {
-                    notCounting.add(voter.name()
-                            + client(voter.id())
-                                    .map(state -> " (" + state + ")")
-                                    .orElse(""));
-                }
-            }
-            RunningCorosync.Settings settings = cluster.referenceMember()
-                    .flatMap(responder -> responder.state().settings().toOptional())
-                    .orElseThrow();
-            return new QuorumDecision.DeviceView(
-                    device.votes(),
-                    settings.conf().device().map(conf -> conf.algorithm()).orElse(""),
-                    settings.conf().device().map(conf -> conf.host()).orElse(""),
-                    counting,
-                    notCounting);
-        });
+        return votes.device().map(device -> deviceView(device, votes.present()));
+    }
+
+    private QuorumDecision.DeviceView deviceView(Votes.Device device, List<Votes.Voter> present) {
+        List<String> counting = present.stream()
+                .filter(Votes.Voter::deviceVote)
+                .map(Votes.Voter::name)
+                .toList();
+        List<String> notCounting = present.stream()
+                .filter(voter -> !voter.deviceVote())
+                .map(this::withClientState)
+                .toList();
+        RunningCorosync.Settings settings = cluster.referenceMember()
+                .flatMap(member -> member.state().settings().toOptional())
+                .orElseThrow();
+        Optional<CorosyncConf.Device> configured = settings.conf().device();
+        String algorithm = configured.map(CorosyncConf.Device::algorithm).orElse("");
+        String host = configured.map(CorosyncConf.Device::host).orElse("");
+        return new QuorumDecision.DeviceView(device.votes(), algorithm, host, counting, notCounting);
+    }
+
+    private String withClientState(Votes.Voter voter) {
+        return voter.name()
+                + client(voter.id()).map(state -> " (" + state + ")").orElse("");
     }
 
     /** The state of a member's QDevice client. */
@@ -67,8 +67,8 @@ record DecisionDetails(ClusterState cluster, Set<Integer> without) {
                 .flatMap(view ->
                         view.state().toOptional().map(state -> state.corosync().then(RunningCorosync::device)))
                 .map(reading -> switch (reading) {
-                    case Reading.Known<QuorumDevice>(var known) -> known.state();
-                    case Reading.Unknown<QuorumDevice>(var why) -> why;
+                    case Reading.Known(var known) -> known.state();
+                    case Reading.Unknown(var why) -> why;
                 });
     }
 
@@ -94,30 +94,33 @@ record DecisionDetails(ClusterState cluster, Set<Integer> without) {
 
     private QuorumDecision.View view(ClusterState.MemberView view) {
         return switch (view.state()) {
-            case Reading.Unknown<MemberState>(var why) -> new QuorumDecision.View.NoResponse(why, false);
-            case Reading.Known<MemberState>(var state) ->
-                switch (state.count()) {
-                    case Reading.Unknown<holdfast.model.proxmox.Quorum>(var why) ->
-                        new QuorumDecision.View.NoResponse(
-                                holdfast.model.proxmox.Quorum.stopped(state.count()) ? "corosync is stopped" : why,
-                                true);
-                    case Reading.Known<holdfast.model.proxmox.Quorum>(var count) ->
-                        new QuorumDecision.View.Reported(
-                                count.quorate(),
-                                count.total(),
-                                count.expected(),
-                                count.ringId(),
-                                reaching(state, count),
-                                state.settings()
-                                        .toOptional()
-                                        .map(settings -> settings.conf().configVersion()),
-                                state.pmxcfsFault().or(state::filesProblem));
-                };
+            case Reading.Unknown(var why) -> new QuorumDecision.View.NoResponse(why, /* reached= */ false);
+            case Reading.Known(var state) -> reportedView(state);
         };
     }
 
-    private static OptionalInt reaching(MemberState state, holdfast.model.proxmox.Quorum count) {
-        if (!(state.corosync().then(RunningCorosync::links) instanceof Reading.Known<LinkStates>(var links))) {
+    private static QuorumDecision.View reportedView(MemberState state) {
+        if (state.count() instanceof Reading.Unknown(var why)) {
+            String reason = Quorum.stopped(state.count()) ? "corosync is stopped" : why;
+            return new QuorumDecision.View.NoResponse(reason, /* reached= */ true);
+        }
+        Quorum count = state.count().orThrow();
+        Optional<Long> version =
+                state.settings().toOptional().map(settings -> settings.conf().configVersion());
+        Optional<String> filesProblem = state.pmxcfsFault().or(state::filesProblem);
+        return new QuorumDecision.View.Reported(
+                count.quorate(),
+                count.total(),
+                count.expected(),
+                count.ringId(),
+                workingLinks(state, count),
+                version,
+                filesProblem);
+    }
+
+    /** Returns how many links reach every other present member. */
+    private static OptionalInt workingLinks(MemberState state, Quorum count) {
+        if (!(state.corosync().then(RunningCorosync::links) instanceof Reading.Known(var links))) {
             return OptionalInt.empty();
         }
         OptionalInt fewest = count.members().stream()
@@ -129,27 +132,19 @@ record DecisionDetails(ClusterState cluster, Set<Integer> without) {
 
     /** Returns what runs on each member that would be lost. */
     List<QuorumDecision.Loss> losses(Optional<ClusterState.RespondingMember> reference) {
-        Map<Integer, String> names = cluster.names();
-        return new TreeSet<>(without)
-                .stream()
-                        .map(id -> loss(
-                                names.getOrDefault(id, "node " + id),
-                                reference
-                                        .map(responder -> responder.sees().contains(id))
-                                        .orElse(false)))
-                        .toList();
+        Set<Integer> present =
+                reference.map(ClusterState.RespondingMember::sees).orElse(Set.of());
+        return without.stream().sorted().map(id -> loss(id, present)).toList();
     }
 
-    private QuorumDecision.Loss loss(String name, boolean present) {
+    private QuorumDecision.Loss loss(int id, Set<Integer> present) {
+        String name = cluster.nameOf(id);
+        boolean isPresent = present.contains(id);
+        Reading<List<Guest>> guests = cluster.guests()
+                .map(all ->
+                        all.stream().filter(guest -> guest.node().equals(name)).toList());
         Reading<HighAvailability> ha = cluster.highAvailability();
-        return new QuorumDecision.Loss(
-                name,
-                present,
-                cluster.guests()
-                        .map(guests -> guests.stream()
-                                .filter(guest -> guest.node().equals(name))
-                                .toList()),
-                ha.map(known -> known.on(name)),
-                ha.map(known -> present && known.fences(name)));
+        Reading<Boolean> isFenced = ha.map(known -> isPresent && known.fences(name));
+        return new QuorumDecision.Loss(name, isPresent, guests, ha.map(known -> known.on(name)), isFenced);
     }
 }

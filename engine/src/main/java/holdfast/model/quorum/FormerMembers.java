@@ -1,6 +1,7 @@
 package holdfast.model.quorum;
 
 import holdfast.model.proxmox.CorosyncConf;
+import holdfast.model.proxmox.Quorum;
 import holdfast.model.quorum.ClusterState.Former;
 import holdfast.model.quorum.ClusterState.MemberView;
 import holdfast.model.quorum.ClusterState.RespondingMember;
@@ -25,15 +26,18 @@ final class FormerMembers {
     static List<Former> among(List<MemberView> queried) {
         Optional<RespondingMember> quorate = ClusterState.referenceMember(ClusterState.responding(queried))
                 .filter(responder -> responder.count().quorate());
-        Optional<CorosyncConf> valid = quorate.flatMap(RespondingMember::conf).or(() -> shared(queried));
+        Optional<CorosyncConf> authoritative =
+                quorate.flatMap(RespondingMember::conf).or(() -> mostCommon(queried));
         List<Former> former = new ArrayList<>();
         for (MemberView view : queried) {
-            if (valid.isPresent()
-                    && view.state() instanceof Reading.Known<MemberState>(var state)
-                    && !listed(valid.get(), state)
-                    && !newer(state, valid.get())
-                    && quorate.filter(responder -> sees(responder, state)).isEmpty()) {
-                former.add(new Former(view.node(), state.name(), valid.get().configVersion()));
+            if (authoritative.isPresent()
+                    && view.state() instanceof Reading.Known(var state)
+                    && !isListed(authoritative.get(), state)
+                    && !hasNewerConfiguration(state, authoritative.get())
+                    && quorate.filter(responder -> isInSameRing(responder, state))
+                            .isEmpty()) {
+                former.add(new Former(
+                        view.node(), state.name(), authoritative.get().configVersion()));
             }
         }
         long responded = queried.stream().filter(view -> view.state().isKnown()).count();
@@ -42,7 +46,7 @@ final class FormerMembers {
     }
 
     /** Without quorum no member is authoritative, so the most common configuration is used; the newest on a tie, and none of two equally new ones. */
-    private static Optional<CorosyncConf> shared(List<MemberView> queried) {
+    private static Optional<CorosyncConf> mostCommon(List<MemberView> queried) {
         Map<CorosyncConf, Integer> holders = new HashMap<>();
         for (MemberView view : queried) {
             view.state()
@@ -59,18 +63,18 @@ final class FormerMembers {
     }
 
     /** A node that has just joined has the new configuration before the others load it. */
-    private static boolean newer(MemberState state, CorosyncConf valid) {
+    private static boolean hasNewerConfiguration(MemberState state, CorosyncConf authoritative) {
         return state.membership()
                 .corosync()
-                .filter(own -> own.configVersion() > valid.configVersion())
+                .filter(own -> own.configVersion() > authoritative.configVersion())
                 .isPresent();
     }
 
-    private static boolean listed(CorosyncConf conf, MemberState state) {
+    private static boolean isListed(CorosyncConf conf, MemberState state) {
         OptionalInt id = state.count()
                 .map(count -> count.members().stream()
-                        .filter(holdfast.model.proxmox.Quorum.Voter::local)
-                        .mapToInt(holdfast.model.proxmox.Quorum.Voter::id)
+                        .filter(Quorum.Voter::local)
+                        .mapToInt(Quorum.Voter::id)
                         .findFirst())
                 .orElse(OptionalInt.empty());
         List<String> own = state.membership().corosync().stream()
@@ -90,7 +94,7 @@ final class FormerMembers {
     }
 
     /** A node that was removed from the list still participates until the next membership change. */
-    private static boolean sees(RespondingMember quorate, MemberState state) {
+    private static boolean isInSameRing(RespondingMember quorate, MemberState state) {
         return state.count()
                 .matches(count -> count.ringId().equals(quorate.count().ringId()));
     }

@@ -11,6 +11,7 @@ import holdfast.model.proxmox.StartObstacle;
 import holdfast.model.quorum.QuorumDecision.Decision;
 import holdfast.remote.probe.Reading;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,8 +23,13 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Whether the guests of the members that would be lost could run on the others, considering disks, bridges, devices, CPUs,
- * mounts, HA rules and free memory. Places the largest guest first, each on the member with the most free memory. If some do not fit that way, each goes where it fits most tightly.
+ * Whether the guests of the members that would be lost could run on the others, considering disks, bridges, devices,
+ * CPUs, mounts, HA rules and free memory.
+ *
+ * <p>The largest guest is placed first, each on the member with the most free memory. If some do not fit that way, each
+ * goes where it fits most tightly. For example, pve2 has 10 GiB free and pve3 has 6 GiB, and the guests need 6, 5 and
+ * 5 GiB. The first attempt puts 6 on pve2 and 5 on pve3, and has no room for the last guest. The second puts 6 on pve3
+ * and both others on pve2.
  *
  * @param decision NO-GO if at least one guest could not start elsewhere
  * @param guests the guests now running on those members
@@ -44,16 +50,26 @@ public record Headroom(
         List<String> reasons,
         List<String> steps) {
 
+    private static final String FREE_GUESTS =
+            "shut down or migrate these guests, or move their disks, then run the command without --guests";
+
+    private static final MoveObstacle NO_MEMORY = new MoveObstacle.NoTarget(GuestNeed.MEMORY);
+
+    private static final long GIB = 1L << 30;
+
+    public Headroom {
+        guests = List.copyOf(guests);
+        targets = Map.copyOf(targets);
+        stranded = Collections.unmodifiableMap(new LinkedHashMap<>(stranded));
+        reasons = List.copyOf(reasons);
+        steps = List.copyOf(steps);
+    }
+
     /** Returns the steps needed to get a GO when guests are taken into account. */
     public List<String> next() {
         return switch (decision) {
             case GO -> List.of();
-            case NO_GO ->
-                Stream.concat(
-                                steps.stream(),
-                                Stream.of(
-                                        "shut down or migrate these guests, or move their disks, then run the command without --guests"))
-                        .toList();
+            case NO_GO -> Stream.concat(steps.stream(), Stream.of(FREE_GUESTS)).toList();
             case CANNOT_TELL -> List.of("check the guests manually, then run the command without --guests");
         };
     }
@@ -76,18 +92,6 @@ public record Headroom(
         return doubts;
     }
 
-    private static final MoveObstacle NO_MEMORY = new MoveObstacle.NoTarget(GuestNeed.MEMORY);
-
-    private static final long GIB = 1L << 30;
-
-    public Headroom {
-        guests = List.copyOf(guests);
-        targets = Map.copyOf(targets);
-        stranded = java.util.Collections.unmodifiableMap(new LinkedHashMap<>(stranded));
-        reasons = List.copyOf(reasons);
-        steps = List.copyOf(steps);
-    }
-
     /**
      * Places the guests.
      *
@@ -106,15 +110,15 @@ public record Headroom(
         String from = String.join(", ", new TreeMap<>(lost).keySet());
         Map<GuestConfig, MigrationFacts> guests = new LinkedHashMap<>();
         for (Map.Entry<String, Reading<MemberLoad>> member : new TreeMap<>(lost).entrySet()) {
-            if (!(member.getValue() instanceof Reading.Known<MemberLoad>(var load))) {
+            if (!(member.getValue() instanceof Reading.Known(var load))) {
                 // The error is already shown with the member.
                 return unknown(from, member.getKey() + " did not report its running guests");
             }
-            if (load.guests() instanceof Reading.Unknown<List<GuestConfig>>(var why)) {
+            if (load.guests() instanceof Reading.Unknown(var why)) {
                 return unknown(from, member.getKey() + ": " + why);
             }
             for (GuestConfig guest : load.guests().orThrow()) {
-                if (load.migration() instanceof Reading.Unknown<MigrationFacts>(var why)) {
+                if (load.migration() instanceof Reading.Unknown(var why)) {
                     return unknown(from, member.getKey() + ": " + why);
                 }
                 guests.put(guest, load.migration().orThrow());
@@ -123,62 +127,90 @@ public record Headroom(
         if (guests.isEmpty()) {
             return new Headroom(Decision.GO, List.of(), 0, 0, Map.of(), Map.of(), List.of(), List.of());
         }
-        Map<String, MemberLoad> members = new TreeMap<>();
-        List<String> unknownCapacity = new ArrayList<>();
-        new TreeMap<>(others).forEach((name, reading) -> {
-            if (excluded.containsKey(name)) {
-                return;
+        Targets targets = Targets.of(others, excluded);
+        if (targets.loads().isEmpty()) {
+            if (targets.unknown().isEmpty() && !targets.exclusions().isEmpty()) {
+                return allExcluded(guests.keySet(), targets.exclusions(), migration);
             }
-            if (reading instanceof Reading.Known<MemberLoad>(var load)
-                    && Stream.of(load.memory(), load.placement(), load.guests(), load.migration())
-                            .allMatch(part -> part.isKnown())) {
-                members.put(name, load);
-            } else {
-                unknownCapacity.add(name);
-            }
-        });
-        List<String> exclusions = new TreeMap<>(excluded)
-                .entrySet().stream()
-                        .map(member ->
-                                "%s cannot accept guests: it is %s".formatted(member.getKey(), member.getValue()))
-                        .toList();
-        if (members.isEmpty() && unknownCapacity.isEmpty() && !exclusions.isEmpty()) {
-            Map<String, MoveObstacle> stranded = new TreeMap<>();
-            MoveObstacle obstacle = migration.isPresent()
-                    ? new MoveObstacle.Stated(String.join(", ", exclusions))
-                    : new MoveObstacle.NoTarget(GuestNeed.other("an available member"));
-            guests.keySet().forEach(guest -> stranded.put(guest.id(), obstacle));
-            return new Headroom(
-                    Decision.NO_GO, List.copyOf(stranded.keySet()), 0, 0, Map.of(), stranded, exclusions, List.of());
-        }
-        if (members.isEmpty()) {
             return unknown(
                     from,
                     others.isEmpty()
                             ? "no other member responded"
                             : "the other members did not report their free capacity");
         }
-        Comparator<TargetMember> tightest = Comparator.comparingLong(member -> member.free);
-        Packing spread =
-                packing(members, tightest.reversed(), migration, starts).place(guests);
-        Packing packed = packing(members, tightest, migration, starts).place(guests);
-        Headroom found = of(
-                spread.stranded.keySet().equals(packed.stranded.keySet()) || spread.stranded.isEmpty()
-                        ? spread
-                        : packed,
-                from,
-                guests.keySet(),
-                members.values().stream()
-                        .mapToLong(load -> load.memory().orThrow())
-                        .sum(),
-                exclusions);
+        Headroom found = of(place(guests, targets.loads(), migration, starts), from, guests.keySet(), targets);
         // A member with unknown capacity may have the room that the others lack, or may be the one that HA chooses.
-        return (found.decision() == Decision.NO_GO || migration.isPresent()) && !unknownCapacity.isEmpty()
-                ? unknown(
-                        from,
-                        "%s did not report free capacity; on the remaining members: %s"
-                                .formatted(String.join(", ", unknownCapacity), String.join("; ", found.reasons())))
-                : found;
+        if (!targets.unknown().isEmpty() && (found.decision() == Decision.NO_GO || migration.isPresent())) {
+            String why = "%s did not report free capacity; on the remaining members: %s"
+                    .formatted(String.join(", ", targets.unknown()), String.join("; ", found.reasons()));
+            return unknown(from, why);
+        }
+        return found;
+    }
+
+    /**
+     * The remaining members.
+     *
+     * @param loads those that accept guests, by name
+     * @param unknown those whose capacity is unknown
+     * @param exclusions one sentence for each that accepts no guests
+     */
+    private record Targets(Map<String, MemberLoad> loads, List<String> unknown, List<String> exclusions) {
+
+        static Targets of(Map<String, Reading<MemberLoad>> members, Map<String, String> excluded) {
+            Map<String, Reading<MemberLoad>> accepting = new TreeMap<>(members);
+            accepting.keySet().removeAll(excluded.keySet());
+            Map<String, MemberLoad> loads = new TreeMap<>();
+            List<String> unknown = new ArrayList<>();
+            accepting.forEach((name, load) -> {
+                if (load.matches(Targets::isComplete)) {
+                    loads.put(name, load.orThrow());
+                } else {
+                    unknown.add(name);
+                }
+            });
+            List<String> exclusions = new ArrayList<>();
+            new TreeMap<>(excluded)
+                    .forEach((name, why) -> exclusions.add("%s cannot accept guests: it is %s".formatted(name, why)));
+            return new Targets(loads, unknown, exclusions);
+        }
+
+        private static boolean isComplete(MemberLoad load) {
+            return load.memory().isKnown()
+                    && load.placement().isKnown()
+                    && load.guests().isKnown()
+                    && load.migration().isKnown();
+        }
+
+        long freeMemory() {
+            return loads.values().stream()
+                    .mapToLong(load -> load.memory().orThrow())
+                    .sum();
+        }
+    }
+
+    private static Headroom allExcluded(
+            Set<GuestConfig> guests, List<String> exclusions, Optional<Migration> migration) {
+        MoveObstacle obstacle = migration.isPresent()
+                ? new MoveObstacle.Stated(String.join(", ", exclusions))
+                : new MoveObstacle.NoTarget(GuestNeed.other("an available member"));
+        Map<String, MoveObstacle> stranded = new TreeMap<>();
+        guests.forEach(guest -> stranded.put(guest.id(), obstacle));
+        return new Headroom(
+                Decision.NO_GO, List.copyOf(stranded.keySet()), 0, 0, Map.of(), stranded, exclusions, List.of());
+    }
+
+    /** Spreads the guests, unless that leaves some over and a tight packing has another result. */
+    private static Packing place(
+            Map<GuestConfig, MigrationFacts> guests,
+            Map<String, MemberLoad> members,
+            Optional<Migration> migration,
+            Map<String, GuestStarts> starts) {
+        Comparator<TargetMember> leastFree = Comparator.comparingLong(member -> member.free);
+        Packing spread =
+                packing(members, leastFree.reversed(), migration, starts).place(guests);
+        Packing tight = packing(members, leastFree, migration, starts).place(guests);
+        return spread.stranded.isEmpty() || spread.stranded.keySet().equals(tight.stranded.keySet()) ? spread : tight;
     }
 
     private static Packing packing(
@@ -188,22 +220,14 @@ public record Headroom(
             Map<String, GuestStarts> starts) {
         GuestPlacement placement =
                 members.values().iterator().next().placement().orThrow();
-        return new Packing(
-                placement,
-                members.entrySet().stream()
-                        .map(member -> new TargetMember(
-                                member.getKey(),
-                                member.getValue(),
-                                placement,
-                                migration,
-                                starts.getOrDefault(member.getKey(), GuestStarts.NONE)))
-                        .toList(),
-                preference,
-                migration);
+        List<TargetMember> targets = new ArrayList<>();
+        members.forEach((name, load) -> targets.add(
+                new TargetMember(name, load, placement, migration, starts.getOrDefault(name, GuestStarts.NONE))));
+        return new Packing(placement, targets, preference, migration);
     }
 
-    private static Headroom of(
-            Packing packing, String from, Set<GuestConfig> guests, long available, List<String> exclusions) {
+    private static Headroom of(Packing packing, String from, Set<GuestConfig> guests, Targets targets) {
+        long available = targets.freeMemory();
         Map<String, MoveObstacle> stranded = packing.stranded;
         List<GuestConfig> movable = guests.stream()
                 .filter(guest -> stranded.getOrDefault(guest.id(), NO_MEMORY).equals(NO_MEMORY))
@@ -220,21 +244,12 @@ public record Headroom(
                         gibibytes(available));
         Map<MoveObstacle, List<String>> byObstacle = new LinkedHashMap<>();
         stranded.forEach((guest, why) ->
-                byObstacle.computeIfAbsent(why, key -> new ArrayList<>()).add(guest));
-        byObstacle.forEach((why, ids) -> {
-            String names = QuorumAssessment.listed(ids);
-            if (why.equals(NO_MEMORY)) {
-                reasons.add("%s: not enough memory for %s".formatted(sum, names));
-            } else if (why instanceof MoveObstacle.NoTarget) {
-                reasons.add("no other member has %s for %s".formatted(why.summary(), names));
-            } else {
-                reasons.add("%s cannot move: %s".formatted(names, why.text()));
-            }
-        });
+                byObstacle.computeIfAbsent(why, _ -> new ArrayList<>()).add(guest));
+        byObstacle.forEach((obstacle, ids) -> reasons.add(describe(obstacle, QuorumAssessment.listed(ids), sum)));
         if (stranded.containsValue(NO_MEMORY) && least < needed) {
             reasons.add("with ballooning, the guests need at least %s".formatted(gibibytes(least)));
         }
-        reasons.addAll(stranded.isEmpty() ? List.of(sum) : exclusions);
+        reasons.addAll(stranded.isEmpty() ? List.of(sum) : targets.exclusions());
         return new Headroom(
                 stranded.isEmpty() ? Decision.GO : Decision.NO_GO,
                 guests.stream().map(GuestConfig::id).sorted().toList(),
@@ -246,6 +261,15 @@ public record Headroom(
                 guests.stream()
                         .flatMap(guest -> steps(guest, stranded).stream())
                         .toList());
+    }
+
+    private static String describe(MoveObstacle obstacle, String guests, String memoryTotals) {
+        if (obstacle.equals(NO_MEMORY)) {
+            return "%s: not enough memory for %s".formatted(memoryTotals, guests);
+        }
+        return obstacle instanceof MoveObstacle.NoTarget
+                ? "no other member has %s for %s".formatted(obstacle.summary(), guests)
+                : "%s cannot move: %s".formatted(guests, obstacle.text());
     }
 
     private static List<String> steps(GuestConfig guest, Map<String, MoveObstacle> stranded) {

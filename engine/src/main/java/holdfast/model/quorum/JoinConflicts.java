@@ -7,11 +7,12 @@ import holdfast.model.proxmox.CorosyncConf.ConfNode;
 import holdfast.model.proxmox.CorosyncStart;
 import holdfast.model.proxmox.RunningCorosync;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Compares a corosync.conf with the running cluster, in the settings that {@code corosync -t} cannot evaluate because they
@@ -39,6 +40,13 @@ record JoinConflicts(ClusterState cluster, CorosyncConf running, Map<String, Lis
      */
     record Conflicts(List<String> settings, boolean keepsLink) {}
 
+    /** A link of a member whose address in a file is not the one in use. */
+    private record ChangedAddress(String member, int link, String written, String used) {
+        String describe() {
+            return "the address %s for %s instead of %s".formatted(written, member, used);
+        }
+    }
+
     /** @param live what was read beside the member's running corosync; empty if that is stopped */
     Conflicts with(CorosyncConf file, Optional<CorosyncStart> live) {
         List<String> settings = new ArrayList<>();
@@ -46,42 +54,48 @@ record JoinConflicts(ClusterState cluster, CorosyncConf running, Map<String, Lis
             settings.add("no 'provider: corosync_votequorum' in its quorum section");
         }
         if (running.nodes().size() == 1) {
-            return new Conflicts(settings, false);
+            return new Conflicts(settings, /* keepsLink= */ false);
         }
-        if (live.filter(CorosyncStart::runsUdp).isPresent() && isKnet(running)) {
-            if (isKnet(file)) {
-                settings.add("the transport knet instead of udp or udpu");
-            }
-        } else if (!file.protection().equals(running.protection())) {
-            settings.add("%s instead of %s".formatted(describe(file.protection()), describe(running.protection())));
-        }
+        otherTransport(file, live).ifPresent(settings::add);
         live.map(CorosyncStart::unusedPorts).orElse(List.of()).forEach(port -> settings.add("the new port " + port));
-        List<String> addresses = new ArrayList<>();
-        Set<Integer> changedLinks = new HashSet<>();
+        List<ChangedAddress> addresses = new ArrayList<>();
         for (ConfNode node : file.nodes()) {
             for (ConfNode used : running.nodes()) {
-                if (node.id() != used.id()) {
-                    if (node.name().equals(used.name())) {
-                        settings.add("the ID %d for %s instead of %d".formatted(node.id(), node.name(), used.id()));
-                    }
-                } else if (node.addresses().size() == used.addresses().size()) {
-                    for (int link : changedLinks(node, used)) {
-                        changedLinks.add(link);
-                        addresses.add("the address %s for %s instead of %s"
-                                .formatted(
-                                        node.addresses().get(link),
-                                        node.name(),
-                                        used.addresses().get(link)));
-                    }
-                } else if (node.addresses().stream().noneMatch(used.addresses()::contains)) {
-                    // A link can be added or removed only if another one remains.
-                    settings.add("none of the present addresses of " + node.name());
-                }
+                otherIdentity(node, used).ifPresent(settings::add);
+                addresses.addAll(changedAddresses(node, used));
             }
         }
+        Set<Integer> changedLinks = addresses.stream().map(ChangedAddress::link).collect(Collectors.toSet());
         boolean keepsLink = settings.isEmpty() && leavesLink(changedLinks);
-        settings.addAll(addresses);
+        addresses.forEach(address -> settings.add(address.describe()));
         return new Conflicts(settings, keepsLink);
+    }
+
+    private Optional<String> otherTransport(CorosyncConf file, Optional<CorosyncStart> live) {
+        if (live.filter(CorosyncStart::runsUdp).isPresent() && isKnet(running)) {
+            return isKnet(file) ? Optional.of("the transport knet instead of udp or udpu") : Optional.empty();
+        }
+        if (file.protection().equals(running.protection())) {
+            return Optional.empty();
+        }
+        return Optional.of("%s instead of %s".formatted(describe(file.protection()), describe(running.protection())));
+    }
+
+    private static Optional<String> otherIdentity(ConfNode node, ConfNode used) {
+        if (node.id() != used.id() && node.name().equals(used.name())) {
+            return Optional.of("the ID %d for %s instead of %d".formatted(node.id(), node.name(), used.id()));
+        }
+        // A link can be added or removed only if another one remains.
+        if (node.id() == used.id()
+                && !hasSameLinkCount(node, used)
+                && Collections.disjoint(node.addresses(), used.addresses())) {
+            return Optional.of("none of the present addresses of " + node.name());
+        }
+        return Optional.empty();
+    }
+
+    private static boolean hasSameLinkCount(ConfNode node, ConfNode used) {
+        return node.addresses().size() == used.addresses().size();
     }
 
     List<WrongName> wrongNames() {
@@ -104,16 +118,20 @@ record JoinConflicts(ClusterState cluster, CorosyncConf running, Map<String, Lis
         return running.nodes().stream().allMatch(node -> node.addresses().size() > lost.size());
     }
 
-    private List<Integer> changedLinks(ConfNode node, ConfNode used) {
-        List<Integer> links = new ArrayList<>();
+    private List<ChangedAddress> changedAddresses(ConfNode node, ConfNode used) {
+        if (node.id() != used.id() || !hasSameLinkCount(node, used)) {
+            return List.of();
+        }
+        List<ChangedAddress> changed = new ArrayList<>();
         for (int link = 0; link < node.addresses().size(); link++) {
             String written = node.addresses().get(link);
+            String configured = used.addresses().get(link);
             Optional<String> inUse = addressInUse(used, link);
-            if (!written.equals(used.addresses().get(link)) && differ(resolve(written, inUse), inUse)) {
-                links.add(link);
+            if (!written.equals(configured) && differ(resolve(written, inUse), inUse)) {
+                changed.add(new ChangedAddress(node.name(), link, written, configured));
             }
         }
-        return links;
+        return changed;
     }
 
     /** Only a member itself reports the address behind the name of its link. */

@@ -16,10 +16,18 @@ import java.util.Optional;
 /**
  * Compares the members' key files. corosync does not reveal the key that it uses, so the right file is that of a present
  * member which has not changed since corosync loaded it.
+ *
+ * <p>For example, all three members are present, and only the file of pve1 is older than its corosync's start. That is
+ * then the cluster's key, even if the newer files of pve2 and pve3 agree with each other. Both get a fault, with the
+ * step to copy the file from pve1.
  */
 final class KeyComparison {
 
-    private record Holder(String node, CorosyncStart.Key key, boolean isRunningWithIt) {}
+    private record Holder(String node, CorosyncStart.Key key, boolean isRunningWithIt) {
+        String file() {
+            return Clean.line(key.file(), 100);
+        }
+    }
 
     private final ClusterState cluster;
     private final List<Holder> holders = new ArrayList<>();
@@ -47,33 +55,31 @@ final class KeyComparison {
 
     List<RejoinFault> faults() {
         Optional<Holder> source = source();
-        List<String> undetermined = undetermined();
+        boolean canCompare = source.isPresent() && isComparable();
         List<RejoinFault> faults = new ArrayList<>();
         for (Holder holder : holders) {
-            String file = Clean.line(holder.key().file(), 100);
             if (holder.key().digest().isEmpty()) {
-                faults.add(fault(holder, source, file + " is missing or too short"));
-            } else if (source.isPresent() && !undetermined.contains(holder.node())) {
-                if (!holder.key().digest().equals(source.get().key().digest())) {
-                    faults.add(fault(
-                            holder,
-                            source,
-                            "%s differs from the key of %s"
-                                    .formatted(file, source.get().node())));
-                } else if (!source.get().isRunningWithIt()
-                        && cluster.referenceMember().isPresent()
-                        && cluster.names().size() > 1) {
-                    faults.add(new RejoinFault(
-                            holder.node(),
-                            Cause.UNLOADED_KEY,
-                            file
-                                    + " was written on every member after corosync loaded it, so it may differ from the running key",
-                            List.of(),
-                            Effect.UNCERTAIN));
-                }
+                faults.add(fault(holder, source, holder.file() + " is missing or too short"));
+            } else if (canCompare) {
+                compare(holder, source.get()).ifPresent(faults::add);
             }
         }
         return faults;
+    }
+
+    private Optional<RejoinFault> compare(Holder holder, Holder source) {
+        if (!holder.key().digest().equals(source.key().digest())) {
+            String why = "%s differs from the key of %s".formatted(holder.file(), source.node());
+            return Optional.of(fault(holder, Optional.of(source), why));
+        }
+        if (!source.isRunningWithIt()
+                && cluster.referenceMember().isPresent()
+                && cluster.names().size() > 1) {
+            String why = holder.file()
+                    + " was written on every member after corosync loaded it, so it may differ from the running key";
+            return Optional.of(new RejoinFault(holder.node(), Cause.UNLOADED_KEY, why, List.of(), Effect.UNCERTAIN));
+        }
+        return Optional.empty();
     }
 
     private boolean isComparable() {
@@ -94,7 +100,7 @@ final class KeyComparison {
         for (Holder holder : holders) {
             holder.key()
                     .digest()
-                    .ifPresent(digest -> byDigest.computeIfAbsent(digest, first -> new ArrayList<>())
+                    .ifPresent(digest -> byDigest.computeIfAbsent(digest, _ -> new ArrayList<>())
                             .add(holder));
         }
         return byDigest.values().stream()
@@ -123,13 +129,11 @@ final class KeyComparison {
                     List.of("query all members, to find one that has the cluster's key"));
         }
         String file = holder.key().file();
-        String step = source.map(from -> "on %s: %s"
-                        .formatted(
-                                holder.node(),
-                                ConfigAdvice.copyFrom(
-                                        cluster, from.node(), from.key().file(), file)))
+        String step = source.map(from ->
+                        ConfigAdvice.copyFrom(cluster, from.node(), from.key().file(), file))
+                .map(command -> "on %s: %s".formatted(holder.node(), command))
                 .orElse("restore the key from a backup, or create one and copy it to all members: corosync-keygen -k "
-                        + Shell.word(Clean.line(file, 100)));
+                        + Shell.word(holder.file()));
         return new RejoinFault(holder.node(), Cause.KEY, why, List.of(step));
     }
 }

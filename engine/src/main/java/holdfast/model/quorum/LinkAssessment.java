@@ -4,7 +4,6 @@ import holdfast.base.text.Plural;
 import holdfast.model.proxmox.LinkStates;
 import holdfast.model.proxmox.RunningCorosync;
 import holdfast.remote.probe.Reading;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -15,15 +14,12 @@ import java.util.TreeSet;
 /** The part of a {@link QuorumAssessment} that concerns corosync's links. */
 final class LinkAssessment {
 
-    final List<String> against = new ArrayList<>();
-    final List<String> unknown = new ArrayList<>();
-    final List<String> next = new ArrayList<>();
-    final List<String> notes = new ArrayList<>();
+    final QuorumFindings findings = new QuorumFindings();
 
     /** The links that are down between present members which have too few others. */
-    private final Set<Integer> needed = new TreeSet<>();
+    private final Set<Integer> requiredLinks = new TreeSet<>();
 
-    private final Set<String> affected = new LinkedHashSet<>();
+    private final Set<String> affectedMembers = new LinkedHashSet<>();
     private int fewestConfigured = Integer.MAX_VALUE;
     private int fewestUp = Integer.MAX_VALUE;
 
@@ -37,21 +33,21 @@ final class LinkAssessment {
         }
         downLinks(cluster).forEach((link, pairs) -> {
             String sentence = "link %d is down between %s".formatted(link, String.join(", ", pairs));
-            if (needed.contains(link)) {
-                against.add("%s: %s, but the policy requires %d (cluster.min_links)"
+            if (requiredLinks.contains(link)) {
+                findings.addObstacle("%s: %s, but the policy requires %d (cluster.min_links)"
                         .formatted(sentence, Plural.count(fewestUp, "link remains", "links remain"), query.minLinks()));
             } else {
-                notes.add(sentence);
+                findings.addNote(sentence);
             }
         });
-        if (!against.isEmpty()) {
-            next.add(
+        if (!findings.obstacles().isEmpty()) {
+            findings.addStep(
                     "check the cables, switch ports, VLANs, MTU and firewalls of that network; corosync reconnects without a restart");
-            next.add("to see the links, on %s: corosync-cfgtool -s"
-                    .formatted(QuorumAssessment.listed(List.copyOf(affected))));
+            findings.addStep("to see the links, on %s: corosync-cfgtool -s"
+                    .formatted(QuorumAssessment.listed(List.copyOf(affectedMembers))));
         }
         if (fewestConfigured < query.minLinks()) {
-            notes.add(
+            findings.addNote(
                     "corosync has only %s, but the policy requires %d (cluster.min_links): work on its network can cost the quorum"
                             .formatted(Plural.count(fewestConfigured, "link"), query.minLinks()));
         }
@@ -59,11 +55,11 @@ final class LinkAssessment {
 
     private void count(ClusterState.RespondingMember member, int minLinks) {
         switch (member.state().corosync().then(RunningCorosync::links)) {
-            case Reading.Unknown<LinkStates>(var why) -> {
-                unknown.add("the links of %s could not be read: %s".formatted(member.node(), why));
-                next.add("on %s: corosync-cfgtool -s".formatted(member.node()));
+            case Reading.Unknown(var why) -> {
+                findings.addUnknown("the links of %s could not be read: %s".formatted(member.node(), why));
+                findings.addStep("on %s: corosync-cfgtool -s".formatted(member.node()));
             }
-            case Reading.Known<LinkStates>(var links) -> {
+            case Reading.Known(var links) -> {
                 fewestConfigured = Math.min(fewestConfigured, links.links().size());
                 for (int peer : member.sees()) {
                     if (peer != links.nodeId() && links.reaching(peer) < minLinks) {
@@ -77,8 +73,8 @@ final class LinkAssessment {
     private void addDown(String node, LinkStates links, int peer) {
         for (LinkStates.Link link : links.links()) {
             if (link.peers().containsKey(peer) && !link.reaches(peer)) {
-                needed.add(link.number());
-                affected.add(node);
+                requiredLinks.add(link.number());
+                affectedMembers.add(node);
                 fewestUp = Math.min(fewestUp, links.reaching(peer));
             }
         }
@@ -92,8 +88,7 @@ final class LinkAssessment {
         Map<Integer, Set<String>> pairs = new TreeMap<>();
         for (ClusterState.DeadLink dead : cluster.deadLinks()) {
             if (cutOff.contains(dead.from()) == cutOff.contains(dead.to())) {
-                pairs.computeIfAbsent(dead.link(), first -> new LinkedHashSet<>())
-                        .add(dead.between());
+                pairs.computeIfAbsent(dead.link(), _ -> new LinkedHashSet<>()).add(dead.between());
             }
         }
         return pairs;

@@ -66,17 +66,15 @@ public record MaintenanceOrder(List<Step> steps) {
         for (Votes.Voter voter : votes.voters()) {
             Set<Integer> lost = new TreeSet<>(changing);
             lost.add(voter.id());
+            String name = voter.name();
+            boolean isMaster = ha.flatMap(HighAvailability::master).equals(Optional.of(name));
             steps.add(new Step(
-                    voter.name(),
+                    name,
                     voter.present(),
                     votes.forOthers(lost),
-                    guests.toOptional().map(all -> (int) all.stream()
-                            .filter(guest -> guest.node().equals(voter.name()))
-                            .count()),
-                    ha.map(services -> services.on(voter.name())),
-                    ha.flatMap(HighAvailability::master)
-                            .filter(voter.name()::equals)
-                            .isPresent(),
+                    guests.toOptional().map(all -> countOn(name, all)),
+                    ha.map(services -> services.on(name)),
+                    isMaster,
                     votes.servesDevice(voter)));
         }
         // Members that cannot be taken down come last, so that the earlier steps can still be done.
@@ -85,5 +83,10 @@ public record MaintenanceOrder(List<Step> steps) {
                 .thenComparingInt(step -> step.services().map(List::size).orElse(0))
                 .thenComparingInt(step -> step.guests().orElse(0)));
         return new MaintenanceOrder(steps);
+    }
+
+    private static int countOn(String member, List<Guest> guests) {
+        return (int)
+                guests.stream().filter(guest -> guest.node().equals(member)).count();
     }
 }

@@ -38,29 +38,36 @@ public record MemberState(
         Reading<Pmxcfs> pmxcfs) {
 
     /** Reads each part separately, so that a hung {@code /etc/pve} or a stopped corosync does not hide the others. */
-    public static final Probe<MemberState> PROBE = Probe.both(
-            Probe.both(
-                    Probe.both(Membership.EVEN_IF_INVALID, Probe.attempt(Quorum.PROBE), Map::entry),
-                    Probe.attempt(Pmxcfs.PROBE),
-                    Map::entry),
-            Probe.both(
-                    Probe.both(Probe.attempt(RunningCorosync.PROBE), Probe.attempt(ClusterFiles.PROBE), Map::entry),
-                    Probe.both(Probe.attempt(new Probe.Clock()), Probe.attempt(SystemState.PROBE), Map::entry),
-                    (cluster, node) -> new Rest(cluster.getKey(), cluster.getValue(), node.getKey(), node.getValue())),
-            (first, rest) -> new MemberState(
-                    first.getKey().getKey(),
-                    first.getKey().getValue(),
-                    rest.corosync(),
-                    rest.files(),
-                    rest.clock(),
-                    rest.system(),
-                    first.getValue()));
+    public static final Probe<MemberState> PROBE = Probe.both(Basics.PROBE, Rest.PROBE, MemberState::of);
+
+    private record Basics(Membership membership, Reading<Quorum> count, Reading<Pmxcfs> pmxcfs) {
+        static final Probe<Basics> PROBE = Probe.both(
+                Probe.both(Membership.EVEN_IF_INVALID, Probe.attempt(Quorum.PROBE), Map::entry),
+                Probe.attempt(Pmxcfs.PROBE),
+                (counted, pmxcfs) -> new Basics(counted.getKey(), counted.getValue(), pmxcfs));
+    }
 
     private record Rest(
             Reading<RunningCorosync> corosync,
             Reading<ClusterFiles> files,
             Reading<ClockOffset> clock,
-            Reading<SystemState> system) {}
+            Reading<SystemState> system) {
+        static final Probe<Rest> PROBE = Probe.both(
+                Probe.both(Probe.attempt(RunningCorosync.PROBE), Probe.attempt(ClusterFiles.PROBE), Map::entry),
+                Probe.both(Probe.attempt(new Probe.Clock()), Probe.attempt(SystemState.PROBE), Map::entry),
+                (cluster, node) -> new Rest(cluster.getKey(), cluster.getValue(), node.getKey(), node.getValue()));
+    }
+
+    private static MemberState of(Basics basics, Rest rest) {
+        return new MemberState(
+                basics.membership(),
+                basics.count(),
+                rest.corosync(),
+                rest.files(),
+                rest.clock(),
+                rest.system(),
+                basics.pmxcfs());
+    }
 
     /** The member's name in its cluster. */
     public String name() {
@@ -86,9 +93,9 @@ public record MemberState(
      */
     public Optional<String> filesProblem() {
         return switch (membership.members()) {
-            case Reading.Unknown<Membership.Members>(var why) ->
+            case Reading.Unknown(var why) ->
                 pmxcfsFault().or(() -> Optional.of("/etc/pve is not responding (%s)".formatted(why)));
-            case Reading.Known<Membership.Members>(var members) ->
+            case Reading.Known(var members) ->
                 members.quorate()
                         ? Optional.empty()
                         : Optional.of("/etc/pve is read-only: corosync has quorum, but pmxcfs does not");
@@ -103,54 +110,43 @@ public record MemberState(
     /** The votes as this member's corosync counts them. */
     public Reading<Votes> votes() {
         return count.then(known -> settings().map(settings -> votes(known, settings)))
-                .then(votes -> votes.device().isEmpty()
-                        ? Reading.known(votes)
-                        : servesDevice()
-                                .map(serves ->
-                                        votes.withDeviceOn(serves ? Optional.of(name()) : deviceAddressOwner())));
+                .then(this::withDeviceMember);
+    }
+
+    private Reading<Votes> withDeviceMember(Votes votes) {
+        if (votes.device().isEmpty()) {
+            return Reading.known(votes);
+        }
+        return servesDevice().map(serves -> votes.withDeviceOn(serves ? Optional.of(name()) : deviceAddressOwner()));
     }
 
     /** Whether the server of the cluster's QDevice runs on this member. */
     Reading<Boolean> servesDevice() {
         return switch (corosync.then(RunningCorosync::servesDevice)) {
             case Reading.Known<Boolean> known -> known;
-            case Reading.Unknown<Boolean>(var why) ->
+            case Reading.Unknown(var why) ->
                 Reading.unknown("could not determine whether the QDevice runs on %s: %s", name(), why);
         };
     }
 
     /** Returns the member whose name or link address is the QDevice host. That member need not be queried. */
     private Optional<String> deviceAddressOwner() {
-        return settings()
-                .toOptional()
-                .map(RunningCorosync.Settings::conf)
-                .flatMap(conf -> conf.device()
-                        .flatMap(device -> conf.nodes().stream()
-                                .filter(node -> node.name().equalsIgnoreCase(device.host())
-                                        || node.addresses().contains(device.host()))
-                                .map(CorosyncConf.ConfNode::name)
-                                .findFirst()));
+        if (!(settings() instanceof Reading.Known(var settings))
+                || settings.conf().device().isEmpty()) {
+            return Optional.empty();
+        }
+        String host = settings.conf().device().get().host();
+        return settings.conf().nodes().stream()
+                .filter(node ->
+                        node.name().equalsIgnoreCase(host) || node.addresses().contains(host))
+                .map(CorosyncConf.ConfNode::name)
+                .findFirst();
     }
 
     private static Votes votes(Quorum count, RunningCorosync.Settings settings) {
         CorosyncConf conf = settings.conf();
         List<Votes.Voter> voters = new ArrayList<>();
-        for (CorosyncConf.ConfNode node : conf.nodes()) {
-            Optional<Quorum.Voter> row = count.members().stream()
-                    .filter(voter -> voter.id() == node.id())
-                    .findFirst();
-            voters.add(new Votes.Voter(
-                    node.id(),
-                    node.name(),
-                    row.map(Quorum.Voter::votes).orElse(node.votes()),
-                    row.isPresent(),
-                    row.flatMap(Quorum.Voter::device)
-                            .filter(cell -> cell.startsWith("A,V,"))
-                            .isPresent(),
-                    row.flatMap(Quorum.Voter::device)
-                            .filter(cell -> cell.endsWith(",MW"))
-                            .isPresent()));
-        }
+        conf.nodes().forEach(node -> voters.add(voter(node, count)));
         // A member that was removed from the node list but is still present counts, under corosync's name for it.
         count.members().stream()
                 .filter(row -> row.id() != 0 && conf.node(row.id()).isEmpty())
@@ -162,6 +158,17 @@ public record MemberState(
                 count.expected(),
                 count.needed(),
                 rules(count, settings, voters));
+    }
+
+    private static Votes.Voter voter(CorosyncConf.ConfNode node, Quorum count) {
+        Optional<Quorum.Voter> row = count.members().stream()
+                .filter(voter -> voter.id() == node.id())
+                .findFirst();
+        int votes = row.map(Quorum.Voter::votes).orElse(node.votes());
+        String deviceFlags = row.flatMap(Quorum.Voter::device).orElse("");
+        boolean hasDeviceVote = deviceFlags.startsWith("A,V,");
+        boolean masterWins = deviceFlags.endsWith(",MW");
+        return new Votes.Voter(node.id(), node.name(), votes, row.isPresent(), hasDeviceVote, masterWins);
     }
 
     /** The flags show which rules are active; the settings only supply their parameters. */

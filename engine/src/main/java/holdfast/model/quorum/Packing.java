@@ -49,13 +49,11 @@ final class Packing {
         this.members = members;
         this.preference = preference;
         this.migration = migration;
-        members.forEach(member -> older.put(
-                member.name,
-                new OlderScheduler(
-                        member.guests.stream()
-                                .filter(placement.managed()::contains)
-                                .count(),
-                        member.free)));
+        for (TargetMember member : members) {
+            long managed =
+                    member.guests.stream().filter(placement.managed()::contains).count();
+            older.put(member.name, new OlderScheduler(managed, member.free));
+        }
     }
 
     /**
@@ -65,6 +63,8 @@ final class Packing {
      */
     Packing place(Map<GuestConfig, MigrationFacts> guests) {
         Comparator<GuestConfig> byId = Comparator.comparing(GuestConfig::id);
+        Comparator<GuestConfig> largestFirst =
+                Comparator.comparingLong(GuestConfig::memory).reversed().thenComparing(byId);
         guests.entrySet().stream()
                 .filter(guest -> isMovedByHa(guest.getKey()))
                 .sorted(Map.Entry.comparingByKey(byId))
@@ -72,8 +72,7 @@ final class Packing {
         members.forEach(member -> member.free = leastFree(member));
         guests.entrySet().stream()
                 .filter(guest -> !isMovedByHa(guest.getKey()))
-                .sorted(Map.Entry.comparingByKey(
-                        Comparator.comparingLong(GuestConfig::memory).reversed().thenComparing(byId)))
+                .sorted(Map.Entry.comparingByKey(largestFirst))
                 .forEach(guest -> attempt(guest.getKey(), () -> place(guest.getKey(), guest.getValue())));
         return this;
     }

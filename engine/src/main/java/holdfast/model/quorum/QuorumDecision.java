@@ -38,6 +38,10 @@ public record QuorumDecision(
         /** Too few members responded, or data is missing. Never treated as GO. */
         CANNOT_TELL;
 
+        private Decision worse(Decision other) {
+            return this == GO || other == NO_GO ? other : this;
+        }
+
         /** Returns the text to display. */
         public String label() {
             return switch (this) {
@@ -145,9 +149,7 @@ public record QuorumDecision(
      * @param steps the steps that resolve it; empty for a GO
      */
     public QuorumDecision and(Decision other, List<String> otherReasons, List<String> steps) {
-        Decision both = decision == Decision.NO_GO || other == Decision.NO_GO
-                ? Decision.NO_GO
-                : decision == Decision.CANNOT_TELL ? decision : other;
+        Decision both = decision.worse(other);
         List<String> why = new ArrayList<>(decision == both ? reasons : List.of());
         why.addAll(other == both ? otherReasons : List.of());
         List<String> then = new ArrayList<>(next);

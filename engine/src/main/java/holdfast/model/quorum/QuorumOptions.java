@@ -88,7 +88,7 @@ final class QuorumOptions {
         return memberVotes(conf) % 2 == 1 && !conf.rules().waitForAll();
     }
 
-    private static int memberVotes(CorosyncConf conf) {
+    static int memberVotes(CorosyncConf conf) {
         return conf.nodes().stream().mapToInt(CorosyncConf.ConfNode::votes).sum();
     }
 }

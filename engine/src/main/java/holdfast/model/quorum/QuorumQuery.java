@@ -20,6 +20,9 @@ public record QuorumQuery(
         int minLinks,
         boolean requiresRejoin,
         int maxSkewMillis) {
+    /** Takes no member down, and requires nothing of the policy. */
+    static final QuorumQuery STATUS_ONLY = new QuorumQuery(Set.of(), false, 0, 0, false, 0);
+
     public QuorumQuery {
         without = Set.copyOf(without);
     }

@@ -64,8 +64,8 @@ public record Rejoin(
         Map<String, String> allUnexamined = new HashMap<>(unexamined);
         List<String> allWarnings = new ArrayList<>(warnings);
         switch (host) {
-            case Reading.Unknown<HostObstacles>(var why) -> allUnread.putIfAbsent(node, why);
-            case Reading.Known<HostObstacles>(var obstacles) -> {
+            case Reading.Unknown(var why) -> allUnread.putIfAbsent(node, why);
+            case Reading.Known(var obstacles) -> {
                 RejoinFault.Effect effect =
                         obstacles.isCertain() ? RejoinFault.Effect.NO_REJOIN : RejoinFault.Effect.UNCERTAIN;
                 obstacles
@@ -156,7 +156,7 @@ public record Rejoin(
         Map<String, List<String>> nodesByFault = new LinkedHashMap<>();
         for (RejoinFault fault : faults) {
             nodesByFault
-                    .computeIfAbsent(fault.predicate(), first -> new ArrayList<>())
+                    .computeIfAbsent(fault.predicate(), _ -> new ArrayList<>())
                     .add(fault.node());
         }
         List<String> sentences = new ArrayList<>();

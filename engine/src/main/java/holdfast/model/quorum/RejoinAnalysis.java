@@ -27,6 +27,7 @@ final class RejoinAnalysis {
     private final Optional<String> sharedText;
     private final Optional<CorosyncConf> running;
     private final List<StartingMember> members = new ArrayList<>();
+    private final List<Optional<String>> sharedErrors;
     private final List<RejoinFault> faults = new ArrayList<>();
     private final Map<String, String> unread = new LinkedHashMap<>();
 
@@ -37,19 +38,15 @@ final class RejoinAnalysis {
         for (ClusterState.MemberView view : cluster.queried()) {
             Reading<CorosyncStart> start = starts.getOrDefault(view.node(), Reading.unknown("not queried"));
             switch (view.state().then(state -> start.map(known -> new StartingMember(view.node(), state, known)))) {
-                case Reading.Known<StartingMember>(var member) -> members.add(member);
-                case Reading.Unknown<StartingMember>(var why) -> unread.put(view.node(), why);
+                case Reading.Known(var member) -> members.add(member);
+                case Reading.Unknown(var why) -> unread.put(view.node(), why);
             }
         }
+        this.sharedErrors = sharedErrors();
     }
 
     Rejoin result() {
-        List<Optional<String>> sharedErrors = sharedErrors();
-        boolean isRejectedByAll =
-                !sharedErrors.isEmpty() && sharedErrors.stream().allMatch(Optional::isPresent);
-        for (StartingMember member : members) {
-            examine(member, isRejectedByAll);
-        }
+        members.forEach(this::examine);
         KeyComparison keys = new KeyComparison(cluster, members);
         faults.addAll(keys.faults());
         members.forEach(this::addRefusedReload);
@@ -58,7 +55,7 @@ final class RejoinAnalysis {
         }
         Reading<Optional<String>> sharedError = sharedErrors.isEmpty()
                 ? Reading.unknown("%s", unread.values().stream().findFirst().orElse("no member could test it"))
-                : Reading.known(isRejectedByAll ? sharedErrors.getFirst() : Optional.empty());
+                : Reading.known(isRejectedByAll() ? sharedErrors.getFirst() : Optional.empty());
         return new Rejoin(faults, unread, Map.of(), List.of(), sharedError);
     }
 
@@ -73,9 +70,17 @@ final class RejoinAnalysis {
         return errors;
     }
 
-    private void examine(StartingMember member, boolean isRejectedByAll) {
-        boolean usesShared = isSame(member.bootText(), sharedText);
-        if (!usesShared && member.sharedText() instanceof Reading.Unknown<Optional<String>>(var why)) {
+    private boolean isRejectedByAll() {
+        return !sharedErrors.isEmpty() && sharedErrors.stream().allMatch(Optional::isPresent);
+    }
+
+    /** Whether the member would start with the cluster's shared file. */
+    private boolean usesShared(StartingMember member) {
+        return isSame(member.bootText(), sharedText);
+    }
+
+    private void examine(StartingMember member) {
+        if (!usesShared(member) && member.sharedText() instanceof Reading.Unknown(var why)) {
             unread.put(member.node(), "%s could not be read (%s)".formatted(SHARED_FILE, why));
             return;
         }
@@ -83,7 +88,7 @@ final class RejoinAnalysis {
             unread.put(member.node(), "it has no corosync.conf to start with");
             return;
         }
-        if (member.start().names() instanceof Reading.Unknown<?>(var why)) {
+        if (member.start().names() instanceof Reading.Unknown(var why)) {
             unread.put(member.node(), "the link addresses could not be resolved (%s)".formatted(why));
         }
         Optional<JoinConflicts> conflicts = running.map(
@@ -92,23 +97,20 @@ final class RejoinAnalysis {
         Optional<String> error = member.start().error().orElse(Optional.empty());
         if (!wrongNames.isEmpty()) {
             Set<Integer> links = wrongNames.stream().map(WrongName::link).collect(Collectors.toSet());
-            faults.add(nameFault(
-                    member,
-                    wrongNames,
-                    error,
-                    error.isEmpty() && conflicts.get().leavesLink(links)));
+            boolean keepsLink = error.isEmpty() && conflicts.get().leavesLink(links);
+            faults.add(nameFault(member, wrongNames, error, keepsLink ? Effect.LOST_LINK : Effect.NO_REJOIN));
         }
-        if (member.start().error() instanceof Reading.Unknown<?>(var why)) {
+        if (member.start().error() instanceof Reading.Unknown(var why)) {
             unread.put(member.node(), "corosync -t has no result (%s)".formatted(why));
         } else if (error.isEmpty()) {
             Optional<String> optionError = member.bootText().flatMap(QuorumOptions::error);
             if (optionError.isPresent()) {
-                faults.add(rejection(member, usesShared, isRejectedByAll, optionError.get()));
+                faults.add(rejection(member, optionError.get()));
             } else {
-                compare(member, usesShared, conflicts);
+                compare(member, conflicts);
             }
         } else if (!isExplained(error.get(), member, wrongNames)) {
-            faults.add(rejection(member, usesShared, isRejectedByAll, error.get()));
+            faults.add(rejection(member, error.get()));
         }
     }
 
@@ -123,7 +125,7 @@ final class RejoinAnalysis {
     }
 
     private static RejoinFault nameFault(
-            StartingMember member, List<WrongName> wrongNames, Optional<String> error, boolean keepsLink) {
+            StartingMember member, List<WrongName> wrongNames, Optional<String> error, Effect effect) {
         List<String> clauses = new ArrayList<>();
         List<String> lines = new ArrayList<>();
         for (WrongName wrong : wrongNames) {
@@ -140,66 +142,74 @@ final class RejoinAnalysis {
                         + error.map(" (corosync: %s)"::formatted).orElse(""),
                 List.of("on %s, replace any entries for these names in /etc/hosts with %s"
                         .formatted(member.node(), String.join(", ", lines))),
-                keepsLink ? Effect.LOST_LINK : Effect.NO_REJOIN);
+                effect);
     }
 
-    private RejoinFault rejection(StartingMember member, boolean usesShared, boolean isRejectedByAll, String error) {
-        if (!usesShared) {
+    private RejoinFault rejection(StartingMember member, String error) {
+        if (!usesShared(member)) {
             return new RejoinFault(
                     member.node(), Cause.OWN_FILE, "corosync rejects %s: %s".formatted(ownFile(member), error));
         }
         String why = Rejoin.rejection(error);
-        return isRejectedByAll
-                ? new RejoinFault(member.node(), Cause.SHARED_FILE, why)
-                : new RejoinFault(
-                        member.node(),
-                        Cause.ENVIRONMENT,
-                        why,
-                        List.of(
-                                "the file is valid on other members; on %s, correct what the error names until this test passes: corosync -t -c %s"
-                                        .formatted(member.node(), SHARED_FILE)));
+        if (isRejectedByAll()) {
+            return new RejoinFault(member.node(), Cause.SHARED_FILE, why);
+        }
+        String step =
+                "the file is valid on other members; on %s, correct what the error names until this test passes: corosync -t -c %s"
+                        .formatted(member.node(), SHARED_FILE);
+        return new RejoinFault(member.node(), Cause.ENVIRONMENT, why, List.of(step));
     }
 
     /** Compares a file that corosync accepts with what the cluster runs. */
-    private void compare(StartingMember member, boolean usesShared, Optional<JoinConflicts> conflicts) {
+    private void compare(StartingMember member, Optional<JoinConflicts> conflicts) {
         Reading<CorosyncConf> parsed = CorosyncConf.read(member.bootText().orElse(""));
-        if (parsed instanceof Reading.Unknown<CorosyncConf>(var why)) {
+        if (parsed instanceof Reading.Unknown(var why)) {
             unread.put(member.node(), why);
             return;
         }
         if (conflicts.isEmpty()) {
-            cluster.referenceMember()
-                    .ifPresent(any -> unread.put(member.node(), "the running configuration is unknown"));
+            cluster.referenceMember().ifPresent(_ -> unread.put(member.node(), "the running configuration is unknown"));
             return;
         }
         CorosyncConf file = parsed.orThrow();
-        String path = usesShared ? SHARED_FILE : ownFile(member);
         boolean isRunning = member.state().count().isKnown();
         JoinConflicts.Conflicts found =
-                conflicts.get().with(file, Optional.of(member.start()).filter(start -> isRunning));
-        long version = highestVersionWithout(member).orElse(file.configVersion());
-        if (!found.settings().isEmpty()) {
-            String why = "%s has %s".formatted(path, Clean.line(QuorumAssessment.listed(found.settings()), 400));
-            String load = isReloadRefused()
-                    ? ", and corosync has refused to reload it"
-                    : ", which the running corosync does not use";
-            faults.add(new RejoinFault(
-                    member.node(),
-                    usesShared ? Cause.SHARED_FILE : Cause.OWN_FILE,
-                    usesShared ? why + load : why,
-                    List.of(),
-                    found.keepsLink() ? Effect.LOST_LINK : Effect.NO_REJOIN));
-        } else if (usesShared ? file.configVersion() < version : file.configVersion() != version) {
-            // A joining corosync exits if another member runs a higher version (corosync, cmap_sync_activate).
-            String effect = file.configVersion() < version
-                    ? "it would exit when it joins"
-                    : "they would exit at their next start";
-            faults.add(new RejoinFault(
-                    member.node(),
-                    usesShared ? Cause.LOW_VERSION : Cause.OWN_FILE,
-                    "%s has version %d, but other members run version %d, so %s"
-                            .formatted(path, file.configVersion(), version, effect)));
+                conflicts.get().with(file, isRunning ? Optional.of(member.start()) : Optional.empty());
+        if (found.settings().isEmpty()) {
+            versionFault(member, file.configVersion()).ifPresent(faults::add);
+        } else {
+            faults.add(settingsFault(member, found));
         }
+    }
+
+    private RejoinFault settingsFault(StartingMember member, JoinConflicts.Conflicts conflicts) {
+        String why =
+                "%s has %s".formatted(bootFile(member), Clean.line(QuorumAssessment.listed(conflicts.settings()), 400));
+        Effect effect = conflicts.keepsLink() ? Effect.LOST_LINK : Effect.NO_REJOIN;
+        if (!usesShared(member)) {
+            return new RejoinFault(member.node(), Cause.OWN_FILE, why, List.of(), effect);
+        }
+        String state = isReloadRefused()
+                ? ", and corosync has refused to reload it"
+                : ", which the running corosync does not use";
+        return new RejoinFault(member.node(), Cause.SHARED_FILE, why + state, List.of(), effect);
+    }
+
+    /** A joining corosync exits if another member runs a higher version (corosync, cmap_sync_activate). */
+    private Optional<RejoinFault> versionFault(StartingMember member, long own) {
+        long others = highestVersionWithout(member).orElse(own);
+        if (own == others || (own > others && usesShared(member))) {
+            return Optional.empty();
+        }
+        String effect = own < others ? "it would exit when it joins" : "they would exit at their next start";
+        String why = "%s has version %d, but other members run version %d, so %s"
+                .formatted(bootFile(member), own, others, effect);
+        return Optional.of(
+                new RejoinFault(member.node(), usesShared(member) ? Cause.LOW_VERSION : Cause.OWN_FILE, why));
+    }
+
+    private String bootFile(StartingMember member) {
+        return usesShared(member) ? SHARED_FILE : ownFile(member);
     }
 
     /** {@code corosync -t} accepts some changes that a reload refuses, such as another transport for a link. */

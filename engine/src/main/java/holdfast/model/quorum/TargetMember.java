@@ -70,52 +70,73 @@ final class TargetMember {
      * @param source the facts of the member that runs the guest
      */
     Optional<GuestNeed> lack(GuestConfig guest, MigrationFacts source) {
-        Map<GuestNeed, Boolean> wants = new LinkedHashMap<>();
-        Map<String, Long> copies = copied(guest).stream()
+        Map<String, Long> copiedBytes = copied(guest).stream()
                 .collect(Collectors.groupingBy(Disk::storage, Collectors.summingLong(Disk::bytes)));
-        boolean mayCopy = migration.filter(Migration::copiesDisks).isPresent();
         Set<String> storages = new TreeSet<>(guest.storages());
-        storages.addAll(copies.keySet());
-        storages.forEach(storage -> wants.put(
-                storage.startsWith("/") ? GuestNeed.other(storage) : GuestNeed.disksIn(storage),
-                copies.containsKey(storage)
-                        ? mayCopy && placement.followsReplication(name, guest)
-                        : placement.shares(name, storage) || placement.replicates(name, guest, storage)));
-        wants.put(
-                GuestNeed.REPLICA,
-                storages.stream()
-                        .allMatch(storage -> copies.containsKey(storage) || placement.reaches(name, guest, storage)));
-        guest.images()
-                .values()
-                .forEach(storage -> wants.put(GuestNeed.imageIn(storage), placement.shares(name, storage)));
-        new TreeSet<>(guest.bridges())
-                .forEach(bridge -> wants.put(GuestNeed.other("the bridge " + bridge), interfaces.contains(bridge)));
-        new TreeSet<>(guest.devices()).forEach(device -> wants.put(GuestNeed.other("the device " + device), false));
-        new TreeSet<>(guest.mappings())
-                .forEach(mapping ->
-                        wants.put(GuestNeed.other("the mapping " + mapping), placement.hasMapping(name, mapping)));
-        wants.put(GuestNeed.other("the same CPU (cpu: host)"), !source.needsOtherCpu(guest.id(), facts));
-        source.missingMounts(guest.id(), facts).forEach(path -> wants.put(GuestNeed.other("the mount " + path), false));
-        migration.ifPresent(known -> {
-            storages.addAll(guest.images().values());
-            storages.forEach(
-                    storage -> wants.put(GuestNeed.other("the active storage " + storage), space.containsKey(storage)));
-            copied(guest)
-                    .forEach(disk -> wants.put(
-                            GuestNeed.other("a replica of %s, which has a snapshot or is a linked clone"
-                                    .formatted(disk.volume())),
-                            disk.copyable()));
-            copies.forEach((storage, bytes) -> wants.put(
-                    GuestNeed.other("space in %s, of which 20 %% must stay free".formatted(storage)),
-                    bytes <= space.getOrDefault(storage, 0L)));
-            known.precondition(guest)
-                    .map(precondition -> precondition.lacking().get(name))
-                    .ifPresent(lack -> wants.put(GuestNeed.other(lack), false));
-        });
-        starts.againstMigration(guest.id()).ifPresent(obstacle -> wants.put(GuestNeed.against(obstacle), false));
-        return wants.entrySet().stream()
-                .filter(want -> !want.getValue())
+        storages.addAll(copiedBytes.keySet());
+        // Whether each need is met. The first that is not gets reported.
+        Map<GuestNeed, Boolean> needs = new LinkedHashMap<>();
+        addStorageNeeds(needs, guest, storages, copiedBytes.keySet());
+        addHostNeeds(needs, guest, source);
+        if (migration.isPresent()) {
+            addMigrationNeeds(needs, guest, storages, copiedBytes);
+        }
+        starts.againstMigration(guest.id()).ifPresent(obstacle -> needs.put(GuestNeed.against(obstacle), false));
+        return needs.entrySet().stream()
+                .filter(need -> !need.getValue())
                 .map(Map.Entry::getKey)
                 .findFirst();
+    }
+
+    private void addStorageNeeds(
+            Map<GuestNeed, Boolean> needs, GuestConfig guest, Set<String> storages, Set<String> copied) {
+        boolean mayCopy = migration.filter(Migration::copiesDisks).isPresent();
+        for (String storage : storages) {
+            boolean getsDisks = copied.contains(storage)
+                    ? mayCopy && placement.followsReplication(name, guest)
+                    : placement.shares(name, storage) || placement.replicates(name, guest, storage);
+            needs.put(storage.startsWith("/") ? GuestNeed.other(storage) : GuestNeed.disksIn(storage), getsDisks);
+        }
+        boolean isUpToDate = storages.stream()
+                .allMatch(storage -> copied.contains(storage) || placement.reaches(name, guest, storage));
+        needs.put(GuestNeed.REPLICA, isUpToDate);
+        for (String storage : guest.images().values()) {
+            needs.put(GuestNeed.imageIn(storage), placement.shares(name, storage));
+        }
+    }
+
+    private void addHostNeeds(Map<GuestNeed, Boolean> needs, GuestConfig guest, MigrationFacts source) {
+        for (String bridge : new TreeSet<>(guest.bridges())) {
+            needs.put(GuestNeed.other("the bridge " + bridge), interfaces.contains(bridge));
+        }
+        for (String device : new TreeSet<>(guest.devices())) {
+            needs.put(GuestNeed.other("the device " + device), false);
+        }
+        for (String mapping : new TreeSet<>(guest.mappings())) {
+            needs.put(GuestNeed.other("the mapping " + mapping), placement.hasMapping(name, mapping));
+        }
+        needs.put(GuestNeed.other("the same CPU (cpu: host)"), !source.needsOtherCpu(guest.id(), facts));
+        source.missingMounts(guest.id(), facts).forEach(path -> needs.put(GuestNeed.other("the mount " + path), false));
+    }
+
+    private void addMigrationNeeds(
+            Map<GuestNeed, Boolean> needs, GuestConfig guest, Set<String> storages, Map<String, Long> copiedBytes) {
+        Set<String> used = new TreeSet<>(storages);
+        used.addAll(guest.images().values());
+        for (String storage : used) {
+            needs.put(GuestNeed.other("the active storage " + storage), space.containsKey(storage));
+        }
+        for (Disk disk : copied(guest)) {
+            String replica = "a replica of %s, which has a snapshot or is a linked clone".formatted(disk.volume());
+            needs.put(GuestNeed.other(replica), disk.copyable());
+        }
+        copiedBytes.forEach((storage, bytes) -> {
+            String room = "space in %s, of which 20 %% must stay free".formatted(storage);
+            needs.put(GuestNeed.other(room), bytes <= space.getOrDefault(storage, 0L));
+        });
+        migration
+                .flatMap(known -> known.precondition(guest))
+                .map(precondition -> precondition.lacking().get(name))
+                .ifPresent(lack -> needs.put(GuestNeed.other(lack), false));
     }
 }

@@ -13,6 +13,11 @@ import java.util.stream.Collectors;
  * The votes of one partition, and how votequorum would handle a loss. Follows corosync 3.1 (exec/votequorum.c,
  * votequorum(5)) and qnetd (qnetd-algo-ffsplit.c, qnetd-algo-lms.c).
  *
+ * <p>For example, four members and an ffsplit QDevice have five votes, of which three are needed. {@link #without} two
+ * members, the other two are half of the members, so the QDevice votes for them, and quorum remains. Without three, the
+ * last member does not get that vote. If the QDevice's server runs on one of the lost members, its vote is lost too, so
+ * losing two members already ends the quorum.
+ *
  * @param voters every configured member, present or not
  * @param device the QDevice; empty if none is configured
  * @param quorate whether corosync reports quorum now
@@ -161,7 +166,7 @@ public record Votes(
     /** Forecasts a loss for the remaining members. Losing the only member affects no other node. */
     Forecast forOthers(Set<Integer> lost) {
         return quorate && single()
-                ? new Forecast(true, 0, needed, "this is the only member, so no other node depends on its vote", false)
+                ? Forecast.keepingQuorum(0, needed, "this is the only member, so no other node depends on its vote")
                 : without(lost);
     }
 
@@ -177,12 +182,12 @@ public record Votes(
 
     /** Returns the votes present, including the QDevice's if every member counts them. */
     public int total() {
-        return own(present()) + deviceVotes(present());
+        return memberVotes(present()) + deviceVotes(present());
     }
 
     /** Returns all configured votes, including the QDevice's. */
     public int configured() {
-        return own(voters) + device.map(Device::votes).orElse(0);
+        return memberVotes(voters) + device.map(Device::votes).orElse(0);
     }
 
     /** Returns how many more votes can be lost; negative without quorum. */
@@ -216,12 +221,10 @@ public record Votes(
                 criticalVoters.add(new CriticalVoter(voter.name(), voter.votes(), forecast.because()));
             }
         }
-        int own = own(present());
+        int own = memberVotes(present());
         if (total() > own && own < needed) {
-            criticalVoters.add(new CriticalVoter(
-                    "the QDevice",
-                    deviceVotes(),
-                    "%s would remain, %s needed".formatted(votesOf(own, expected), are(needed))));
+            criticalVoters.add(
+                    new CriticalVoter("the QDevice", deviceVotes(), describeRemaining(own, expected, needed)));
         }
         return criticalVoters;
     }
@@ -237,75 +240,58 @@ public record Votes(
             return withoutMembers(lost);
         }
         // The server votes even while corosync on its member is stopped, so this also applies to an absent member.
-        List<Voter> left =
+        List<Voter> remaining =
                 present().stream().filter(voter -> !lost.contains(voter.id())).toList();
-        return new Forecast(
-                quorate && own(left) >= needed,
-                own(left),
-                needed,
-                "%s would remain, %s needed; %s"
-                        .formatted(
-                                votesOf(own(left), expected),
-                                are(needed),
-                                VoteAdvice.deviceOn(deviceMember().orElseThrow())),
-                false);
+        int votes = memberVotes(remaining);
+        String because = describeRemaining(votes, expected, needed) + "; "
+                + VoteAdvice.deviceOn(deviceMember().orElseThrow());
+        return quorate && votes >= needed
+                ? Forecast.keepingQuorum(votes, needed, because)
+                : Forecast.losingQuorum(votes, needed, because);
     }
 
     private Forecast withoutMembers(Set<Integer> lost) {
         List<Voter> before = present();
-        List<Voter> left =
+        List<Voter> remaining =
                 before.stream().filter(voter -> !lost.contains(voter.id())).toList();
-        if (left.size() == before.size()) {
-            return new Forecast(
-                    quorate,
-                    total(),
-                    needed,
-                    quorate
-                            ? "no votes would be lost: the selected members are already absent"
-                            : "the cluster has already lost quorum",
-                    false);
-        }
         if (!quorate) {
-            return new Forecast(
-                    false, own(left) + deviceVotes(left), needed, "the cluster has already lost quorum", false);
+            return Forecast.losingQuorum(
+                    memberVotes(remaining) + deviceVotes(remaining), needed, "the cluster has already lost quorum");
         }
-        if (left.isEmpty()) {
-            return new Forecast(false, 0, needed, "no member would remain", false);
+        if (remaining.size() == before.size()) {
+            return Forecast.keepingQuorum(
+                    total(), needed, "no votes would be lost: the selected members are already absent");
         }
-        Forecast atOnce = after(before, left, expected, needed, rules.tieBreaker());
+        if (remaining.isEmpty()) {
+            return Forecast.losingQuorum(0, needed, "no member would remain");
+        }
+        Forecast atOnce = after(before, remaining, expected, needed, rules.tieBreaker());
         if (atOnce.quorate()) {
-            return recounted(before, left, atOnce);
+            return afterLastManStanding(before, remaining, atOnce);
         }
-        if (!survivesSequentially(before, left)) {
+        if (!survivesSequentially(before, remaining)) {
             return atOnce;
         }
-        return new Forecast(
-                false,
-                atOnce.votes(),
-                atOnce.needed(),
-                atOnce.because()
-                        + "; quorum would survive losing them one at a time, more than %s seconds apart (last_man_standing)"
-                                .formatted(seconds(rules.windowMillis())),
-                true);
+        return atOnce.survivableOneByOne(
+                "quorum would survive losing them one at a time, more than %s seconds apart (last_man_standing)"
+                        .formatted(seconds(rules.windowMillis())));
     }
 
     /** After its window, last_man_standing counts members rather than votes, which fails if some have no vote. */
-    private Forecast recounted(List<Voter> before, List<Voter> left, Forecast atOnce) {
-        int own = own(left);
-        if (!rules.lastManStanding() || device.isPresent() || own == left.size() || left.size() < needed) {
+    private Forecast afterLastManStanding(List<Voter> before, List<Voter> remaining, Forecast atOnce) {
+        int own = memberVotes(remaining);
+        if (!rules.lastManStanding() || device.isPresent() || own == remaining.size() || remaining.size() < needed) {
             return atOnce;
         }
-        TieBreaker tie = own >= needed ? renewed(rules.tieBreaker(), left) : rules.tieBreaker();
-        Forecast later = after(before, left, left.size(), left.size() / 2 + 1, tie);
-        return later.quorate()
-                ? atOnce
-                : new Forecast(
-                        false,
-                        own,
-                        later.needed(),
-                        "%s, but after %s seconds last_man_standing expects one vote from each remaining member, and some members have no vote"
-                                .formatted(atOnce.because(), seconds(rules.windowMillis())),
-                        false);
+        TieBreaker tie = own >= needed ? renewed(rules.tieBreaker(), remaining) : rules.tieBreaker();
+        Forecast later = after(before, remaining, remaining.size(), remaining.size() / 2 + 1, tie);
+        if (later.quorate()) {
+            return atOnce;
+        }
+        String because =
+                "%s, but after %s seconds last_man_standing expects one vote from each remaining member, and some members have no vote"
+                        .formatted(atOnce.because(), seconds(rules.windowMillis()));
+        return Forecast.losingQuorum(own, later.needed(), because);
     }
 
     private static String seconds(int millis) {
@@ -313,65 +299,47 @@ public record Votes(
     }
 
     /** Decides as {@code are_we_quorate} would on every remaining member. */
-    private Forecast after(List<Voter> before, List<Voter> left, int expecting, int enough, TieBreaker tie) {
-        int needs = rules.twoNode() && left.size() <= 2 ? 1 : enough;
-        boolean devices = deviceVotesFor(left);
-        int own = own(left);
-        int sure = own + (devices && left.stream().allMatch(Voter::deviceVote) ? deviceVotes() : 0);
-        if (sure >= needs) {
-            return new Forecast(
-                    true,
-                    sure,
-                    needs,
-                    "%s would remain, %s needed%s"
-                            .formatted(
-                                    votesOf(sure, expecting),
-                                    are(needs),
-                                    rules.twoNode() && left.size() <= 2
-                                            ? ": two_node allows a single member to keep quorum"
-                                            : sure > own ? ", QDevice included" : ""),
-                    false);
+    private Forecast after(List<Voter> before, List<Voter> remaining, int expecting, int enough, TieBreaker tie) {
+        boolean isOneEnough = rules.twoNode() && remaining.size() <= 2;
+        int needs = isOneEnough ? 1 : enough;
+        boolean getsDeviceVotes =
+                deviceVotesFor(remaining) && remaining.stream().allMatch(Voter::deviceVote);
+        int own = memberVotes(remaining);
+        int certain = own + (getsDeviceVotes ? deviceVotes() : 0);
+        String count = describeRemaining(certain, expecting, needs);
+        if (certain >= needs && isOneEnough) {
+            return Forecast.keepingQuorum(certain, needs, count + ": two_node allows a single member to keep quorum");
         }
-        if (own == expecting / 2 && before.size() - left.size() < needs && keepsTheTie(tie, before, left)) {
-            return new Forecast(
-                    true,
-                    own,
-                    needs,
-                    "%s would remain, exactly half, including the tie-breaker node (auto_tie_breaker)"
-                            .formatted(votesOf(own, expecting)),
-                    false);
+        if (certain >= needs) {
+            return Forecast.keepingQuorum(certain, needs, certain > own ? count + ", QDevice included" : count);
         }
-        if (devices && left.stream().allMatch(voter -> voter.deviceVote() && voter.masterWins())) {
-            return new Forecast(
-                    true,
-                    sure,
-                    needs,
-                    "%s would remain, and the QDevice alone provides quorum (master_wins)"
-                            .formatted(votesOf(sure, expecting)),
-                    false);
+        if (own == expecting / 2 && before.size() - remaining.size() < needs && winsTie(tie, before, remaining)) {
+            String because = "%s would remain, exactly half, including the tie-breaker node (auto_tie_breaker)"
+                    .formatted(votesOf(own, expecting));
+            return Forecast.keepingQuorum(own, needs, because);
         }
-        return new Forecast(
-                false,
-                sure,
-                needs,
-                "%s would remain, %s needed%s".formatted(votesOf(sure, expecting), are(needs), whyNoDevice(left)),
-                false);
+        if (getsDeviceVotes && remaining.stream().allMatch(Voter::masterWins)) {
+            String because = "%s would remain, and the QDevice alone provides quorum (master_wins)"
+                    .formatted(votesOf(certain, expecting));
+            return Forecast.keepingQuorum(certain, needs, because);
+        }
+        return Forecast.losingQuorum(certain, needs, count + whyNoDevice(remaining));
     }
 
     private static String votesOf(int votes, int expecting) {
         return "%d of %s".formatted(votes, Plural.count(expecting, "vote"));
     }
 
-    private static String are(int votes) {
-        return Plural.count(votes, "is", "are");
+    private static String describeRemaining(int votes, int expecting, int needs) {
+        return "%s would remain, %s needed".formatted(votesOf(votes, expecting), Plural.count(needs, "is", "are"));
     }
 
-    private String whyNoDevice(List<Voter> left) {
+    private String whyNoDevice(List<Voter> remaining) {
         if (device.isEmpty() || deviceVotes() == 0) {
             return "";
         }
         List<Voter> notCounting =
-                left.stream().filter(voter -> !voter.deviceVote()).toList();
+                remaining.stream().filter(voter -> !voter.deviceVote()).toList();
         if (!notCounting.isEmpty()) {
             return "; %s %s the QDevice's vote"
                     .formatted(
@@ -380,7 +348,7 @@ public record Votes(
         }
         return switch (device.get().algorithm()) {
             case FFSPLIT ->
-                deviceVotesFor(left)
+                deviceVotesFor(remaining)
                         ? ", QDevice included"
                         : "; the QDevice votes only for a partition with at least half of the members (ffsplit)";
             case LMS -> ", QDevice included";
@@ -389,36 +357,36 @@ public record Votes(
     }
 
     /** Whether quorum survives losing the members one at a time, in any order, with time to settle in between. */
-    private boolean survivesSequentially(List<Voter> before, List<Voter> left) {
+    private boolean survivesSequentially(List<Voter> before, List<Voter> remaining) {
         // LMS is off where a member has more than one vote, and it excludes a QDevice (votequorum.c).
         if (!rules.lastManStanding()
                 || device.isPresent()
                 || voters.stream().anyMatch(voter -> voter.votes() != 1)
-                || before.size() - left.size() < 2) {
+                || before.size() - remaining.size() < 2) {
             return false;
         }
-        List<Voter> going = new ArrayList<>(before);
-        going.removeAll(left);
+        List<Voter> leaving = new ArrayList<>(before);
+        leaving.removeAll(remaining);
         // All members have equal votes, so the order only affects the tie-breaker. The worst cases are losing the
         // tie-breaker node first or last, or the lowest ID first.
-        going.sort(Comparator.comparingInt(Voter::id));
-        boolean lowestFirst = survivesInOrder(before, going);
-        going.sort(Comparator.comparingInt(this::rank));
-        return lowestFirst && survivesInOrder(before, going) && survivesInOrder(before, going.reversed());
+        leaving.sort(Comparator.comparingInt(Voter::id));
+        boolean lowestFirst = survivesInOrder(before, leaving);
+        leaving.sort(Comparator.comparingInt(this::rank));
+        return lowestFirst && survivesInOrder(before, leaving) && survivesInOrder(before, leaving.reversed());
     }
 
     /** Ranks a node by its priority as tie-breaker, lowest first. */
     private int rank(Voter voter) {
         return switch (rules.tieBreaker()) {
-            case TieBreaker.Highest highest -> -voter.id();
+            case TieBreaker.Highest _ -> -voter.id();
             case TieBreaker.Listed(List<Integer> ids) ->
                 ids.contains(voter.id()) ? ids.indexOf(voter.id()) : Integer.MAX_VALUE;
-            case TieBreaker.Lowest lowest -> voter.id();
-            case TieBreaker.None none -> voter.id();
+            case TieBreaker.Lowest _ -> voter.id();
+            case TieBreaker.None _ -> voter.id();
         };
     }
 
-    private boolean survivesInOrder(List<Voter> before, List<Voter> going) {
+    private boolean survivesInOrder(List<Voter> before, List<Voter> leaving) {
         List<Voter> now = before;
         int expecting = expected;
         int enough = needed;
@@ -427,8 +395,8 @@ public record Votes(
         // tie-breaker.
         OptionalInt lowest = tie instanceof TieBreaker.Lowest(int id)
                 ? OptionalInt.of(id)
-                : own(now) >= enough ? lowest(now) : OptionalInt.empty();
-        for (Voter gone : going) {
+                : memberVotes(now) >= enough ? lowest(now) : OptionalInt.empty();
+        for (Voter gone : leaving) {
             List<Voter> next = new ArrayList<>(now);
             next.remove(gone);
             if (!after(now, next, expecting, enough, tie).quorate()) {
@@ -463,14 +431,14 @@ public record Votes(
         return members.stream().mapToInt(Voter::id).min();
     }
 
-    private static boolean keepsTheTie(TieBreaker tie, List<Voter> before, List<Voter> left) {
+    private static boolean winsTie(TieBreaker tie, List<Voter> before, List<Voter> remaining) {
         return switch (tie) {
-            case TieBreaker.None none -> false;
-            case TieBreaker.Lowest(int id) -> has(left, id);
-            case TieBreaker.Highest(int id) -> has(left, id);
+            case TieBreaker.None _ -> false;
+            case TieBreaker.Lowest(int id) -> has(remaining, id);
+            case TieBreaker.Highest(int id) -> has(remaining, id);
             case TieBreaker.Listed(List<Integer> ids) -> {
                 for (int id : ids) {
-                    if (has(left, id)) {
+                    if (has(remaining, id)) {
                         yield true;
                     }
                     // This node was just present and may still be running in the other half.
@@ -488,11 +456,11 @@ public record Votes(
     }
 
     /** Whether qnetd would vote for these members if they were the only ones left. */
-    private boolean deviceVotesFor(List<Voter> left) {
+    private boolean deviceVotesFor(List<Voter> remaining) {
         return device.isPresent()
                 && switch (device.get().algorithm()) {
                     // With an even number of members, half is enough, because the other half no longer contacts qnetd.
-                    case FFSPLIT -> 2 * left.size() >= voters.size();
+                    case FFSPLIT -> 2 * remaining.size() >= voters.size();
                     case LMS -> true;
                     case OTHER -> false;
                 };
@@ -506,7 +474,7 @@ public record Votes(
         return !members.isEmpty() && members.stream().allMatch(Voter::deviceVote) ? deviceVotes() : 0;
     }
 
-    private static int own(List<Voter> members) {
+    private static int memberVotes(List<Voter> members) {
         return members.stream().mapToInt(Voter::votes).sum();
     }
 }

@@ -1,19 +1,13 @@
 package holdfast.model.quorum;
 
 import holdfast.remote.probe.Reading;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 
 /** The part of a {@link QuorumAssessment} that concerns the members on which holdfast itself is working. */
 final class WorkAssessment {
 
-    final List<String> against = new ArrayList<>();
-    final List<String> unknown = new ArrayList<>();
-    final List<String> next = new ArrayList<>();
-    final List<String> notes = new ArrayList<>();
+    final QuorumFindings findings = new QuorumFindings();
 
     private final ClusterState cluster;
     private final QuorumQuery query;
@@ -30,9 +24,9 @@ final class WorkAssessment {
 
     private void assess(RunActivity activity) {
         switch (activity.member()) {
-            case Reading.Unknown<Optional<String>>(var why) -> undetermined(activity, why);
-            case Reading.Known<Optional<String>>(var member) ->
-                member.ifPresentOrElse(name -> assess(activity, name), () -> notes.add(activity.description()));
+            case Reading.Unknown(var why) -> undetermined(activity, why);
+            case Reading.Known(var member) ->
+                member.ifPresentOrElse(name -> assess(activity, name), () -> findings.addNote(activity.description()));
         }
     }
 
@@ -43,30 +37,32 @@ final class WorkAssessment {
             return;
         }
         if (query.without().contains(id.getAsInt())) {
-            notes.add(activity.description());
+            findings.addNote(activity.description());
             return;
         }
         String sentence = "%s counts as absent: %s".formatted(member, activity.description());
         if (needsEveryVote) {
-            against.add(sentence);
-            next.addAll(activity.steps());
+            findings.addObstacle(sentence);
+            activity.steps().forEach(findings::addStep);
         } else {
-            notes.add(sentence);
+            findings.addNote(sentence);
         }
     }
 
     private void undetermined(RunActivity activity, String why) {
-        unknown.add("%s, and the member that it works on is unknown: %s".formatted(activity.description(), why));
-        next.addAll(activity.steps());
+        findings.addUnknown(
+                "%s, and the member that it works on is unknown: %s".formatted(activity.description(), why));
+        activity.steps().forEach(findings::addStep);
     }
 
     private void assessUnread() {
         cluster.work()
                 .unreadMaintenance()
-                .ifPresent(why -> unknown.add("could not determine whether a maintenance is in progress: " + why));
+                .ifPresent(
+                        why -> findings.addUnknown("could not determine whether a maintenance is in progress: " + why));
         new TreeMap<>(cluster.work().unreadNodes()).forEach((node, why) -> {
-            if (cluster.idOf(node).stream().noneMatch(query.without()::contains)) {
-                unknown.add("could not determine whether holdfast is changing %s: %s".formatted(node, why));
+            if (!cluster.isAmong(node, query.without())) {
+                findings.addUnknown("could not determine whether holdfast is changing %s: %s".formatted(node, why));
             }
         });
     }

@@ -59,20 +59,20 @@ public record LoadFault(Service service, Kind kind, String loss, String cause, L
     public static List<String> describe(List<LoadFault> faults) {
         Map<String, List<LoadFault>> byCause = new LinkedHashMap<>();
         for (LoadFault fault : faults) {
-            byCause.computeIfAbsent(fault.cause, cause -> new ArrayList<>()).add(fault);
+            byCause.computeIfAbsent(fault.cause, _ -> new ArrayList<>()).add(fault);
         }
-        List<String> sentences = new ArrayList<>();
-        for (List<LoadFault> same : byCause.values()) {
-            LoadFault first = same.getFirst();
-            String service = first.service.label();
-            List<String> losses = same.stream().map(LoadFault::loss).distinct().toList();
-            sentences.add(
-                    first.affectsAll()
-                            ? "%s would fail with its present files: %s".formatted(service, first.cause)
-                            : "%s has not loaded %s, which would end %s"
-                                    .formatted(service, first.cause, Plural.list(losses, 3)));
+        return byCause.values().stream().map(LoadFault::describeCause).toList();
+    }
+
+    private static String describeCause(List<LoadFault> withSameCause) {
+        LoadFault first = withSameCause.getFirst();
+        String service = first.service.label();
+        if (first.affectsAll()) {
+            return "%s would fail with its present files: %s".formatted(service, first.cause);
         }
-        return sentences;
+        List<String> losses =
+                withSameCause.stream().map(LoadFault::loss).distinct().toList();
+        return "%s has not loaded %s, which would end %s".formatted(service, first.cause, Plural.list(losses, 3));
     }
 
     public static List<String> corrections(List<LoadFault> faults) {

@@ -69,7 +69,7 @@ record ProxyLoad(Sections output, List<String> changed, NextLoad.Clients clients
         List<String> settings = output.required("settings").lines().toList();
         List<BoundSocket> listeners = BoundSocket.parse(output.required("sockets"));
         Optional<BoundSocket> next = listenIp(settings);
-        for (Client client : all()) {
+        for (Client client : apiClients()) {
             boolean isReached = listeners.stream().anyMatch(listener -> listener.accepts(client.destination));
             boolean mayHaveAccess = isReached || client.destination.isEmpty();
             if (mayHaveAccess && changed.contains(FILE) && !ProxyAccess.admits(settings, client.source)) {
@@ -94,7 +94,7 @@ record ProxyLoad(Sections output, List<String> changed, NextLoad.Clients clients
         return Optional.empty();
     }
 
-    private List<Client> all() {
+    private List<Client> apiClients() {
         List<Client> all = new ArrayList<>();
         Optional<Cidr> controller = Optional.empty();
         for (ClientRow row : output.rows("clients", ClientRow.class)) {
@@ -113,12 +113,8 @@ record ProxyLoad(Sections output, List<String> changed, NextLoad.Clients clients
         String port = Integer.toString(policy.get(PolicyKeys.PVEPROXY_PORT));
         for (PrivateService service : policy.get(PolicyKeys.FIREWALL_PRIVATE_SERVICES)) {
             if (service.protocol().equals("tcp") && service.ports().contains(port)) {
-                service.from()
-                        .forEach(source -> all.add(new Client(
-                                LoadFault.Kind.CLIENT,
-                                PolicyKeys.FIREWALL_PRIVATE_SERVICES.path(),
-                                source,
-                                List.of())));
+                String name = PolicyKeys.FIREWALL_PRIVATE_SERVICES.path();
+                service.from().forEach(source -> all.add(new Client(LoadFault.Kind.CLIENT, name, source, List.of())));
             }
         }
         return all;

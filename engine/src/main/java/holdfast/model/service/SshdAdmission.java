@@ -47,7 +47,7 @@ public record SshdAdmission(AccessPath path, Cidr source, Set<String> obstacles)
                     all.addAll(of(SshdLogin.parse(text)));
                 }
             }
-        } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+        } catch (IllegalArgumentException | IndexOutOfBoundsException _) {
             return Reading.unknown("sshd's settings were not recognized");
         }
         return Reading.known(all);

@@ -24,6 +24,11 @@ import java.util.Set;
 /**
  * Finds the logins that sshd's files would end, in the output of {@code sshd.pl}. A running sshd does not reveal its
  * settings, so {@link #mayWorkNow} decides which logins have anything to lose.
+ *
+ * <p>For example, a drop-in with {@code AllowUsers ops} was written after sshd last loaded its files. sshd would then
+ * refuse root, so this machine's login as root and the members' logins each get a fault that names that line. If the
+ * line were in a file that has not changed, the policy's other logins would usually get no fault, because the running
+ * sshd refuses them already.
  */
 record SshdLoad(Sections output, List<String> changed, NextLoad.Clients clients) {
 
@@ -109,26 +114,22 @@ record SshdLoad(Sections output, List<String> changed, NextLoad.Clients clients)
         closed.removeAll(BoundSocket.ports(BoundSocket.parse(login.setting("listenaddress")), client.destinations()));
         List<LoadFault> faults = new ArrayList<>();
         for (String port : closed) {
-            String keyword = "port";
-            if (login.list("port").contains(port)
-                    && !login.sources("listenaddress").isEmpty()) {
-                keyword = "listenaddress";
-            } else if (login.list("port").contains(port)) {
-                keyword = "addressfamily";
-            }
-            LoadFault fault = fault(login, keyword);
-            faults.add(
-                    port.equals(client.port())
-                            ? fault
-                            : new LoadFault(
-                                    Service.SSHD,
-                                    LoadFault.Kind.CLIENT,
-                                    "SSH on port " + port,
-                                    fault.cause(),
-                                    fault.files(),
-                                    fault.needs()));
+            LoadFault fault = fault(login, keywordThatCloses(port, login));
+            faults.add(port.equals(client.port()) ? fault : forOtherClients(fault, port));
         }
         return faults;
+    }
+
+    private static String keywordThatCloses(String port, SshdLogin login) {
+        if (!login.list("port").contains(port)) {
+            return "port";
+        }
+        return login.sources("listenaddress").isEmpty() ? "addressfamily" : "listenaddress";
+    }
+
+    private static LoadFault forOtherClients(LoadFault fault, String port) {
+        String loss = "SSH on port " + port;
+        return new LoadFault(Service.SSHD, LoadFault.Kind.CLIENT, loss, fault.cause(), fault.files(), fault.needs());
     }
 
     private List<LoadFault> refusals(SshdLogin login) {
