@@ -163,22 +163,27 @@ public final class CertificateNames implements Check.OfNode<CertificateNames.Fac
     /** Adding its root to the trusted CAs would only hide the fault, so this fails even then. */
     private static Verdict staging(Facts facts, int port) {
         String issuer = facts.served().issuer();
-        Remedy order = facts.files().acme()
-                ? Remedy.refused(
-                        "a production account requires your agreement to the CA's terms of service",
-                        Advice.onNode(
-                                "register a production account, unless the cluster has one",
-                                "pvenode acme account register production MAIL --directory https://acme-v02.api.letsencrypt.org/directory"),
-                        reloading("then order a certificate with that account", USE_PRODUCTION))
-                : Remedy.refused(
-                        "another ACME client has ordered the certificate",
-                        UPLOAD.prefixed("have that client order from the CA's production directory, then "));
+
         return fail("the certificate on port %d is from a staging CA, which clients do not trust: %s", port, issuer)
                 .comparedOn("staging-ca", port)
                 .expected("a certificate from a production CA")
                 .actual("issuer " + issuer)
                 .evidence(evidence(facts))
-                .remedy(otherSource(facts, port).orElse(order));
+                .remedy(otherSource(facts, port).orElse(productionOrder(facts.files())));
+    }
+
+    private static Remedy productionOrder(Certificates files) {
+        if (!files.acme()) {
+            return Remedy.refused(
+                    "another ACME client has ordered the certificate",
+                    UPLOAD.prefixed("have that client order from the CA's production directory, then "));
+        }
+        return Remedy.refused(
+                "a production account requires your agreement to the CA's terms of service",
+                Advice.onNode(
+                        "register a production account, unless the cluster has one",
+                        "pvenode acme account register production MAIL --directory https://acme-v02.api.letsencrypt.org/directory"),
+                reloading("then order a certificate with that account", USE_PRODUCTION));
     }
 
     private static Verdict validity(Facts facts, int port) {

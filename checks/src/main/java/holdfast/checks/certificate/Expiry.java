@@ -116,11 +116,10 @@ public final class Expiry implements Check.OfNode<NodeCertificates> {
         if (failing.isEmpty() && wrongKeys.isEmpty()) {
             return passed(facts, certificateFiles, byExpiry.getFirst());
         }
+        int failDays = policy.get(PolicyKeys.CERTIFICATES_FAIL_DAYS);
+        int warnDays = policy.get(PolicyKeys.CERTIFICATES_WARN_DAYS);
         Verdict.Fail failure = failure(failing, wrongKeys, facts)
-                .comparedOn(
-                        "limit-days",
-                        policy.get(PolicyKeys.CERTIFICATES_FAIL_DAYS) + " "
-                                + policy.get(PolicyKeys.CERTIFICATES_WARN_DAYS))
+                .comparedOn("limit-days", failDays + " " + warnDays)
                 .expected(expected(failing, policy))
                 .evidence(certificateFiles.stream().map(Expiry::describe).toList())
                 .alsoEvidence(authorityNote(facts).map("pve-root-ca.pem: "::concat).stream()
@@ -283,10 +282,13 @@ public final class Expiry implements Check.OfNode<NodeCertificates> {
         return certificateFiles.stream()
                 .filter(one -> one.file().equals(AUTHORITY) && one.life().matches(CertificateLife::isWithinNotice))
                 .findFirst()
-                .map(authority -> described.noting(
-                        "pveupdate renews the cluster CA with its existing key; give the renewed /etc/pve/pve-root-ca.pem to its clients before "
-                                + day(authority.notAfter())))
+                .map(authority -> described.noting(authorityRenewalNote(authority)))
                 .orElse(described);
+    }
+
+    private static String authorityRenewalNote(CertificateFile authority) {
+        return "pveupdate renews the cluster CA with its existing key; give the renewed /etc/pve/pve-root-ca.pem to its clients before "
+                + day(authority.notAfter());
     }
 
     /** Omits the key of an unusable certificate, which is a fault of its own. */
@@ -318,14 +320,7 @@ public final class Expiry implements Check.OfNode<NodeCertificates> {
             files.add(NODE);
         }
         if (!List.of(NODE, CUSTOM, AUTHORITY).containsAll(files)) {
-            return Remedy.refused(
-                    "only the issuing CA can provide a chain that stays valid",
-                    facts.files().acme()
-                            ? reloading("order a new certificate", "pvenode acme cert renew --force 1")
-                            : reloading(
-                                    "replace that CA's certificate in the chain with a renewed one, then",
-                                    "pvenode cert set FULLCHAIN.pem KEY.pem --force 1 --restart 1"),
-                    "if it is a cross-signature that clients do not need, remove it, or name their root CA in certificates.ca_file");
+            return expiringChain(facts.files());
         }
         Remedy renewal = facts.renew(files);
         for (CertificateFile one : failing) {
@@ -338,6 +333,18 @@ public final class Expiry implements Check.OfNode<NodeCertificates> {
             }
         }
         return renewal;
+    }
+
+    private static Remedy expiringChain(Certificates files) {
+        Advice renew = files.acme()
+                ? reloading("order a new certificate", "pvenode acme cert renew --force 1")
+                : reloading(
+                        "replace that CA's certificate in the chain with a renewed one, then",
+                        "pvenode cert set FULLCHAIN.pem KEY.pem --force 1 --restart 1");
+        return Remedy.refused(
+                "only the issuing CA can provide a chain that stays valid",
+                renew,
+                "if it is a cross-signature that clients do not need, remove it, or name their root CA in certificates.ca_file");
     }
 
     /** A usable certificate is replaced only if it is due, and if its successor passes. */

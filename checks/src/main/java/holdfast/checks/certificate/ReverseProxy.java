@@ -88,16 +88,16 @@ record ReverseProxy(String port, String program, String unit, List<Handshake> ha
         if (status == TIMED_OUT) {
             return Optional.of("%s on port %s timed out".formatted(program, port));
         }
-        boolean isRead = status == 0
-                || all.stream()
-                        .anyMatch(other -> other.port.equals(port)
-                                && other.program.equals(program)
-                                && !other.handshakes.isEmpty());
-        return isRead
-                ? Optional.empty()
-                : Optional.of(
-                        "%s on port %s completed no TLS handshake with the node; test it from a client: openssl s_client -connect NAME:%s"
-                                .formatted(program, port, port));
+        if (status == 0 || all.stream().filter(this::isSameListener).anyMatch(other -> !other.handshakes.isEmpty())) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                "%s on port %s completed no TLS handshake with the node; test it from a client: openssl s_client -connect NAME:%s"
+                        .formatted(program, port, port));
+    }
+
+    private boolean isSameListener(ReverseProxy other) {
+        return other.port.equals(port) && other.program.equals(program);
     }
 
     /** A default certificate does no harm beside one that matches the requested name. */

@@ -259,17 +259,14 @@ final class LoginCauses {
     }
 
     private static String describe(String program, String node, Effective settings, String keyword) {
-        return settings.origin(keyword)
-                .map(line -> "%s on %s has '%s %s' (%s, line %d)"
-                        .formatted(
-                                program,
-                                name(node),
-                                keyword,
-                                Clean.line(line.value(), 80),
-                                Clean.line(line.file(), 200),
-                                line.number()))
-                .orElse("%s on %s has no line %s in /etc/ssh/%s_config"
-                        .formatted(program, name(node), keyword, program));
+        String subject = "%s on %s".formatted(program, name(node));
+        if (settings.origin(keyword).isEmpty()) {
+            return "%s has no line %s in /etc/ssh/%s_config".formatted(subject, keyword, program);
+        }
+        var line = settings.origin(keyword).get();
+        String value = Clean.line(line.value(), 80);
+        String file = Clean.line(line.file(), 200);
+        return "%s has '%s %s' (%s, line %d)".formatted(subject, keyword, value, file, line.number());
     }
 
     private static String name(String member) {

@@ -32,11 +32,12 @@ final class TunnelFaults {
     void add(MemberLogins member) {
         member.tunnelSources().forEach(source -> sources.add(source.shortest()));
         for (MigrationTunnel tunnel : member.tunnels()) {
-            tunnels.merge(
-                    tunnel.from() + " " + tunnel.to(),
-                    tunnel,
-                    (first, second) -> second.fails() || (!first.fails() && !second.isKnown()) ? second : first);
+            tunnels.merge(tunnel.from() + " " + tunnel.to(), tunnel, TunnelFaults::worse);
         }
+    }
+
+    private static MigrationTunnel worse(MigrationTunnel first, MigrationTunnel second) {
+        return second.fails() || (!first.fails() && !second.isKnown()) ? second : first;
     }
 
     int tested() {

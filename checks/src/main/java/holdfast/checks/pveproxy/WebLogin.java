@@ -109,12 +109,7 @@ record WebLogin(
         }
         Verdict.Fail quoted = failure.and("; its last error is: " + lastError);
         if (lastError.matches("unable to open log file '/var/log/pveproxy/.*Permission denied")) {
-            return quoted.remedy(Remedy.refused(
-                    "pveproxy's workers exit because they cannot write their log",
-                    Advice.onNode(
-                                    "make pveproxy's user the owner of the log",
-                                    "chown -R www-data:www-data /var/log/pveproxy && systemctl restart pveproxy")
-                            .loading(Service.PVEPROXY.restart())));
+            return quoted.remedy(unwritableLog());
         }
         Matcher module = DAMAGED_MODULE.matcher(lastError);
         if (!module.lookingAt()) {
@@ -126,6 +121,14 @@ record WebLogin(
                 "starting pveproxy again does not help while one of its modules is damaged",
                 Advice.onNode("restore the module, which an add-on may have edited", reinstall)
                         .loading(Service.PVEPROXY.restart())));
+    }
+
+    private static Remedy unwritableLog() {
+        String command = "chown -R www-data:www-data /var/log/pveproxy && systemctl restart pveproxy";
+        Advice chown = Advice.onNode("make pveproxy's user the owner of the log", command);
+        return Remedy.refused(
+                "pveproxy's workers exit because they cannot write their log",
+                chown.loading(Service.PVEPROXY.restart()));
     }
 
     /** Returns the result for a node whose API has passed. */
@@ -187,11 +190,10 @@ record WebLogin(
 
     /** The package's installation script reloads pveproxy. */
     private static List<CharSequence> restorePage() {
+        Advice reinstall = Advice.onNode(
+                "restore the page's template, which a theme may have edited", "apt install --reinstall pve-manager");
         return List.of(
-                Advice.onNode(
-                                "restore the page's template, which a theme may have edited",
-                                "apt install --reinstall pve-manager")
-                        .loading(Service.PVEPROXY.reload()),
+                reinstall.loading(Service.PVEPROXY.reload()),
                 Advice.onNode(
                         "if the page stays broken, find the apt hook that applies the theme again, remove it, and reinstall once more",
                         "grep -r Post-Invoke /etc/apt/apt.conf.d"));

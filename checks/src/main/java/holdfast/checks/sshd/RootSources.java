@@ -45,6 +45,7 @@ final class RootSources {
 
     private final List<Cidr> members;
     private final List<Sshd.Caller> queried;
+
     /** The queried connections, and those at the boundaries of all the networks. */
     private final List<Sshd.Caller> connections;
 

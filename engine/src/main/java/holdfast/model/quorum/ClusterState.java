@@ -138,6 +138,13 @@ public final class ClusterState {
                     .findFirst();
         }
 
+        /** last_man_standing and allow_downscale lower and raise the expected votes automatically. */
+        private boolean isLoweredManually() {
+            boolean isAutomatic =
+                    count.flags().contains("LastManStanding") || count.flags().contains("AllowDownscale");
+            return !isAutomatic && leastExpected().stream().anyMatch(least -> count.expected() < least);
+        }
+
         /** The names of the configured members that it does not see. */
         public List<String> absent() {
             return conf().stream()
@@ -367,14 +374,7 @@ public final class ClusterState {
 
     /** Returns the members whose expected votes were lowered manually. */
     public List<RespondingMember> lowered() {
-        return responding().stream()
-                .filter(responder -> responder.leastExpected().isPresent()
-                        && responder.count().expected()
-                                < responder.leastExpected().getAsInt())
-                // last_man_standing and allow_downscale lower and raise the expected votes automatically.
-                .filter(responder -> !responder.count().flags().contains("LastManStanding")
-                        && !responder.count().flags().contains("AllowDownscale"))
-                .toList();
+        return responding.stream().filter(RespondingMember::isLoweredManually).toList();
     }
 
     /** Returns the name of every configured member by ID, according to the responding members. */
@@ -425,10 +425,10 @@ public final class ClusterState {
                 addressesOf.apply(node.name()).addAll(node.addresses());
             }
             if (membership.members() instanceof Reading.Known(var members)) {
-                members.nodes()
-                        .forEach((name, node) -> addressesOf
-                                .apply(name)
-                                .addAll(node.ip().stream().toList()));
+                members.nodes().forEach((name, node) -> {
+                    Set<String> known = addressesOf.apply(name);
+                    node.ip().ifPresent(known::add);
+                });
             }
         }
         return addresses;
@@ -508,13 +508,12 @@ public final class ClusterState {
         List<ConfigView> views = new ArrayList<>();
         for (MemberView view : queried) {
             if (view.state() instanceof Reading.Known(var state)) {
-                views.add(new ConfigView(
-                        view.node(),
-                        state.settings().map(RunningCorosync.Settings::conf),
-                        copy(StartingMember.LOCAL_FILE, state.membership().corosyncText()),
-                        state.files()
-                                .then(ClusterFiles::corosyncConf)
-                                .then(text -> copy(StartingMember.SHARED_FILE, text))));
+                Reading<CorosyncConf> running = state.settings().map(RunningCorosync.Settings::conf);
+                Reading<Optional<Copy>> local =
+                        copy(StartingMember.LOCAL_FILE, state.membership().corosyncText());
+                Reading<Optional<String>> sharedText = state.files().then(ClusterFiles::corosyncConf);
+                Reading<Optional<Copy>> shared = sharedText.then(text -> copy(StartingMember.SHARED_FILE, text));
+                views.add(new ConfigView(view.node(), running, local, shared));
             }
         }
         return views;

@@ -178,10 +178,10 @@ final class Packing {
 
     private boolean rulesAllowWithoutSeparation(GuestConfig guest, TargetMember member) {
         Set<String> together = placement.together(guest.id());
-        return placement.allows(member.name, guest.id())
+        boolean isPartnerElsewhere = together.size() != 1
                 && members.stream()
-                        .allMatch(other -> other.name.equals(member.name)
-                                || together.size() == 1
-                                || Collections.disjoint(other.guests, together));
+                        .filter(other -> !other.name.equals(member.name))
+                        .anyMatch(other -> !Collections.disjoint(other.guests, together));
+        return placement.allows(member.name, guest.id()) && !isPartnerElsewhere;
     }
 }
