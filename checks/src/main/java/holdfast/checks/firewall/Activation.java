@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The steps that make edits of the firewall's files take effect. */
-record Activation(Enabled.Facts facts, RequiredAccess callers) {
+record Activation(Enabled.Facts facts, RequiredAccess access) {
 
     /** The daemon reads its files every ten seconds, and may be slow while the node is busy. */
     private static final Duration SETTLE = Duration.ofSeconds(30);
@@ -87,8 +87,8 @@ record Activation(Enabled.Facts facts, RequiredAccess callers) {
             // Added first so that it is undone last, after the daemon has stopped.
             changes.addFirst(KernelSettings.restored(
                     traffic,
-                    EnableFirewall.nodeName(callers.membership()),
-                    callers.ownAddress().filter(own -> callers.membership().clustered())));
+                    EnableFirewall.nodeName(access.membership()),
+                    access.ownAddress().filter(own -> access.membership().clustered())));
         }
         Remedy.Steps steps =
                 Remedy.steps(changes.toArray(Change[]::new)).guarded().settlingWithin(SETTLE);
@@ -189,7 +189,7 @@ record Activation(Enabled.Facts facts, RequiredAccess callers) {
         if (active.equals("active")) {
             return;
         }
-        String file = callers.environment().unitFiles().getOrDefault(unit, "");
+        String file = access.environment().unitFiles().getOrDefault(unit, "");
         if (file.isEmpty()) {
             throw new FirewallRefusal(
                     "the service %s does not exist on this node".formatted(unit), "apt install " + unit);

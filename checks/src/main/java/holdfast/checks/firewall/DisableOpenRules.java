@@ -40,129 +40,139 @@ import java.util.stream.Stream;
  */
 final class DisableOpenRules {
 
-    private DisableOpenRules() {}
+    private static final String UNKNOWN_RULE = "see holdfast firewall can";
 
-    static Remedy remedy(
+    private final Enabled.Facts facts;
+    private final PacketFilter filter;
+    private final List<OpenPort> openPorts;
+    private final OutdatedLines outdated;
+    private final OpenRules openRules;
+    private final FirewallObstacles obstacles;
+
+    /** The required clients, and the firewall's files before the fix. */
+    private final RequiredAccess current;
+
+    private DisableOpenRules(
             Enabled.Facts facts,
-            RequiredAccess present,
+            RequiredAccess current,
             PacketFilter filter,
             List<OpenPort> openPorts,
             OutdatedLines outdated) {
-        if (new Enabled().evaluateFixed(facts, present.policy()) instanceof Verdict.Fail fail) {
+        this.facts = facts;
+        this.current = current;
+        this.filter = filter;
+        this.openPorts = openPorts;
+        this.outdated = outdated;
+        this.openRules = new OpenRules(facts, current, filter, openPorts, outdated);
+        this.obstacles = new FirewallObstacles(current);
+    }
+
+    static Remedy remedy(
+            Enabled.Facts facts,
+            RequiredAccess current,
+            PacketFilter filter,
+            List<OpenPort> openPorts,
+            OutdatedLines outdated) {
+        if (new Enabled().evaluateFixed(facts, current.policy()) instanceof Verdict.Fail fail) {
             return refused(
                     "firewall.enabled must pass first: " + fail.because(),
                     Advice.holdfast("fix the firewall first", "fix --checks firewall.enabled"));
         }
-        Remedy entire = closing(facts, present, filter, openPorts, outdated, Optional.empty());
+        Remedy complete = new DisableOpenRules(facts, current, filter, openPorts, outdated).plan(Optional.empty());
         OutdatedLines removable = new OutdatedLines(outdated.entries(), outdated.rules(), List.of());
         boolean hasRemovals = !removable.equals(OutdatedLines.NONE)
-                || !PolicyRules.outdated(present).isEmpty();
-        return entire instanceof Remedy.Refused rest
-                        && hasRemovals
-                        && closing(facts, present, filter, List.of(), removable, Optional.of(rest))
-                                instanceof Remedy.Steps part
-                ? part
-                : entire;
+                || !PolicyRules.outdated(current).isEmpty();
+        if (complete instanceof Remedy.Refused refusal && hasRemovals) {
+            Remedy removalsOnly =
+                    new DisableOpenRules(facts, current, filter, List.of(), removable).plan(Optional.of(refusal));
+            if (removalsOnly instanceof Remedy.Steps) {
+                return removalsOnly;
+            }
+        }
+        return complete;
     }
 
     /**
-     * Closes these ports, and removes the outdated lines.
+     * Closes the open ports, and removes the outdated lines.
      *
-     * @param rest why the other ports stay open
+     * @param unfixed why other ports stay open
      */
-    private static Remedy closing(
-            Enabled.Facts facts,
-            RequiredAccess present,
-            PacketFilter filter,
-            List<OpenPort> openPorts,
-            OutdatedLines outdated,
-            Optional<Remedy.Refused> rest) {
-        OpenRules lines = new OpenRules(facts, present, filter, openPorts, outdated);
-        if (present.policy().get(PolicyKeys.FIREWALL_ADMIN_NETWORKS).isEmpty()
-                && !openPorts.isEmpty()
-                && (!openPorts.stream().allMatch(port -> port.isPrivate(present.policy()))
-                        || lines.mayAdmitAdministrators())) {
+    private Remedy plan(Optional<Remedy.Refused> unfixed) {
+        if (mayLockOutAdministrators()) {
             return refused(
                     "the policy sets no firewall.admin_networks, so other administrators would be locked out",
                     PolicyEntry.add(PolicyKeys.FIREWALL_ADMIN_NETWORKS, PolicyEntry.Placeholder.NETWORK)
                             .step("before you scan again, list the administrators' networks in the policy"));
         }
-        FirewallObstacles obstacles = new FirewallObstacles(present);
         try {
-            outdated.kept()
-                    .forEach(line -> obstacles.add(Harm.LOCKOUT, line.why()).advising(line.advice()));
-            Optional<LocalSubnet> subnet = LocalSubnet.unapproved(facts, present)
-                    .filter(local -> openPorts.stream().anyMatch(port -> reaches(local.subnet(), port)));
-            if (lines.needsOperator()) {
-                lines.refuse(obstacles);
-            }
-            refuseOthers(
-                    new ForeignRules(present, obstacles),
-                    openPorts.stream()
-                            .filter(port -> port.through().isPresent()
-                                    || isForeign(port)
-                                    || !(lines.explains(port)
-                                            || subnet.filter(local -> reaches(local.subnet(), port))
-                                                    .isPresent()))
-                            .toList());
-            List<Change> alias = subnet.isEmpty()
-                    ? List.of()
-                    : List.of(new Change.EditFile(
-                            EnableFirewall.CLUSTER_FILE, subnet.get().restriction(), true));
-            if (!obstacles.isEmpty()) {
-                return obstacles.refusal();
-            }
-            RequiredAccess remaining = subnet.isPresent() ? lines.without().withoutSubnet() : lines.without();
-            List<Change> changes = new ArrayList<>();
-            List<String> entries =
-                    outdated.entries().stream().map(FirewallFile.Entry::text).toList();
-            MissingLines successors = new MissingLines(present, remaining.reach(facts.configured()));
-            RequiredAccess callers = keepClients(remaining, successors, entries, changes, obstacles);
-            changes.addAll(alias);
-            if (!entries.isEmpty()) {
-                changes.add(new Change.EditFile(EnableFirewall.CLUSTER_FILE, new RemoveManagement(entries), true)
-                        .manual(outdated.entries().stream()
-                                .map(OpenRules::deletion)
-                                .collect(Collectors.joining("\n"))));
-            }
-            disable(facts, present, lines.rules(), changes);
-            if (!obstacles.isEmpty()) {
-                return obstacles.refusal();
-            }
-            ReachModel after = callers.reach(facts.configured());
-            AccessEffect access = new PortRules(
-                            callers,
-                            Optional.of(present.reach(facts.configured())),
-                            after,
-                            callers.additions(after, obstacles).stream()
-                                    .map(Entry::network)
-                                    .toList(),
-                            openPorts)
-                    .compare(false);
-            Remedy.Steps described = described(
-                    outdated.namedIn(
-                            new Activation(facts, callers).reloaded(changes).describing(access)),
-                    facts,
-                    callers,
-                    lines.rules().stream()
-                            .filter(rule -> !outdated.rules().contains(rule))
-                            .toList(),
-                    subnet);
-            Remedy.Steps steps = rest.map(described::leaving).orElse(described);
-            return steps.given(Change.Precondition.keeps(
-                    "(%s) && (%s)".formatted(Tunnels.QUERY, TrafficObservation.QUERY),
-                    "the fix may block clients of " + callers.node(),
-                    new WithObserved(
-                            steps,
-                            callers,
-                            callers.sshClients(),
-                            present.reach(facts.configured()),
-                            callers.reach(facts.configured()),
-                            Tunnels.Routes.of(filter))));
+            return stepsOrRefusal(unfixed);
         } catch (FirewallRefusal refusal) {
             obstacles.add(Harm.EXPOSURE, refusal);
             return obstacles.refusal();
         }
+    }
+
+    private boolean mayLockOutAdministrators() {
+        if (current.hasAdminNetworks() || openPorts.isEmpty()) {
+            return false;
+        }
+        boolean arePrivateServices = openPorts.stream().allMatch(port -> port.isPrivate(current.policy()));
+        return !arePrivateServices || openRules.mayAdmitAdministrators();
+    }
+
+    private Remedy stepsOrRefusal(Optional<Remedy.Refused> unfixed) throws FirewallRefusal {
+        Optional<LocalSubnet> subnet = LocalSubnet.unapproved(facts, current)
+                .filter(local -> openPorts.stream().anyMatch(port -> reaches(local.subnet(), port)));
+        refuseManualWork(subnet);
+        List<Change> subnetEdits = subnet.isEmpty()
+                ? List.of()
+                : List.of(Change.editLive(
+                        EnableFirewall.CLUSTER_FILE, subnet.get().restriction()));
+        if (!obstacles.isEmpty()) {
+            return obstacles.refusal();
+        }
+
+        // The edits that allow the required clients come before those that remove access.
+        RequiredAccess closed = subnet.isPresent() ? openRules.without().withoutSubnet() : openRules.without();
+        List<Change> changes = new ArrayList<>();
+        RequiredAccess planned = allowRequiredClients(closed, changes);
+        changes.addAll(subnetEdits);
+        removeOutdatedEntries(changes);
+        disableRules(changes);
+        if (!obstacles.isEmpty()) {
+            return obstacles.refusal();
+        }
+
+        AccessEffect effect = accessEffect(planned);
+        Remedy.Steps reloaded = new Activation(facts, planned).reloaded(changes).describing(effect);
+        Remedy.Steps described = withNotes(outdated.namedIn(reloaded), planned, subnet);
+        return withTrafficQuery(unfixed.map(described::leaving).orElse(described), planned);
+    }
+
+    /** Adds an obstacle for each line or rule that the operator has to change. */
+    private void refuseManualWork(Optional<LocalSubnet> subnet) throws FirewallRefusal {
+        outdated.kept().forEach(line -> obstacles.add(Harm.LOCKOUT, line.why()).advising(line.advice()));
+        if (openRules.needsOperator()) {
+            openRules.refuse(obstacles);
+        }
+        List<OpenPort> unfixable =
+                openPorts.stream().filter(port -> !isFixable(port, subnet)).toList();
+        refuseForeignRules(
+                unfixable.stream().filter(port -> port.through().isEmpty()).toList());
+        for (OpenPort port : unfixable) {
+            if (port.through().isPresent()) {
+                refuseRedirect(port, port.through().get());
+            }
+        }
+    }
+
+    /** Whether a line of the firewall's files, or the default access of the node's subnet, opens the port. */
+    private boolean isFixable(OpenPort port, Optional<LocalSubnet> subnet) {
+        if (port.through().isPresent() || isForeign(port)) {
+            return false;
+        }
+        return openRules.explains(port)
+                || subnet.filter(local -> reaches(local.subnet(), port)).isPresent();
     }
 
     private static boolean reaches(Cidr network, OpenPort port) {
@@ -178,117 +188,133 @@ final class DisableOpenRules {
     }
 
     /** Adds the ports that no line of the firewall's files opens. */
-    private static void refuseOthers(ForeignRules foreign, List<OpenPort> ports) throws FirewallRefusal {
-        List<OpenPort> direct =
-                ports.stream().filter(port -> port.through().isEmpty()).toList();
-        foreign.narrow(
-                        "a rule outside cluster.fw and host.fw opens "
-                                + Plural.list(
-                                        direct.stream()
-                                                .map(OpenPort::service)
-                                                .distinct()
-                                                .toList(),
-                                        8),
-                        direct.stream()
-                                .map(port -> port.rule().orElse("see holdfast firewall can"))
-                                .toList())
-                .ifPresent(reason -> direct.stream()
-                        .filter(port -> !port.isPublic())
-                        .forEach(port -> reason.approving(
+    private void refuseForeignRules(List<OpenPort> ports) throws FirewallRefusal {
+        List<String> services = ports.stream().map(OpenPort::service).distinct().toList();
+        List<String> rules =
+                ports.stream().map(port -> port.rule().orElse(UNKNOWN_RULE)).toList();
+        String why = "a rule outside cluster.fw and host.fw opens " + Plural.list(services, 8);
+        Optional<FirewallObstacles.Reason> reason = new ForeignRules(current, obstacles).narrow(why, rules);
+        for (OpenPort port : ports) {
+            if (reason.isPresent() && !port.isPublic()) {
+                reason.get()
+                        .approving(
                                 port.transport().word(),
                                 port.port(),
-                                port.untrusted().networks(64))));
-        for (OpenPort port : ports) {
-            if (port.through().isPresent()) {
-                foreign.obstacles()
-                        .add(
-                                Harm.EXPOSURE,
-                                "a NAT rule redirects port %d to this service, and holdfast does not edit NAT rules"
-                                        .formatted(port.through().get()))
-                        .advising("add a copy of this rule for each of the sources %s, and only then remove it: %s"
-                                .formatted(
-                                        Cidr.list(foreign.access().essentialClients()),
-                                        Clean.line(port.rule().orElse("see holdfast firewall can"), 200)));
+                                port.untrusted().networks(64));
             }
         }
+    }
+
+    private void refuseRedirect(OpenPort port, int redirectedPort) throws FirewallRefusal {
+        String why = "a NAT rule redirects port %d to this service, and holdfast does not edit NAT rules"
+                .formatted(redirectedPort);
+        FirewallObstacles.Reason reason = obstacles.add(Harm.EXPOSURE, why);
+        String rule = Clean.line(port.rule().orElse(UNKNOWN_RULE), 200);
+        reason.advising("add a copy of this rule for each of the sources %s, and only then remove it: %s"
+                .formatted(Cidr.list(current.essentialClients()), rule));
     }
 
     /**
      * Adds the edits that allow the required clients, and returns the files after them.
      *
-     * @param outdated the entries of the IP set 'management' that the fix removes
+     * @param closed the files without the lines that open the ports
      */
-    private static RequiredAccess keepClients(
-            RequiredAccess rest,
-            MissingLines successors,
-            List<String> outdated,
-            List<Change> changes,
-            FirewallObstacles obstacles)
-            throws FirewallRefusal {
-        ReachModel reach = successors.reach();
-        List<String> first = new ArrayList<>(PolicyRules.missing(rest, reach, obstacles));
-        // A member that removes a shared rule must replace it for the other members too.
-        List<String> shared = new ArrayList<>();
-        (successors.isShared(Mark.SSH_PORT) ? shared : first)
-                .addAll(new ServicesInUse(rest, reach, obstacles).sshPortRules());
-        if (!first.isEmpty()) {
-            changes.add(new Change.EditFile(
-                    EnableFirewall.hostFile(rest.membership()), new AddRules(Kind.HOST, first, true), true));
+    private RequiredAccess allowRequiredClients(RequiredAccess closed, List<Change> changes) throws FirewallRefusal {
+        ReachModel reach = closed.reach(facts.configured());
+        MissingLines missingLines = new MissingLines(current, reach);
+        List<String> hostRules = new ArrayList<>(PolicyRules.missing(closed, reach, obstacles));
+        List<String> clusterRules = new ArrayList<>();
+        List<String> sshRules = new ServicesInUse(closed, reach, obstacles).sshPortRules();
+        if (missingLines.isShared(Mark.SSH_PORT)) {
+            // A member that removes a shared rule must replace it for the other members too.
+            clusterRules.addAll(sshRules);
+        } else {
+            hostRules.addAll(sshRules);
         }
-        if (!shared.isEmpty()) {
-            changes.add(new Change.EditFile(EnableFirewall.CLUSTER_FILE, new AddRules(Kind.CLUSTER, shared), true));
+        if (!hostRules.isEmpty()) {
+            changes.add(Change.editLive(current.path(Kind.HOST), AddRules.atTop(Kind.HOST, hostRules)));
         }
-        changes.addAll(successors.changes());
-        RequiredAccess callers = rest.withFirstRules(first).withRules(shared, List.of());
-        List<Entry> additions = callers.additions(callers.reach(reach.policy()), obstacles);
+        if (!clusterRules.isEmpty()) {
+            changes.add(Change.editLive(EnableFirewall.CLUSTER_FILE, new AddRules(Kind.CLUSTER, clusterRules)));
+        }
+        changes.addAll(missingLines.changes());
+
+        RequiredAccess planned = closed.withFirstRules(hostRules).withRules(clusterRules, List.of());
+        List<Entry> additions = planned.additions(planned.reach(facts.configured()), obstacles);
         if (!additions.isEmpty()) {
-            changes.add(new Change.EditFile(EnableFirewall.CLUSTER_FILE, new AddManagement(additions, outdated), true));
+            changes.add(Change.editLive(EnableFirewall.CLUSTER_FILE, new AddManagement(additions, outdatedEntries())));
         }
-        return callers;
+        return planned;
     }
 
-    private static void disable(Enabled.Facts facts, RequiredAccess access, List<Rule> rules, List<Change> changes)
-            throws FirewallRefusal {
+    /** Returns the lines of the IP set 'management' that the fix removes. */
+    private List<String> outdatedEntries() {
+        return outdated.entries().stream().map(FirewallFile.Entry::text).toList();
+    }
+
+    private void removeOutdatedEntries(List<Change> changes) {
+        if (!outdated.entries().isEmpty()) {
+            String commands =
+                    outdated.entries().stream().map(OpenRules::deletion).collect(Collectors.joining("\n"));
+            changes.add(Change.editLive(EnableFirewall.CLUSTER_FILE, new RemoveManagement(outdatedEntries()))
+                    .manual(commands));
+        }
+    }
+
+    private void disableRules(List<Change> changes) throws FirewallRefusal {
         for (Kind kind : List.of(Kind.CLUSTER, Kind.HOST)) {
-            DisableRules edit = new DisableRules(
-                    kind,
-                    rules.stream()
-                            .filter(rule -> rule.file().equals(kind.file))
-                            .map(Rule::text)
-                            .distinct()
-                            .toList());
+            List<String> rules = openRules.rules().stream()
+                    .filter(rule -> rule.file().equals(kind.file))
+                    .map(Rule::text)
+                    .distinct()
+                    .toList();
+            DisableRules edit = new DisableRules(kind, rules);
             try {
-                edit.apply(kind == Kind.CLUSTER ? facts.clusterText() : facts.hostText());
+                // A file that cannot be edited is refused now, and does not fail halfway through the fix.
+                edit.apply(facts.text(kind));
             } catch (EditException e) {
                 throw new FirewallRefusal(e.why(), "then scan again");
             }
-            if (!edit.rules().isEmpty()) {
-                changes.add(new Change.EditFile(
-                        kind == Kind.CLUSTER
-                                ? EnableFirewall.CLUSTER_FILE
-                                : EnableFirewall.hostFile(access.membership()),
-                        edit,
-                        true));
+            if (!rules.isEmpty()) {
+                changes.add(Change.editLive(current.path(kind), edit));
             }
         }
     }
 
-    private static Remedy.Steps described(
-            Remedy.Steps plain,
-            Enabled.Facts facts,
-            RequiredAccess callers,
-            List<Rule> rules,
-            Optional<LocalSubnet> subnet) {
-        List<Opening> outdated =
-                rules.stream().flatMap(rule -> Opening.writtenAs(rule).stream()).toList();
+    private AccessEffect accessEffect(RequiredAccess planned) throws FirewallRefusal {
+        ReachModel before = current.reach(facts.configured());
+        ReachModel after = planned.reach(facts.configured());
+        List<Cidr> added =
+                planned.additions(after, obstacles).stream().map(Entry::network).toList();
+        return new PortRules(planned, Optional.of(before), after, added, openPorts).compare();
+    }
+
+    private Remedy.Steps withNotes(Remedy.Steps plain, RequiredAccess planned, Optional<LocalSubnet> subnet) {
+        List<Rule> disabled = openRules.rules().stream()
+                .filter(rule -> !outdated.rules().contains(rule))
+                .toList();
+        boolean disablesUnmarkedRule =
+                disabled.stream().anyMatch(rule -> Opening.writtenAs(rule).isEmpty());
         Remedy.Steps steps = plain.caveat("a connection that is open stays open until its client or service restarts");
-        if (outdated.size() < rules.size() || subnet.isPresent()) {
+        if (disablesUnmarkedRule || subnet.isPresent()) {
+            String ownSubnet =
+                    subnet.isPresent() ? "" : " and to the node's own subnet " + Cidr.list(LocalSubnet.of(facts));
             steps = steps.noting(
-                    "ports 22, 8006, 3128 and 5900 to 5999 stay open to the IP set 'management'%s",
-                    subnet.isPresent() ? "" : " and to the node's own subnet " + Cidr.list(LocalSubnet.of(facts)));
+                    "ports 22, 8006, 3128 and 5900 to 5999 stay open to the IP set 'management'%s", ownSubnet);
         }
-        return callers.environment()
-                .notingTunnel(withSourceAdvice(subnet.isPresent() ? subnet.get().described(steps) : steps, rules));
+        if (subnet.isPresent()) {
+            steps = subnet.get().described(steps);
+        }
+        return planned.environment().notingTunnel(withSourceAdvice(steps, disabled));
+    }
+
+    private Remedy.Steps withTrafficQuery(Remedy.Steps steps, RequiredAccess planned) throws FirewallRefusal {
+        ReachModel before = current.reach(facts.configured());
+        ReachModel after = planned.reach(facts.configured());
+        return steps.given(Change.Precondition.keeps(
+                "(%s) && (%s)".formatted(Tunnels.QUERY, TrafficObservation.QUERY),
+                "the fix may block clients of " + planned.node(),
+                new WithObserved(steps, planned, planned.sshClients(), before, after, Tunnels.Routes.of(filter))));
     }
 
     /**
@@ -308,7 +334,7 @@ final class DisableOpenRules {
         public Remedy apply(List<String> output) {
             Sections sections = Sections.parse(String.join("\n", output));
             TrafficFindings findings = new TrafficFindings(access);
-            new ObservedTraffic(access, sections, findings).name(this::ends, flow -> true, true);
+            new ObservedTraffic(access, sections, findings).reportBlocked(this::isBlocked, _ -> true);
             try {
                 new Tunnels(access, after, routes, findings.obstacles()).verify(sections, this::sources);
             } catch (FirewallRefusal refusal) {
@@ -318,15 +344,15 @@ final class DisableOpenRules {
         }
 
         private List<Tunnels.Sources> sources(Listener socket) {
-            return Stream.of(false, true)
-                    .map(ipv6 -> {
-                        boolean isManaged = socket.protocol().equals("tcp") && after.managed(socket.port());
-                        AddressSet kept =
-                                accepted(after, socket, ipv6).or(AddressSet.of(ipv6, isManaged ? required : List.of()));
-                        return new Tunnels.Sources(
-                                kept, accepted(before, socket, ipv6).minus(kept));
-                    })
-                    .toList();
+            return Stream.of(false, true).map(ipv6 -> sources(socket, ipv6)).toList();
+        }
+
+        private Tunnels.Sources sources(Listener socket, boolean ipv6) {
+            boolean isManaged = socket.protocol().equals("tcp") && after.managed(socket.port());
+            AddressSet management = AddressSet.of(ipv6, isManaged ? required : List.of());
+            AddressSet kept = accepted(after, socket, ipv6).or(management);
+            AddressSet lost = accepted(before, socket, ipv6).minus(kept);
+            return new Tunnels.Sources(kept, lost);
         }
 
         private static AddressSet accepted(ReachModel reach, Listener socket, boolean ipv6) {
@@ -336,7 +362,7 @@ final class DisableOpenRules {
                     .reduce(AddressSet.none(ipv6), AddressSet::or);
         }
 
-        private boolean ends(TrafficObservation.Flow flow) {
+        private boolean isBlocked(TrafficObservation.Flow flow) {
             Cidr source = Cidr.of(flow.source());
             int port = flow.connection().port();
             return flow.protocol().equals("tcp")

@@ -62,176 +62,172 @@ final class EnableFirewall {
     private final NetworkEnvironment environment;
     private final Membership membership;
     private final FirewallFile cluster;
-    private final FirewallFile host;
+
     private final boolean nftables;
-    private final RequiredAccess callers;
     private final FirewallObstacles obstacles;
+
+    /** The required clients, and the firewall's files before the fix. */
+    private final RequiredAccess current;
+
+    /** The input policy after the fix. */
+    private final InputPolicy targetPolicy;
 
     /** The output of {@link KnownClient#QUERY}. Empty in a scan, because only a plan runs it. */
     private final Optional<List<String>> clients;
 
-    private EnableFirewall(
-            Enabled.Facts facts,
-            Policy policy,
-            NetworkEnvironment environment,
-            Membership membership,
-            Optional<List<String>> clients) {
+    private EnableFirewall(Enabled.Facts facts, Policy policy, Optional<List<String>> clients) {
         this.facts = facts;
         this.clients = clients;
         this.policy = policy;
-        this.environment = environment;
-        this.membership = membership;
-        this.cluster = facts.cluster().orElse(FirewallFile.empty(Kind.CLUSTER));
-        this.host = facts.host().orElse(FirewallFile.empty(Kind.HOST));
-        this.nftables = facts.usesNftables();
-        this.callers = new RequiredAccess(policy, environment, membership, cluster, host, nftables);
-        this.obstacles = new FirewallObstacles(callers);
+        this.current = RequiredAccess.of(facts, policy).orThrow();
+        this.environment = current.environment();
+        this.membership = current.membership();
+        this.cluster = current.cluster();
+        this.nftables = current.nftables();
+        this.obstacles = new FirewallObstacles(current);
+        InputPolicy required = policy.get(PolicyKeys.FIREWALL_INPUT_POLICY);
+        this.targetPolicy = Enabled.weaker(facts.configured(), required) ? required : facts.configured();
     }
 
     static Remedy remedy(Enabled.Facts facts, Policy policy) {
-        if (facts.environment() instanceof Reading.Unknown<NetworkEnvironment>(var why)) {
+        if (facts.environment() instanceof Reading.Unknown(var why)) {
             return refused(
                     "could not determine which addresses must keep access: " + why,
                     "check the connection to the node, then scan again");
         }
-        if (facts.membership() instanceof Reading.Unknown<Membership>(var why)) {
+        if (facts.membership() instanceof Reading.Unknown(var why)) {
             return refused(
                     "the cluster members could not be determined: " + why,
                     "check the connection to the node, then scan again");
         }
-        return new EnableFirewall(
-                        facts, policy, value(facts.environment()), value(facts.membership()), Optional.empty())
-                .remedy();
-    }
-
-    private static <T> T value(Reading<T> reading) {
-        return switch (reading) {
-            case Reading.Known<T>(var value) -> value;
-            case Reading.Unknown<T>(var why) -> throw new IllegalStateException(why);
-        };
+        return new EnableFirewall(facts, policy, Optional.empty()).remedy();
     }
 
     private Remedy remedy() {
         try {
             Remedy.Steps steps = steps();
-            boolean isQueried = steps.changes().stream()
-                    .anyMatch(change -> change instanceof Change.Precondition query
-                            && query.keeping().isPresent());
-            if (obstacles.isEmpty() || clients.isPresent()) {
-                // The last query refuses, with its own reasons too.
-                return steps;
-            }
-            Remedy.Refused known = obstacles.refusal();
-            return !isQueried
-                    ? known
-                    : new Remedy.Refused(
-                            known.reasons(),
-                            Stream.concat(
-                                            Stream.of(Advice.holdfast(
-                                                    "a plan lists any further reasons",
-                                                    "fix --checks firewall.enabled --check")),
-                                            known.instead().stream())
-                                    .toList(),
-                            Optional.empty(),
-                            Optional.of(steps));
+            // The last query refuses, with its own reasons too.
+            return obstacles.isEmpty() || clients.isPresent() ? steps : refusalBeforeQueries(steps);
         } catch (FirewallRefusal refusal) {
             obstacles.add(Harm.LOCKOUT, refusal);
             return obstacles.refusal();
         }
     }
 
+    /** A scan knows only some of the reasons. The refusal keeps the steps, so that a plan can run their queries. */
+    private Remedy.Refused refusalBeforeQueries(Remedy.Steps steps) {
+        Remedy.Refused known = obstacles.refusal();
+        boolean hasQuery = steps.changes().stream()
+                .anyMatch(change -> change instanceof Change.Precondition query
+                        && query.keeping().isPresent());
+        if (!hasQuery) {
+            return known;
+        }
+        List<Advice> advice = new ArrayList<>(known.instead());
+        advice.addFirst(Advice.holdfast("a plan lists any further reasons", "fix --checks firewall.enabled --check"));
+        return new Remedy.Refused(known.reasons(), List.copyOf(advice), Optional.empty(), Optional.of(steps));
+    }
+
+    /** The rules that the fix adds: at the top of host.fw, at its end, and at the end of cluster.fw. */
+    private record NewRules(List<String> first, List<String> host, List<String> cluster) {
+        List<String> all() {
+            return Stream.of(first, host, cluster)
+                    .flatMap(List::stream)
+                    .distinct()
+                    .toList();
+        }
+    }
+
     private Remedy.Steps steps() throws FirewallRefusal {
-        boolean on = facts.isClusterEnabled();
-        boolean hostOff = facts.isHostDisabled();
-        InputPolicy wanted = policy.get(PolicyKeys.FIREWALL_INPUT_POLICY);
-        boolean tooWeak = Enabled.weaker(facts.configured(), wanted);
-        InputPolicy targetPolicy = tooWeak ? wanted : facts.configured();
-        new ForeignRules(callers, obstacles).refuse(facts);
+        new ForeignRules(current, obstacles).refuse(facts);
         Traffic traffic = traffic();
         // Where the firewall filters already, a closed port stays closed.
-        boolean filters = on
-                && !hostOff
+        boolean isFiltering = isLoaded()
                 && facts.configured() != InputPolicy.ACCEPT
-                && (nftables || traffic.settings().isEmpty())
-                && new Activation(facts, callers).loaded();
-        if (!filters && !callers.hasChosenNetwork(targetPolicy)) {
-            callers.requireAdminNetworks();
+                && (nftables || traffic.settings().isEmpty());
+        if (!isFiltering && !current.hasChosenNetwork(targetPolicy)) {
+            current.requireAdminNetworks();
         }
         Optional<LocalSubnet> subnet =
-                LocalSubnet.unapproved(facts, callers).filter(open -> !filters && open.canBeRestricted());
-        List<Change> alias = subnet.isEmpty()
-                ? List.of()
-                : List.of(new Change.EditFile(CLUSTER_FILE, subnet.get().restriction(), facts.clusterLive()));
-        RequiredAccess restricted = subnet.isPresent() ? callers.withoutSubnet() : callers;
-        List<String> first =
-                new ArrayList<>(PolicyRules.missing(restricted, restricted.reach(targetPolicy), obstacles));
-        RequiredAccess required = restricted.withFirstRules(first);
-        ServicesInUse present = new ServicesInUse(required, required.reach(targetPolicy), obstacles);
-        Optional<ServiceRules> services = filters ? Optional.empty() : Optional.of(ServiceRules.of(present, clients));
-        List<String> rules = new ArrayList<>(present.missingRules());
-        List<String> hostRules =
-                new ArrayList<>(services.map(ServiceRules::lines).orElse(List.of()));
-        List<String> ping = filters ? List.of() : present.pingRules();
-        // The first rules of host.fw come before a rule that blocks everything.
-        if (present.reach().catchAlls().findAny().isPresent()) {
-            first.addAll(ping);
-        } else {
-            // The other members' rules do not change if they filter already.
-            (on && !tooWeak ? hostRules : rules).addAll(ping);
-        }
-        RequiredAccess planned = required.withRules(rules, hostRules);
-        ServicesInUse inUse = new ServicesInUse(planned, planned.reach(targetPolicy), obstacles);
-        List<Entry> additions = planned.additions(inUse.reach(), obstacles);
-        Set<Integer> undecided =
-                new HashSet<>(services.map(ServiceRules::undecidedPorts).orElse(Set.of()));
-        if (!filters) {
-            undecided.addAll(present.refuseClosingPublicPorts());
-        }
-        inUse.refuseInterruptions(traffic, undecided);
-        refuseOutputPolicy();
+                LocalSubnet.unapproved(facts, current).filter(open -> !isFiltering && open.canBeRestricted());
+        RequiredAccess restricted = subnet.isPresent() ? current.withoutSubnet() : current;
 
-        if (filters && !obstacles.isEmpty()) {
+        // Find the rules and the entries of the IP set 'management' that the clients need.
+        List<String> policyRules = PolicyRules.missing(restricted, restricted.reach(targetPolicy), obstacles);
+        RequiredAccess withPolicyRules = restricted.withFirstRules(policyRules);
+        ServicesInUse beforeRules = new ServicesInUse(withPolicyRules, withPolicyRules.reach(targetPolicy), obstacles);
+        Optional<ServiceRules> services =
+                isFiltering ? Optional.empty() : Optional.of(ServiceRules.of(beforeRules, clients));
+        NewRules rules = new NewRules(
+                new ArrayList<>(policyRules), new ArrayList<>(), new ArrayList<>(beforeRules.missingRules()));
+        services.map(ServiceRules::lines).ifPresent(rules.host()::addAll);
+        if (!isFiltering) {
+            placeOfPingRules(rules, beforeRules.reach()).addAll(beforeRules.pingRules());
+        }
+        RequiredAccess planned = withPolicyRules.withRules(rules.cluster(), rules.host());
+        ServicesInUse afterRules = new ServicesInUse(planned, planned.reach(targetPolicy), obstacles);
+        List<Entry> additions = planned.additions(afterRules.reach(), obstacles);
+
+        // Refuse whatever the firewall would still interrupt.
+        Set<Integer> undecidedPorts =
+                new HashSet<>(services.map(ServiceRules::undecidedPorts).orElse(Set.of()));
+        if (!isFiltering) {
+            undecidedPorts.addAll(beforeRules.refuseClosingPublicPorts());
+        }
+        afterRules.refuseInterruptions(traffic, undecidedPorts);
+        refuseOutputPolicy();
+        if (isFiltering && !obstacles.isEmpty()) {
             return Remedy.steps();
         }
 
-        List<Change> changes = edits(additions, alias, rules, hostRules, targetPolicy);
-        if (!first.isEmpty()) {
-            changes.addFirst(new Change.EditFile(
-                    hostFile(membership), new AddRules(Kind.HOST, first, true), facts.clusterLive()));
-        }
-        if (filters) {
-            changes.addAll(new MissingLines(callers, inUse.reach()).changes());
+        List<Change> changes = accessEdits(rules, additions, subnet);
+        changes.addAll(optionEdits());
+        if (isFiltering) {
+            changes.addAll(new MissingLines(current, afterRules.reach()).changes());
         }
         FirewallPreview.Edited clusterText = edited(Kind.CLUSTER, changes);
         FirewallPreview.Edited hostText = edited(Kind.HOST, changes);
-        Remedy.Steps steps = notes(
-                new Activation(facts, callers).activated(changes, traffic),
-                Stream.of(first, hostRules, rules)
-                        .flatMap(List::stream)
-                        .distinct()
-                        .toList(),
-                additions);
+
+        Remedy.Steps steps = notes(new Activation(facts, current).activated(changes, traffic), rules.all(), additions);
         steps = subnet.isPresent() ? subnet.get().described(steps) : withSubnet(steps);
-        steps = guests(steps, inUse.endangersNat(traffic))
-                .describing(new PortRules(
-                                planned,
-                                Optional.of(callers.reach(facts.configured()))
-                                        .filter(now -> on && !hostOff && new Activation(facts, callers).loaded()),
-                                inUse.reach(),
-                                additions.stream().map(Entry::network).toList(),
-                                List.of())
-                        .compare(!filters));
-        if (filters) {
-            return steps;
+        steps = withGuestQuery(afterRules.endangersNat(traffic) ? withNatQuery(steps) : steps);
+        PortRules ports = portRules(afterRules, additions);
+        if (isFiltering) {
+            return steps.describing(ports.compare());
         }
-        steps = steps.caveat("existing connections survive only if the kernel tracks them");
-        return clients.isPresent()
-                ? new TrafficComparison(steps, planned, present.reach(), startsGuests(), facts.members(), obstacles)
-                        .planned(clusterText, hostText)
-                : steps.given(Change.Precondition.keeps(
-                        KnownClient.QUERY,
-                        "the firewall would block the services of " + nodeName(membership),
-                        new ForClients(facts, policy)));
+        steps = steps.describing(ports.compareItemized())
+                .caveat("existing connections survive only if the kernel tracks them");
+        if (clients.isEmpty()) {
+            return withClientQuery(steps);
+        }
+        return new TrafficComparison(steps, planned, beforeRules.reach(), startsGuests(), facts.members(), obstacles)
+                .planned(clusterText, hostText);
+    }
+
+    /** Whether the files enable the firewall for this node, and the kernel has its rules. */
+    private boolean isLoaded() {
+        return facts.isClusterEnabled() && !facts.isHostDisabled() && new Activation(facts, current).loaded();
+    }
+
+    private List<String> placeOfPingRules(NewRules rules, ReachModel reach) {
+        if (reach.catchAlls().findAny().isPresent()) {
+            // The first rules of host.fw come before a rule that blocks everything.
+            return rules.first();
+        }
+        // The other members' rules do not change if they filter already.
+        boolean othersFilter = facts.isClusterEnabled() && targetPolicy == facts.configured();
+        return othersFilter ? rules.host() : rules.cluster();
+    }
+
+    private PortRules portRules(ServicesInUse planned, List<Entry> additions) {
+        Optional<ReachModel> before = isLoaded() ? Optional.of(current.reach(facts.configured())) : Optional.empty();
+        List<Cidr> added = additions.stream().map(Entry::network).toList();
+        return new PortRules(planned.access(), before, planned.reach(), added, List.of());
+    }
+
+    private Remedy.Steps withClientQuery(Remedy.Steps steps) throws FirewallRefusal {
+        String why = "the firewall would block the services of " + nodeName(membership);
+        return steps.given(Change.Precondition.keeps(KnownClient.QUERY, why, new ForClients(facts, policy)));
     }
 
     private Traffic traffic() throws FirewallRefusal {
@@ -240,85 +236,93 @@ final class EnableFirewall {
                     "the established connections could not be listed: " + why,
                     "check that this works on the node: ss -tn state established");
         }
-        return value(facts.traffic());
+        return facts.traffic().orThrow();
     }
 
-    /** Returns the edits of the firewall's files. Enabling it comes last. */
-    private List<Change> edits(
-            List<Entry> additions,
-            List<Change> alias,
-            List<String> rules,
-            List<String> hostRules,
-            InputPolicy targetPolicy)
+    /** Returns the edits that allow the required clients, and the one that restricts the node's subnet. */
+    private List<Change> accessEdits(NewRules rules, List<Entry> additions, Optional<LocalSubnet> subnet)
             throws FirewallRefusal {
-        boolean on = facts.isClusterEnabled();
         List<Change> changes = new ArrayList<>();
-        // If the firewall is already enabled, a change to cluster.fw takes effect within ten seconds.
-        boolean live = facts.clusterLive();
+        if (!rules.first().isEmpty()) {
+            changes.add(edit(AddRules.atTop(Kind.HOST, rules.first())));
+        }
         if (!additions.isEmpty()) {
-            changes.add(new Change.EditFile(CLUSTER_FILE, new AddManagement(additions), live));
+            changes.add(edit(new AddManagement(additions)));
         }
-        changes.addAll(alias);
-        if (!rules.isEmpty()) {
-            changes.add(new Change.EditFile(CLUSTER_FILE, new AddRules(Kind.CLUSTER, rules), live));
+        if (subnet.isPresent()) {
+            changes.add(edit(subnet.get().restriction()));
         }
-        if (!hostRules.isEmpty()) {
-            changes.add(new Change.EditFile(hostFile(membership), new AddRules(Kind.HOST, hostRules), live));
+        if (!rules.cluster().isEmpty()) {
+            changes.add(edit(new AddRules(Kind.CLUSTER, rules.cluster())));
         }
-        boolean ignoredEnable = !on && !live && ignoredOption("enable");
-        if (ignoredEnable) {
-            // Rewrite the value in valid syntax, so that validation does not fail on a line that is about to be
-            // replaced.
-            changes.add(new Change.EditFile(CLUSTER_FILE, new SetOption(Kind.CLUSTER, "enable", "0"), false));
-        }
-        if (targetPolicy != facts.configured() || (!live && ignoredOption("policy_in"))) {
-            changes.add(new Change.EditFile(
-                    CLUSTER_FILE, new SetOption(Kind.CLUSTER, "policy_in", targetPolicy.name()), live));
-        }
-        if (facts.isHostDisabled()) {
-            changes.add(new Change.EditFile(hostFile(membership), new SetOption(Kind.HOST, "enable", "1"), true));
-        }
-        if (!on) {
-            changes.add(new Change.EditFile(CLUSTER_FILE, new SetOption(Kind.CLUSTER, "enable", "1"), true)
-                    .manual(
-                            nftables
-                                    ? "keep a console open, because nftables has no trial mode: %s 1".formatted(ENABLE)
-                                    : TRIAL));
+        if (!rules.host().isEmpty()) {
+            changes.add(edit(new AddRules(Kind.HOST, rules.host())));
         }
         return changes;
+    }
+
+    /** Returns the edits of the options. Enabling the firewall comes last. */
+    private List<Change> optionEdits() throws FirewallRefusal {
+        List<Change> changes = new ArrayList<>();
+        boolean isLive = facts.clusterLive();
+        if (!isLive && ignoredOption("enable")) {
+            // Rewrite the value in valid syntax, so that validation does not fail on a line that is about to be
+            // replaced.
+            changes.add(edit(new SetOption(Kind.CLUSTER, "enable", "0")));
+        }
+        if (targetPolicy != facts.configured() || (!isLive && ignoredOption("policy_in"))) {
+            changes.add(edit(new SetOption(Kind.CLUSTER, "policy_in", targetPolicy.name())));
+        }
+        if (facts.isHostDisabled()) {
+            changes.add(Change.editLive(hostFile(membership), new SetOption(Kind.HOST, "enable", "1")));
+        }
+        if (!facts.isClusterEnabled()) {
+            String manual = nftables
+                    ? "keep a console open, because nftables has no trial mode: %s 1".formatted(ENABLE)
+                    : TRIAL;
+            changes.add(Change.editLive(CLUSTER_FILE, new SetOption(Kind.CLUSTER, "enable", "1"))
+                    .manual(manual));
+        }
+        return changes;
+    }
+
+    /** If the firewall is already enabled, an edit takes effect within ten seconds. */
+    private Change edit(FirewallEdit edit) throws FirewallRefusal {
+        return new Change.EditFile(current.path(edit.kind()), edit, facts.clusterLive());
     }
 
     /** A record, so that equal facts give equal remedies. */
     private record ForClients(Enabled.Facts facts, Policy policy) implements Function<List<String>, Remedy> {
         @Override
         public Remedy apply(List<String> clients) {
-            return new EnableFirewall(
-                            facts, policy, value(facts.environment()), value(facts.membership()), Optional.of(clients))
-                    .remedy();
+            return new EnableFirewall(facts, policy, Optional.of(clients)).remedy();
         }
     }
 
-    /** Adds the queries for the guests that the firewall affects. */
-    private Remedy.Steps guests(Remedy.Steps steps, boolean endangersNat) throws FirewallRefusal {
+    /** Adds the query for the guests behind NAT that have a firewall bridge. */
+    private Remedy.Steps withNatQuery(Remedy.Steps steps) throws FirewallRefusal {
         String node = nodeName(membership);
-        Remedy.Steps given = !endangersNat
-                ? steps
-                : steps.noting(
-                                "%s uses NAT, so a guest behind it with firewall=1 will need a conntrack zone on that node: %s",
-                                node, CONNTRACK_ZONE)
-                        .given(Change.Precondition.unused(
-                                Nat.FUNCTIONS + "nat_firewall_guests",
-                                "guests behind NAT on %s would lose their outbound connections, because their fwbr bridges have no conntrack zone"
-                                        .formatted(node),
-                                "add the zone now, and as a post-up line in /etc/network/interfaces: "
-                                        + CONNTRACK_ZONE));
-        return !startsGuests()
-                ? given
-                : given.given(Change.Precondition.unused(
-                        Perl.command(GuestTraffic.GUESTS, "unconfigured"),
-                        "guests on %s would lose all incoming connections, because their own firewall is enabled and has no rule that accepts traffic"
-                                .formatted(node),
-                        "under Firewall for each guest, add its rules, set its input policy, or disable its firewall"));
+        String why =
+                "guests behind NAT on %s would lose their outbound connections, because their fwbr bridges have no conntrack zone"
+                        .formatted(node);
+        String advice = "add the zone now, and as a post-up line in /etc/network/interfaces: " + CONNTRACK_ZONE;
+        return steps.noting(
+                        "%s uses NAT, so a guest behind it with firewall=1 will need a conntrack zone on that node: %s",
+                        node, CONNTRACK_ZONE)
+                .given(Change.Precondition.unused(Nat.FUNCTIONS + "nat_firewall_guests", why, advice));
+    }
+
+    /** Adds the query for the guests whose own firewall would start to block everything. */
+    private Remedy.Steps withGuestQuery(Remedy.Steps steps) throws FirewallRefusal {
+        String node = nodeName(membership);
+        if (!startsGuests()) {
+            return steps;
+        }
+        String why =
+                "guests on %s would lose all incoming connections, because their own firewall is enabled and has no rule that accepts traffic"
+                        .formatted(node);
+        String advice = "under Firewall for each guest, add its rules, set its input policy, or disable its firewall";
+        return steps.given(Change.Precondition.unused(Perl.command(GuestTraffic.GUESTS, "unconfigured"), why, advice));
     }
 
     private boolean startsGuests() {
@@ -331,13 +335,12 @@ final class EnableFirewall {
     private void refuseOutputPolicy() {
         String out = cluster.options().getOrDefault("policy_out", "ACCEPT");
         if (!facts.isClusterEnabled() && !out.equalsIgnoreCase("ACCEPT")) {
-            obstacles
-                    .add(
-                            Harm.CLUSTER,
-                            "cluster.fw sets policy_out: %s, so the nodes would lose every DNS, NTP, update and storage server that no rule allows"
-                                    .formatted(out.toUpperCase(Locale.ROOT)))
-                    .advising(
-                            "set policy_out: ACCEPT in cluster.fw for now, and restrict it once the firewall is enabled");
+            String why =
+                    "cluster.fw sets policy_out: %s, so the nodes would lose every DNS, NTP, update and storage server that no rule allows"
+                            .formatted(out.toUpperCase(Locale.ROOT));
+            String advice =
+                    "set policy_out: ACCEPT in cluster.fw for now, and restrict it once the firewall is enabled";
+            obstacles.add(Harm.CLUSTER, why).advising(advice);
         }
     }
 
@@ -364,7 +367,7 @@ final class EnableFirewall {
      * Applies the edits in memory, so that an impossible edit is refused now and does not fail halfway through the fix.
      */
     private FirewallPreview.Edited edited(Kind kind, List<Change> changes) throws FirewallRefusal {
-        String before = (kind == Kind.CLUSTER ? facts.clusterText() : facts.hostText()).orElse("");
+        String before = facts.text(kind).orElse("");
         String text = before;
         for (Change change : changes) {
             if (change instanceof Change.EditFile file
@@ -382,7 +385,7 @@ final class EnableFirewall {
 
     private Remedy.Steps withSubnet(Remedy.Steps steps) {
         List<String> subnets = LocalSubnet.of(facts).stream()
-                .filter(subnet -> !callers.ownAddress().equals(Optional.of(subnet)))
+                .filter(subnet -> !current.ownAddress().equals(Optional.of(subnet)))
                 .map(Cidr::shortest)
                 .toList();
         if (subnets.isEmpty()) {
@@ -390,8 +393,8 @@ final class EnableFirewall {
         }
         String text =
                 "Proxmox VE lets the node's own subnet %s reach SSH and the API".formatted(Plural.list(subnets, 5));
-        if (LocalSubnet.unapproved(facts, callers).isPresent()
-                || !LocalSubnet.unchosen(facts, callers.policy()).isEmpty()) {
+        if (LocalSubnet.unapproved(facts, current).isPresent()
+                || !LocalSubnet.unchosen(facts, current.policy()).isEmpty()) {
             return steps.noting("%s; it is public, so firewall.exposure will fail and show how to restrict it", text);
         }
         return LocalSubnet.of(facts).stream().allMatch(Cidr::isPrivate) ? steps.caveat(text) : steps.noting("%s", text);
@@ -410,7 +413,7 @@ final class EnableFirewall {
                     "cluster.fw sets policy_out: %s, so the nodes' outbound traffic (DNS, NTP, updates, storage) is also blocked unless a rule allows it",
                     out.toUpperCase(Locale.ROOT));
         }
-        if (policy.get(PolicyKeys.FIREWALL_ADMIN_NETWORKS).isEmpty()) {
+        if (!current.hasAdminNetworks()) {
             noted = noted.noting(
                     "the policy sets no firewall.admin_networks: apart from existing rules, %s access",
                     additions.isEmpty()
@@ -419,11 +422,16 @@ final class EnableFirewall {
         }
         noted = environment.notingTunnel(noted);
         if (additions.stream().anyMatch(entry -> environment.client().equals(Optional.of(entry.network())))
-                && policy.get(PolicyKeys.FIREWALL_ADMIN_NETWORKS).isEmpty()) {
+                && !current.hasAdminNetworks()) {
             noted = noted.noting(
                     "this machine's address %s is not in an admin network, and stays in the IP set 'management' until you remove it",
                     environment.client().orElseThrow().shortest());
         }
+        return withRuleNotes(noted, rules);
+    }
+
+    private Remedy.Steps withRuleNotes(Remedy.Steps steps, List<String> rules) {
+        Remedy.Steps noted = steps;
         for (String rule : rules) {
             String text = "new rule: "
                     + PROTOCOL.matcher(rule.replaceFirst(" #.*", ""))

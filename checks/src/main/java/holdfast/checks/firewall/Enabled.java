@@ -1,6 +1,5 @@
 package holdfast.checks.firewall;
 
-import static holdfast.audit.check.Verdict.fail;
 import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
 
@@ -10,7 +9,6 @@ import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Clean;
-import holdfast.base.text.Plural;
 import holdfast.model.netfilter.KernelRules;
 import holdfast.model.netfilter.ProxmoxChains;
 import holdfast.model.policy.InputPolicy;
@@ -58,6 +56,9 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
      */
     private static final long TRIAL_SECONDS = 60;
 
+    /** The options that decide the result. */
+    private static final List<String> OPTIONS = List.of("enable", "policy_in", "nftables");
+
     /**
      * The firewall state of a node.
      *
@@ -98,10 +99,25 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
 
         /** An ignored ACCEPT rule admits no client, even if holdfast can read it. */
         private static FirewallFile parsed(FirewallLines.Kind kind, String text, Reading<List<IgnoredLine>> ignored) {
+            List<IgnoredLine> lines = ignored.orElse(List.of());
             return FirewallFile.parse(kind, text)
-                    .without(rule -> rule.action().equals("ACCEPT")
-                            && ignored.orElse(List.of()).stream()
-                                    .anyMatch(line -> line.file().equals(rule.file()) && line.number() == rule.line()));
+                    .without(rule -> rule.action().equals("ACCEPT") && isAmong(rule, lines));
+        }
+
+        private static boolean isAmong(FirewallFile.Rule rule, List<IgnoredLine> lines) {
+            return lines.stream().anyMatch(line -> line.file().equals(rule.file()) && line.number() == rule.line());
+        }
+
+        FirewallFile clusterOrEmpty() {
+            return cluster.orElse(FirewallFile.empty(FirewallLines.Kind.CLUSTER));
+        }
+
+        FirewallFile hostOrEmpty() {
+            return host.orElse(FirewallFile.empty(FirewallLines.Kind.HOST));
+        }
+
+        Optional<String> text(FirewallLines.Kind kind) {
+            return kind == FirewallLines.Kind.CLUSTER ? clusterText : hostText;
         }
 
         Facts with(Reading<Membership> read, MemberAddresses addresses) {
@@ -146,6 +162,11 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
             return cluster().flatMap(file -> file.number("enable")).orElse(0L);
         }
 
+        /** The time until a trial ends; negative afterward. */
+        long trialSecondsLeft() {
+            return enable() + TRIAL_SECONDS - now.getEpochSecond();
+        }
+
         /** Whether the firewall is permanently enabled for the datacenter. */
         boolean isClusterEnabled() {
             return enable() == 1;
@@ -175,29 +196,26 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
 
     static final String DAEMON = ScriptFile.beside(Enabled.class, "daemon.pl");
 
-    private static final Probe<Facts> STATE = Probe.both(
-            Probe.both(
-                    Probe.recalling(
-                            Probe.any(
-                                    "firewall.state",
-                                    Perl.command(ClusterFiles.COMMON
-                                            + SourceReader.code(SourceReader.DATACENTER)
-                                            + DAEMON
-                                            + ScriptFile.beside(Enabled.class, "ignored.pl")
-                                            + ScriptFile.beside(Enabled.class, "state.pl")),
-                                    Duration.ofSeconds(35),
-                                    output -> output.ok()
-                                            ? Reading.known(Sections.withClocks(output))
-                                            : Reading.unknown("%s", output.errorMessage())),
-                            new CacheMode.Continued(
-                                    earlier -> Sections.parse(earlier)
-                                            .text(IgnoredLine.SECTION)
-                                            .orElse(""),
-                                    (earlier, later) -> later)),
-                    ServiceState.PROBE,
-                    Read::new),
-            KernelRules.PROBE,
-            Enabled::parse);
+    private static final String STATE_SCRIPT = ClusterFiles.COMMON
+            + SourceReader.code(SourceReader.DATACENTER)
+            + DAEMON
+            + ScriptFile.beside(Enabled.class, "ignored.pl")
+            + ScriptFile.beside(Enabled.class, "state.pl");
+
+    /** The script receives the ignored lines that its previous run has found. */
+    private static final Probe<Sections> FILES = Probe.recalling(
+            Probe.any(
+                    "firewall.state",
+                    Perl.command(STATE_SCRIPT),
+                    Duration.ofSeconds(35),
+                    output -> output.ok()
+                            ? Reading.known(Sections.withClocks(output))
+                            : Reading.unknown("%s", output.errorMessage())),
+            new CacheMode.Continued(
+                    earlier -> Sections.parse(earlier).text(IgnoredLine.SECTION).orElse(""), (_, later) -> later));
+
+    private static final Probe<Facts> STATE =
+            Probe.both(Probe.both(FILES, ServiceState.PROBE, Read::new), KernelRules.PROBE, Enabled::parse);
 
     private record Read(Sections sections, Map<String, ServiceState> services) {
         /** The ActiveState of a unit. */
@@ -236,8 +254,8 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
         if (sections.section("finished").isEmpty()) {
             throw new IllegalArgumentException("the output of the firewall probe is incomplete");
         }
-        Optional<String> cluster = file(sections, "cluster.fw");
-        Optional<String> host = file(sections, "host.fw");
+        Optional<String> cluster = sections.file("cluster.fw").orThrow();
+        Optional<String> host = sections.file("host.fw").orThrow();
         Reading<List<IgnoredLine>> ignored = IgnoredLine.parse(sections, cluster, host);
         return new Facts(
                 cluster,
@@ -248,38 +266,40 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
                 read.active("proxmox-firewall.service"),
                 rules.iptablesChains(false),
                 rules.hasIpv6() ? Optional.of(rules.iptablesChains(true)) : Optional.empty(),
-                sections.section("back-end")
-                        .orElseThrow(
-                                () -> new IllegalArgumentException("the output of the firewall probe is incomplete"))
-                        .ok(),
+                hasProxmoxFirewall(sections),
                 nftables(sections, rules),
                 sections.section("rejection")
                         .map(error -> Clean.line(error.text().strip(), 300)),
                 ignored,
-                Instant.ofEpochSecond(sections.section("now")
-                        .map(section -> Long.parseLong(section.text().strip()))
-                        .orElseThrow(() -> new IllegalArgumentException("the node's time is missing"))),
+                now(sections),
                 NetworkEnvironment.parse(sections, rules, read.services()),
                 Traffic.parse(rules.sections()),
                 Reading.unknown("not queried"),
                 MemberAddresses.NONE);
     }
 
-    private static Optional<String> file(Sections sections, String name) {
-        return switch (sections.file(name)) {
-            case Reading.Known<Optional<String>>(var text) -> text;
-            case Reading.Unknown<Optional<String>>(var why) -> throw new IllegalArgumentException(why);
-        };
+    private static boolean hasProxmoxFirewall(Sections sections) {
+        return sections.section("back-end")
+                .orElseThrow(() -> new IllegalArgumentException("the output of the firewall probe is incomplete"))
+                .ok();
+    }
+
+    private static Instant now(Sections sections) {
+        Sections.Section now =
+                sections.section("now").orElseThrow(() -> new IllegalArgumentException("the node's time is missing"));
+        return Instant.ofEpochSecond(Long.parseLong(now.text().strip()));
     }
 
     private static Reading<ProxmoxChains> nftables(Sections sections, KernelRules rules) {
-        return sections.section("nft")
-                .map(section -> section.ok()
-                        ? rules.nftablesChains()
-                        : section.text().contains("No such file or directory")
-                                ? Reading.known(ProxmoxChains.NONE)
-                                : Reading.<ProxmoxChains>unknown("nft: %s", section.error()))
-                .orElse(Reading.unknown("nft is not installed"));
+        Sections.Section nft = sections.section("nft").orElse(null);
+        if (nft == null) {
+            return Reading.unknown("nft is not installed");
+        }
+        if (nft.ok()) {
+            return rules.nftablesChains();
+        }
+        boolean lacksTable = nft.text().contains("No such file or directory");
+        return lacksTable ? Reading.known(ProxmoxChains.NONE) : Reading.unknown("nft: %s", nft.error());
     }
 
     @Override
@@ -296,105 +316,44 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
                             why)
                     : result;
         }
-        FirewallFile cluster = facts.cluster().orElse(FirewallFile.empty(FirewallLines.Kind.CLUSTER));
-        FirewallFile host = facts.host().orElse(FirewallFile.empty(FirewallLines.Kind.HOST));
-        FirewallLines clusterLines =
-                FirewallLines.of(FirewallLines.Kind.CLUSTER, facts.clusterText().orElse(""));
-        List<IgnoredLine> lines = Stream.concat(
-                        facts.ignored().orThrow().stream().map(line -> line.inContext(clusterLines, cluster, host)),
-                        facts.usesNftables() ? Stream.empty() : IgnoredLine.withoutGroup(cluster, host))
-                .toList();
-        List<String> all = lines.stream().map(IgnoredLine::describe).toList();
-        List<String> evidence = all.stream().limit(50).map("ignored: "::concat).toList();
-        List<IgnoredLine> blocking = lines.stream().filter(IgnoredLine::blocks).toList();
         Verdict verdict = facts.hasMisplacedFile() && result instanceof Verdict.Fail failure
                 ? failure.and("; Proxmox VE never reads " + IgnoredLine.MISPLACED)
                 : result;
-        if (blocking.isEmpty()) {
-            return switch (verdict) {
-                case Verdict.Pass pass
-                when !all.isEmpty() ->
-                    pass.and("; Proxmox VE ignores " + Plural.list(all, 3))
-                            .withDetail(new FaultId(
-                                    Verdict.Pass.NOTE,
-                                    "Proxmox VE ignores %s of the firewall's files, so clients may be locked out; the first is %s"
-                                            .formatted(Plural.count(all.size(), "line"), all.getFirst())))
-                            .evidence("ignored lines", all, "pve-firewall compile");
-                case Verdict.Fail fail -> fail.alsoEvidence(evidence);
-                default -> verdict;
-            };
-        }
-        Verdict.Fail ignored = FaultId.addTo(
-                fail(
-                        "Proxmox VE ignores %s that should block traffic: %s",
-                        blocking.size() == 1 ? "a line" : "lines",
-                        Plural.list(blocking.stream().map(IgnoredLine::describe).toList(), 3)),
-                blocking.stream().map(IgnoredLine::id));
-        return verdict instanceof Verdict.Fail fail
-                ? FaultId.withFurther(fail.alsoEvidence(evidence), ignored)
-                : ignored.severity(Severity.MEDIUM)
-                        .expected("every DROP and REJECT rule is loaded")
-                        .actual(Plural.count(blocking.size(), "ignored line"))
-                        .evidence(evidence)
-                        .advice(blocking.stream()
-                                .map(line -> line.isMisplaced() ? IgnoredLine.MISPLACED_ADVICE : IgnoredLine.ADVICE)
-                                .distinct()
-                                .toList());
+        return IgnoredLines.of(facts).addTo(verdict);
     }
 
     /** Only the operator knows what an ignored line was meant to be. */
     @Override
     public Verdict evaluateFixed(Facts facts, Policy policy) {
         if (!policy.get(PolicyKeys.FIREWALL_ENABLED)) {
-            return pass("the policy does not require the firewall")
-                    .evidence("firewall.enabled false", "the policy")
-                    .exempting(PolicyKeys.FIREWALL_ENABLED, List.of(false));
+            return notRequired();
         }
-        List<String> evidence = evidence(facts);
-        Optional<Verdict> fault = disabled(facts, evidence)
-                .or(() -> Stream.concat(
-                                notLoaded(facts, evidence).stream(), inputPolicy(facts, policy, evidence).stream())
-                        .reduce(FaultId::withFurther));
-        return Stream.concat(rejected(facts, evidence).stream(), fault.stream())
-                .reduce(FaultId::withFurther)
-                .map(verdict -> verdict instanceof Verdict.Fail fail
-                        ? FaultId.addTo(fail, ids(facts)).remedy(EnableFirewall.remedy(facts, policy))
-                        : verdict)
-                .or(() -> members(facts))
-                .or(() -> unrecognized(facts))
-                .orElseGet(() -> pass(
-                                "the firewall is enabled for the datacenter and this node, %s rules are loaded, and the input policy is %s",
-                                facts.usesNftables() ? "nftables" : "iptables", facts.configured())
-                        .evidence(
-                                "enabled, input policy " + facts.configured(),
-                                "/etc/pve/firewall/cluster.fw; /etc/pve/local/host.fw")
-                        .evidence(
-                                "the chains of Proxmox VE are loaded",
-                                facts.usesNftables() ? "nft list ruleset" : "iptables-save"));
+        Optional<FirewallFault> fault = FirewallFaults.find(facts, policy.get(PolicyKeys.FIREWALL_INPUT_POLICY));
+        if (fault.isEmpty()) {
+            return unknownMembers(facts).or(() -> unrecognized(facts)).orElseGet(() -> passed(facts));
+        }
+        Verdict verdict = fault.get().verdict(evidence(facts));
+        return verdict instanceof Verdict.Fail failure
+                ? FaultId.addTo(failure, ids(facts)).remedy(EnableFirewall.remedy(facts, policy))
+                : verdict;
     }
 
-    private static Optional<Verdict> rejected(Facts facts, List<String> evidence) {
-        if (!facts.usesNftables()) {
-            return facts.rejection()
-                    .map(error -> fail(
-                                    "pve-firewall cannot load its rules, so edits have no effect and a reboot removes all rules: %s",
-                                    error)
-                            .comparedOn("configuration-rejected")
-                            .expected("no error in journalctl -u pve-firewall")
-                            .actual(error)
-                            .evidence(evidence));
-        }
-        return facts.rejection()
-                .map(error -> fail(
-                                "proxmox-firewall rejects its configuration, so %s: %s",
-                                facts.nftables().matches(chains -> !chains.hostChain())
-                                        ? "no rules are loaded"
-                                        : "edits have no effect and a restart or reboot removes all rules",
-                                error)
-                        .comparedOn("configuration-rejected")
-                        .expected("no error in journalctl -u proxmox-firewall")
-                        .actual(error)
-                        .evidence(evidence));
+    static Verdict notRequired() {
+        return pass("the policy does not require the firewall")
+                .evidence("firewall.enabled false", "the policy")
+                .exempting(PolicyKeys.FIREWALL_ENABLED, List.of(false));
+    }
+
+    private static Verdict passed(Facts facts) {
+        String backEnd = facts.usesNftables() ? "nftables" : "iptables";
+        String listCommand = facts.usesNftables() ? "nft list ruleset" : "iptables-save";
+        InputPolicy inputPolicy = facts.configured();
+        return pass(
+                        "the firewall is enabled for the datacenter and this node, %s rules are loaded, and the input policy is %s",
+                        backEnd, inputPolicy)
+                .evidence(
+                        "enabled, input policy " + inputPolicy, "/etc/pve/firewall/cluster.fw; /etc/pve/local/host.fw")
+                .evidence("the chains of Proxmox VE are loaded", listCommand);
     }
 
     private static Optional<Verdict> unrecognized(Facts facts) {
@@ -405,7 +364,7 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
     }
 
     /** A pass requires complete output: if /etc/pve hangs, all of its files are affected. */
-    private static Optional<Verdict> members(Facts facts) {
+    private static Optional<Verdict> unknownMembers(Facts facts) {
         return switch (facts.membership().then(Membership::members)) {
             case Reading.Known<Membership.Members>(var members) -> Optional.empty();
             case Reading.Unknown<Membership.Members>(var why) ->
@@ -414,169 +373,8 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
     }
 
     /** REJECT notifies the sender and DROP does not, but both block the traffic. */
-    static boolean weaker(InputPolicy is, InputPolicy wanted) {
-        return is.compareTo(wanted) < 0 && !(is == InputPolicy.REJECT && wanted == InputPolicy.DROP);
-    }
-
-    private static Optional<Verdict> disabled(Facts facts, List<String> evidence) {
-        long enable = facts.enable();
-        if (enable > 1) {
-            long left = enable + TRIAL_SECONDS - facts.now().getEpochSecond();
-            return Optional.of(fail(
-                            left > 0
-                                    ? "the firewall is enabled only for a trial, which ends in %s"
-                                    : "the firewall is disabled: its trial ended %s ago",
-                            Plural.count(Math.abs(left), "second"))
-                    .comparedOn(left > 0 ? "trial-running" : "trial-ended")
-                    .expected("enable: 1 in cluster.fw")
-                    .actual("enable: " + enable)
-                    .evidence(evidence));
-        }
-        if (enable == 0) {
-            List<String> ignored = facts.cluster().map(FirewallFile::ignored).orElse(List.of()).stream()
-                    .filter(line -> line.toLowerCase(Locale.ROOT).contains("enable"))
-                    .toList();
-            String why = facts.cluster().isEmpty()
-                    ? "cluster.fw does not exist"
-                    : !ignored.isEmpty()
-                            ? "Proxmox VE ignores an invalid value in cluster.fw (%s): use 0 or 1"
-                                    .formatted(ignored.get(0))
-                            : "cluster.fw does not set enable: 1";
-            return Optional.of(fail("the firewall is disabled for the datacenter: %s", why)
-                    .comparedOn("datacenter-disabled")
-                    .expected("enable: 1 in cluster.fw")
-                    .actual(facts.cluster().isEmpty() ? "no cluster.fw" : "disabled")
-                    .evidence(evidence));
-        }
-        if (facts.isHostDisabled()) {
-            return Optional.of(fail("the firewall is disabled on this node: host.fw sets enable: 0")
-                    .comparedOn("node-disabled")
-                    .expected("enable: 1, or no such line in host.fw")
-                    .actual("enable: 0")
-                    .evidence(evidence));
-        }
-        return Optional.empty();
-    }
-
-    private static Optional<Verdict> notLoaded(Facts facts, List<String> evidence) {
-        if (facts.usesNftables()) {
-            if (!facts.proxmoxFirewall().equals("active")) {
-                return Optional.of(stopped("proxmox-firewall", facts.proxmoxFirewall(), facts.nftables(), evidence));
-            }
-            if (facts.nftables().matches(table -> table.hooked() && !table.hostChain())) {
-                return Optional.of(
-                        fail("the firewall is enabled, but its nftables rules are not loaded (cluster-in is empty)")
-                                .comparedOn("rules-not-loaded", "nftables")
-                                .expected("rules in the chain cluster-in")
-                                .actual("missing")
-                                .evidence(evidence));
-            }
-            return switch (facts.nftables()) {
-                case Reading.Unknown<ProxmoxChains>(var why) ->
-                    Optional.of(unknown("the nftables rules could not be read: %s", why));
-                case Reading.Known<ProxmoxChains>(var table) ->
-                    table.hooked()
-                            ? table.open().stream()
-                                    .map(rule -> open("nftables", rule, evidence))
-                                    .reduce(FaultId::withFurther)
-                            : Optional.of(
-                                    fail("the firewall is enabled, but the nftables table inet proxmox-firewall is not loaded")
-                                            .comparedOn("table-missing")
-                                            .expected("the table is loaded in the kernel")
-                                            .actual("no such table")
-                                            .evidence(evidence));
-            };
-        }
-        if (!facts.pveFirewall().equals("active")) {
-            return Optional.of(stopped("pve-firewall", facts.pveFirewall(), facts.ipv4(), evidence));
-        }
-        return Stream.concat(
-                        family("IPv4", facts.ipv4(), evidence).stream(),
-                        facts.ipv6().flatMap(ipv6 -> family("IPv6", ipv6, evidence)).stream())
-                .reduce(FaultId::withFurther);
-    }
-
-    private static Verdict stopped(String unit, String state, Reading<ProxmoxChains> kernel, List<String> evidence) {
-        return fail(
-                        "the firewall is enabled, but %s is %s, so %s",
-                        unit,
-                        state.isEmpty() ? "missing" : state,
-                        kernel.matches(chains -> !chains.hooked() || !chains.hostChain())
-                                ? "no rules are active"
-                                : "its rules are no longer updated")
-                .comparedOn("service-inactive", unit)
-                .expected(unit + " active")
-                .actual(state)
-                .evidence(evidence);
-    }
-
-    private static Optional<Verdict> family(String family, Reading<ProxmoxChains> reading, List<String> evidence) {
-        return switch (reading) {
-            case Reading.Unknown<ProxmoxChains>(var why) ->
-                Optional.of(unknown("the %s rules could not be read: %s", family, why));
-            case Reading.Known<ProxmoxChains>(var kernel) -> {
-                List<Verdict> faults = new ArrayList<>();
-                for (String rule : kernel.hooked() ? kernel.bypass() : List.<String>of()) {
-                    faults.add(fail(
-                                    "a rule before the Proxmox VE chains accepts traffic from any address (%s): %s",
-                                    family, rule)
-                            .comparedOn("bypass-rule", family, rule)
-                            .expected("INPUT begins with PVEFW-INPUT")
-                            .actual(rule)
-                            .evidence(evidence));
-                }
-                if (!kernel.hooked() || !kernel.hostChain()) {
-                    faults.add(fail(
-                                    "the firewall is enabled, but its %s rules are not loaded (%s)",
-                                    family,
-                                    kernel.hooked()
-                                            ? "PVEFW-HOST-IN is not reached"
-                                            : "INPUT does not jump to PVEFW-INPUT")
-                            .comparedOn("rules-not-loaded", family)
-                            .expected("PVEFW-INPUT and PVEFW-HOST-IN in the kernel")
-                            .actual("missing")
-                            .evidence(evidence));
-                }
-                kernel.open().forEach(rule -> faults.add(open(family, rule, evidence)));
-                yield faults.stream().reduce(FaultId::withFurther);
-            }
-        };
-    }
-
-    private static Verdict open(String family, String rule, List<String> evidence) {
-        return fail(
-                        "a firewall rule opens every port to any address (%s): %s",
-                        family, rule.equals("accept") ? "IN ACCEPT in host.fw or cluster.fw" : rule)
-                .comparedOn("accept-all-rule", family, rule)
-                .expected("rules that specify a source or a port")
-                .actual(rule)
-                .evidence(evidence);
-    }
-
-    private static Optional<Verdict> inputPolicy(Facts facts, Policy policy, List<String> evidence) {
-        InputPolicy effective = facts.configured();
-        for (Reading<ProxmoxChains> reading : facts.kernel()) {
-            Optional<InputPolicy> loaded = reading.toOptional().flatMap(ProxmoxChains::policy);
-            if (loaded.isEmpty()) {
-                return Optional.of(unknown(
-                        "the last rule of %s is not recognized, so the effective input policy is unknown",
-                        facts.usesNftables() ? "cluster-in" : "PVEFW-HOST-IN"));
-            }
-            if (loaded.get() == InputPolicy.ACCEPT) {
-                effective = InputPolicy.ACCEPT;
-            }
-        }
-        if (weaker(effective, policy.get(PolicyKeys.FIREWALL_INPUT_POLICY))) {
-            return Optional.of(fail("traffic that matches no rule is allowed: the input policy is %s", effective)
-                    .comparedOn("input-policy", effective.name())
-                    .comparedOn(
-                            "required-input-policy",
-                            policy.get(PolicyKeys.FIREWALL_INPUT_POLICY).name())
-                    .expected(policy.get(PolicyKeys.FIREWALL_INPUT_POLICY).toString())
-                    .actual(effective.toString())
-                    .evidence(evidence));
-        }
-        return Optional.empty();
+    static boolean weaker(InputPolicy actual, InputPolicy wanted) {
+        return actual.compareTo(wanted) < 0 && !(actual == InputPolicy.REJECT && wanted == InputPolicy.DROP);
     }
 
     private static List<String> evidence(Facts facts) {
@@ -591,7 +389,7 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
 
     private static String describe(FirewallFile file) {
         List<String> options = file.options().entrySet().stream()
-                .filter(option -> List.of("enable", "policy_in", "nftables").contains(option.getKey()))
+                .filter(option -> OPTIONS.contains(option.getKey()))
                 .map(option -> option.getKey() + ": " + option.getValue())
                 .sorted()
                 .toList();
@@ -615,16 +413,8 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
     private static Stream<FaultId> ids(Facts facts) {
         List<FaultId> ids = new ArrayList<>();
         ids.add(FaultId.of("services", facts.pveFirewall(), facts.proxmoxFirewall()));
-        Stream.concat(facts.cluster().stream(), facts.host().stream())
-                .forEach(file -> ids.add(FaultId.of(
-                        "file",
-                        file.kind(),
-                        Stream.of("enable", "policy_in", "nftables")
-                                .map(key -> key + ":" + file.options().getOrDefault(key, ""))
-                                .toList(),
-                        file.ignored().stream()
-                                .map(line -> line.substring(line.indexOf(':') + 1))
-                                .toList())));
+        facts.cluster().map(Enabled::fileId).ifPresent(ids::add);
+        facts.host().map(Enabled::fileId).ifPresent(ids::add);
         List<Reading<ProxmoxChains>> families = facts.kernel();
         for (int i = 0; i < families.size(); i++) {
             if (families.get(i) instanceof Reading.Known<ProxmoxChains>(var kernel)) {
@@ -637,5 +427,15 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
             }
         }
         return ids.stream();
+    }
+
+    private static FaultId fileId(FirewallFile file) {
+        List<String> options = OPTIONS.stream()
+                .map(key -> key + ":" + file.options().getOrDefault(key, ""))
+                .toList();
+        List<String> ignoredTexts = file.ignored().stream()
+                .map(line -> line.substring(line.indexOf(':') + 1))
+                .toList();
+        return FaultId.of("file", file.kind(), options, ignoredTexts);
     }
 }

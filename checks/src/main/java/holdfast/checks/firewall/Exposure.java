@@ -19,6 +19,7 @@ import holdfast.model.netfilter.PacketFilter;
 import holdfast.model.netfilter.ProxyAccess;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyKeys;
+import holdfast.model.proxmox.Membership;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.remedy.Advice;
@@ -74,30 +75,28 @@ public final class Exposure implements Check.OfNode<Exposure.Facts> {
     @Override
     public Verdict evaluate(Facts facts, Policy policy) {
         if (!policy.get(PolicyKeys.FIREWALL_ENABLED)) {
-            return pass("the policy does not require the firewall")
-                    .evidence("firewall.enabled false", "the policy")
-                    .exempting(PolicyKeys.FIREWALL_ENABLED, List.of(false));
+            return Enabled.notRequired();
         }
-        return switch (facts.filter()) {
-            case Reading.Unknown<PacketFilter>(var why) ->
-                unknown("the kernel's firewall rules could not be read: %s", why);
-            case Reading.Known<PacketFilter>(var filter) ->
-                switch (expected(facts.firewall(), policy)
-                        .then(expected -> facts.firewall()
-                                .membership()
-                                .then(membership -> MemberAccess.of(filter, membership))
-                                .map(members -> new ExposedPorts(
-                                        members,
-                                        expected,
-                                        LocalSubnet.unchosen(facts.firewall(), policy),
-                                        management(facts.firewall()),
-                                        policy,
-                                        facts.firewall().environment().orThrow().sshPorts())))) {
-                    case Reading.Unknown<ExposedPorts>(var why) ->
-                        unknown("the approved networks could not be determined: %s", why);
-                    case Reading.Known<ExposedPorts>(var ports) -> evaluate(facts, filter, ports, policy);
-                };
+        if (facts.filter() instanceof Reading.Unknown(var why)) {
+            return unknown("the kernel's firewall rules could not be read: %s", why);
+        }
+        PacketFilter filter = facts.filter().orThrow();
+        return switch (examine(facts.firewall(), filter, policy)) {
+            case Reading.Unknown(var why) -> unknown("the approved networks could not be determined: %s", why);
+            case Reading.Known(var ports) -> evaluate(facts.firewall(), filter, ports, policy);
         };
+    }
+
+    private static Reading<ExposedPorts> examine(Enabled.Facts firewall, PacketFilter filter, Policy policy) {
+        return RequiredAccess.of(firewall, policy)
+                .then(access -> MemberAccess.of(filter, access.membership())
+                        .map(members -> new ExposedPorts(
+                                members,
+                                approvedNetworks(firewall, access),
+                                LocalSubnet.unchosen(firewall, policy),
+                                management(firewall),
+                                policy,
+                                access.environment().sshPorts())));
     }
 
     private static List<Cidr> management(Enabled.Facts facts) {
@@ -109,47 +108,45 @@ public final class Exposure implements Check.OfNode<Exposure.Facts> {
                 .toList();
     }
 
-    /** The networks that the policy approves or that the cluster needs. */
-    private static Reading<List<Cidr>> expected(Enabled.Facts facts, Policy policy) {
-        return facts.environment()
-                .then(environment -> facts.membership()
-                        .then(membership -> membership.members().then(members -> {
-                            List<Cidr> expected = new ArrayList<>(LOOPBACK);
-                            expected.addAll(environment.clusterNetworks());
-                            expected.addAll(environment.storageNetworks());
-                            Stream.concat(
-                                            members.nodes().values().stream().flatMap(node -> node.ip().stream()),
-                                            membership.corosync().stream()
-                                                    .flatMap(conf -> conf.nodes().stream())
-                                                    .flatMap(node -> node.addresses().stream()))
-                                    .flatMap(address -> Cidr.enclosing(address)
-                                            .or(() -> Optional.ofNullable(
-                                                    environment.names().get(address)))
-                                            .stream())
-                                    .forEach(expected::add);
-                            expected.addAll(environment.ownAddresses());
-                            facts.cluster()
-                                    .map(file -> file.sets().get(FirewallEdit.MANAGEMENT))
-                                    .ifPresent(set ->
-                                            expected.addAll(OutdatedLines.unseenMembers(membership, environment, set)));
-                            Stream.concat(LocalSubnet.of(facts).stream(), LocalSubnet.detected(facts))
-                                    .filter(subnet -> LocalSubnet.isApproved(subnet, policy))
-                                    .filter(subnet ->
-                                            !LocalSubnet.unchosen(facts, policy).contains(subnet))
-                                    .forEach(expected::add);
-                            // Only the policy can approve a large part of the internet, not a file on the node.
-                            expected.removeIf(network ->
-                                    ExposedPorts.isLargeShare(AddressSet.of(network.isIpv6(), List.of(network))));
-                            expected.addAll(policy.get(PolicyKeys.FIREWALL_ADMIN_NETWORKS));
-                            return Reading.known(expected);
-                        })));
+    /** The networks that the policy approves or that the cluster needs. The members must be known. */
+    private static List<Cidr> approvedNetworks(Enabled.Facts facts, RequiredAccess access) {
+        NetworkEnvironment environment = access.environment();
+        Policy policy = access.policy();
+        List<Cidr> approved = new ArrayList<>(LOOPBACK);
+        approved.addAll(environment.clusterNetworks());
+        approved.addAll(environment.storageNetworks());
+        memberHosts(access.membership())
+                .flatMap(host -> environment.resolve(host).stream())
+                .forEach(approved::add);
+        approved.addAll(environment.ownAddresses());
+        approved.addAll(OutdatedLines.unseenMembers(access.membership(), environment, access.management()));
+        ownSubnets(facts)
+                .filter(subnet -> LocalSubnet.isApproved(subnet, policy))
+                .filter(subnet -> !LocalSubnet.unchosen(facts, policy).contains(subnet))
+                .forEach(approved::add);
+        // Only the policy can approve a large part of the internet, not a file on the node.
+        approved.removeIf(network -> ExposedPorts.isLargeShare(AddressSet.of(network.isIpv6(), List.of(network))));
+        approved.addAll(access.adminNetworks());
+        return approved;
     }
 
-    private static Verdict evaluate(Facts facts, PacketFilter filter, ExposedPorts ports, Policy policy) {
-        boolean hasAdminNetworks =
-                !policy.get(PolicyKeys.FIREWALL_ADMIN_NETWORKS).isEmpty();
+    /** The addresses and host names of the members in pmxcfs and in corosync.conf. */
+    private static Stream<String> memberHosts(Membership membership) {
+        Stream<String> mainAddresses =
+                membership.members().orThrow().nodes().values().stream().flatMap(node -> node.ip().stream());
+        Stream<String> linkAddresses = membership.corosync().stream()
+                .flatMap(conf -> conf.nodes().stream())
+                .flatMap(node -> node.addresses().stream());
+        return Stream.concat(mainAddresses, linkAddresses);
+    }
+
+    private static Stream<Cidr> ownSubnets(Enabled.Facts facts) {
+        return Stream.concat(LocalSubnet.of(facts).stream(), LocalSubnet.detected(facts));
+    }
+
+    private static Verdict evaluate(Enabled.Facts firewall, PacketFilter filter, ExposedPorts ports, Policy policy) {
         List<OpenPort> open = ports.open();
-        RequiredAccess access = RequiredAccess.of(facts.firewall(), policy).orThrow();
+        RequiredAccess access = RequiredAccess.of(firewall, policy).orThrow();
         OutdatedLines marked = OutdatedLines.NONE;
         try {
             marked = OutdatedLines.of(access);
@@ -160,139 +157,192 @@ public final class Exposure implements Check.OfNode<Exposure.Facts> {
                         refusal.refused().why());
             }
         }
-        List<String> ofPolicy = PolicyRules.outdated(access).stream()
-                .flatMap(rule -> Opening.writtenAs(rule).stream())
-                .map(Opening::toString)
-                .toList();
-        List<String> outdated =
-                Stream.concat(ofPolicy.stream(), marked.described().stream()).toList();
-        if (open.isEmpty() && !outdated.isEmpty()) {
-            return fail(
-                            "%s still allows %s, which the policy no longer approves",
-                            outdated.equals(ofPolicy) ? "host.fw" : "the firewall", Plural.list(outdated, 5))
-                    .comparedOn("no-longer-approved", outdated)
-                    .severity(ofPolicy.isEmpty() && marked.onlyAllowsPing() ? Severity.LOW : Severity.MEDIUM)
-                    .expected("no rule for an entry that was removed from the policy")
-                    .actual(Plural.list(outdated, 5))
-                    .remedy(DisableOpenRules.remedy(facts.firewall(), access, filter, open, marked));
-        }
         if (!open.isEmpty()) {
             boolean isListIgnored = filter.ignoresProxyAccessList()
                     && open.stream().anyMatch(port -> port.port() == policy.get(PolicyKeys.PVEPROXY_PORT));
-            Remedy remedy = DisableOpenRules.remedy(facts.firewall(), access, filter, open, marked);
-            return failure(open, facts.firewall(), isListIgnored ? LIST_IGNORED : "")
-                    .expected(
-                            hasAdminNetworks
-                                    ? "access only for administrators, cluster members and storage servers"
-                                    : open.stream().allMatch(port -> port.isPrivate(policy))
-                                            ? "access only for the sources in firewall.private_services"
-                                            : "not open to the internet; list the approved networks in firewall.admin_networks in the policy")
-                    .actual(open.stream()
-                            .map(port -> port.service() + " from " + port.sources())
-                            .distinct()
-                            .collect(Collectors.joining("; ")))
-                    .evidence(ports.evidence())
-                    .remedy(
-                            isListIgnored
-                                    ? remedy.advising(Stream.concat(Stream.of(READ_LIST), remedy.advice().stream())
-                                            .toList())
-                                    : remedy);
+            OpenServices fault = new OpenServices(open, cause(open.getFirst(), firewall), isListIgnored);
+            Remedy remedy = DisableOpenRules.remedy(firewall, access, filter, open, marked);
+            return fault.failure(access).evidence(ports.evidence()).remedy(fault.withAdvice(remedy));
+        }
+        OutdatedAccess outdated = new OutdatedAccess(outdatedOpenings(access), marked);
+        if (!outdated.described().isEmpty()) {
+            return outdated.failure().remedy(DisableOpenRules.remedy(firewall, access, filter, open, marked));
         }
         if (!ports.uncertain().isEmpty()) {
-            OpenPort first = ports.uncertain().getFirst();
-            return unknown(
-                            "cannot determine whether %s can reach %s: it depends on %s",
-                            first.sources(),
-                            first.service(),
-                            first.rule().map(rule -> Clean.line(rule, 200)).orElse("more rules than can be evaluated"))
-                    .loading(ProxyAccess.advisedBy(first.rule()))
-                    .evidence(ports.uncertain().stream()
-                            .flatMap(port -> port.rule().stream())
-                            .distinct()
-                            .toList());
+            return undetermined(ports.uncertain());
         }
         if (!filter.unrecognized().isEmpty()) {
             return Verdict.unrecognized(filter.unrecognized());
         }
-        List<String> subnets = Stream.concat(
-                        LocalSubnet.of(facts.firewall()).stream(), LocalSubnet.detected(facts.firewall()))
+        return pass("TCP and unauthenticated UDP services are %s", describeReach(firewall, access, ports))
+                .and(describeOpenings(access))
+                .evidence(passEvidence(access), "ss -tulnp; iptables-save; nft list ruleset")
+                .exempting(PolicyKeys.FIREWALL_PUBLIC_PORTS, policy.get(PolicyKeys.FIREWALL_PUBLIC_PORTS));
+    }
+
+    private static List<String> outdatedOpenings(RequiredAccess access) {
+        return PolicyRules.outdated(access).stream()
+                .flatMap(rule -> Opening.writtenAs(rule).stream())
+                .map(Opening::toString)
+                .toList();
+    }
+
+    private static Verdict undetermined(List<OpenPort> uncertain) {
+        OpenPort first = uncertain.getFirst();
+        String cause = first.rule().map(rule -> Clean.line(rule, 200)).orElse("more rules than can be evaluated");
+        List<String> rules = uncertain.stream()
+                .flatMap(port -> port.rule().stream())
+                .distinct()
+                .toList();
+        return unknown(
+                        "cannot determine whether %s can reach %s: it depends on %s",
+                        first.sources(), first.service(), cause)
+                .loading(ProxyAccess.advisedBy(first.rule()))
+                .evidence(rules);
+    }
+
+    private static String describeReach(Enabled.Facts firewall, RequiredAccess access, ExposedPorts ports) {
+        List<String> subnets = ownSubnets(firewall)
                 .distinct()
                 .filter(ports::isReachedFrom)
                 .map(Cidr::shortest)
                 .toList();
-        return pass(
-                        "TCP and unauthenticated UDP services are %s%s%s",
-                        hasAdminNetworks
-                                ? "reachable only by administrators, cluster members and storage servers"
-                                : "not open to the internet",
-                        subnets.isEmpty()
-                                ? ""
-                                : (hasAdminNetworks ? ", and from" : ", but reachable from") + " the node's own subnet "
-                                        + Plural.list(subnets, 5),
-                        ports.servesInternalDns() ? "; DNS is also open to the node's internal networks" : "")
-                .and(
-                        access.openings().isEmpty()
-                                ? ""
-                                : "; the policy also approves "
-                                        + Plural.list(
-                                                access.openings().stream()
-                                                        .map(Opening::toString)
-                                                        .toList(),
-                                                10))
-                .evidence(
-                        "no listening port is accepted from "
-                                + (hasAdminNetworks ? "an unapproved address" : "a public address")
-                                + (hasAdminNetworks
-                                                || policy.get(PolicyKeys.FIREWALL_PRIVATE_SERVICES)
-                                                        .isEmpty()
-                                        ? ""
-                                        : ", and no private service from an unapproved one"),
-                        "ss -tulnp; iptables-save; nft list ruleset")
-                .exempting(PolicyKeys.FIREWALL_PUBLIC_PORTS, policy.get(PolicyKeys.FIREWALL_PUBLIC_PORTS));
+        String text = access.hasAdminNetworks()
+                ? "reachable only by administrators, cluster members and storage servers"
+                : "not open to the internet";
+        if (!subnets.isEmpty()) {
+            text += access.hasAdminNetworks() ? ", and from" : ", but reachable from";
+            text += " the node's own subnet " + Plural.list(subnets, 5);
+        }
+        return ports.servesInternalDns() ? text + "; DNS is also open to the node's internal networks" : text;
+    }
+
+    private static String describeOpenings(RequiredAccess access) {
+        List<String> openings =
+                access.openings().stream().map(Opening::toString).toList();
+        return openings.isEmpty() ? "" : "; the policy also approves " + Plural.list(openings, 10);
+    }
+
+    private static String passEvidence(RequiredAccess access) {
+        if (access.hasAdminNetworks()) {
+            return "no listening port is accepted from an unapproved address";
+        }
+        boolean hasPrivateServices =
+                !access.policy().get(PolicyKeys.FIREWALL_PRIVATE_SERVICES).isEmpty();
+        return "no listening port is accepted from a public address"
+                + (hasPrivateServices ? ", and no private service from an unapproved one" : "");
     }
 
     /** Names the rule as the user wrote it, or else as the kernel lists it. */
     private static Optional<String> cause(OpenPort port, Enabled.Facts firewall) {
         ReachModel reach = new ReachModel(
-                firewall.cluster().orElse(FirewallFile.empty(FirewallLines.Kind.CLUSTER)),
-                firewall.host().orElse(FirewallFile.empty(FirewallLines.Kind.HOST)),
+                firewall.clusterOrEmpty(),
+                firewall.hostOrEmpty(),
                 Optional.empty(),
                 firewall.usesNftables(),
                 firewall.configured());
         return reach.origin(port)
                 .map(FirewallFile.Rule::where)
-                .or(() -> OpenRules.entries(reach.cluster(), List.of(port)).stream()
-                        .filter(entry -> port.rule()
-                                .filter(ReachModel.MANAGEMENT_SET.asPredicate())
-                                .isPresent())
-                        .map(OpenRules::where)
-                        .findFirst())
-                .or(() -> LocalSubnet.of(firewall).stream()
-                        .filter(subnet -> port.untrusted()
-                                        .first()
-                                        .filter(subnet::contains)
-                                        .isPresent()
-                                && port.rule()
-                                        .filter(ReachModel.MANAGEMENT_SET.asPredicate())
-                                        .isPresent())
-                        .map(subnet -> "Proxmox VE's default for the node's own subnet " + subnet.shortest())
-                        .findFirst())
+                .or(() -> causeInManagementSet(port, firewall))
                 .or(port::rule);
     }
 
-    /** Builds one clause for each group of addresses, the widest first. */
-    private static Verdict.Fail failure(List<OpenPort> open, Enabled.Facts firewall, String suffix) {
-        Map<String, Set<String>> services = new LinkedHashMap<>();
-        open.forEach(port -> services.computeIfAbsent(port.sources(), sources -> new LinkedHashSet<>())
-                .add(port.service()));
-        String sentence = services.entrySet().stream()
-                .limit(3)
-                .map(entry -> "%s can reach %s".formatted(entry.getKey(), String.join(", ", entry.getValue())))
-                .collect(Collectors.joining("; "));
-        String rule = cause(open.getFirst(), firewall)
-                .map(text -> " (allowed by " + Clean.line(text, 200) + ")")
-                .orElse(" (no rule blocks it)");
-        return FaultId.addTo(
-                fail("%s%s%s", sentence, rule, suffix), open.stream().map(OpenPort::id));
+    /** Names the entry or the subnet, if the kernel's rule is the one for the IP set 'management'. */
+    private static Optional<String> causeInManagementSet(OpenPort port, Enabled.Facts firewall) {
+        if (port.rule().filter(ReachModel.MANAGEMENT_SET.asPredicate()).isEmpty()) {
+            return Optional.empty();
+        }
+        List<FirewallFile.Entry> entries = OpenRules.entries(firewall.clusterOrEmpty(), List.of(port));
+        if (!entries.isEmpty()) {
+            return Optional.of(OpenRules.where(entries.getFirst()));
+        }
+        return LocalSubnet.of(firewall).stream()
+                .filter(subnet ->
+                        port.untrusted().first().filter(subnet::contains).isPresent())
+                .map(subnet -> "Proxmox VE's default for the node's own subnet " + subnet.shortest())
+                .findFirst();
+    }
+
+    /**
+     * Services that unapproved addresses can reach.
+     *
+     * @param cause the rule that opens the first port
+     * @param isListIgnored whether pveproxy is among them, and cannot read its access list
+     */
+    private record OpenServices(List<OpenPort> ports, Optional<String> cause, boolean isListIgnored) {
+
+        Verdict.Fail failure(RequiredAccess access) {
+            return FaultId.addTo(fail("%s", text()), ports.stream().map(OpenPort::id))
+                    .expected(expected(access))
+                    .actual(actual());
+        }
+
+        /** Builds one clause for each group of addresses, the widest first. */
+        private String text() {
+            Map<String, Set<String>> servicesBySources = new LinkedHashMap<>();
+            for (OpenPort port : ports) {
+                servicesBySources
+                        .computeIfAbsent(port.sources(), _ -> new LinkedHashSet<>())
+                        .add(port.service());
+            }
+            String clauses = servicesBySources.entrySet().stream()
+                    .limit(3)
+                    .map(entry -> "%s can reach %s".formatted(entry.getKey(), String.join(", ", entry.getValue())))
+                    .collect(Collectors.joining("; "));
+            String rule = cause.map(text -> " (allowed by " + Clean.line(text, 200) + ")")
+                    .orElse(" (no rule blocks it)");
+            return clauses + rule + (isListIgnored ? LIST_IGNORED : "");
+        }
+
+        private String expected(RequiredAccess access) {
+            if (access.hasAdminNetworks()) {
+                return "access only for administrators, cluster members and storage servers";
+            }
+            return ports.stream().allMatch(port -> port.isPrivate(access.policy()))
+                    ? "access only for the sources in firewall.private_services"
+                    : "not open to the internet; list the approved networks in firewall.admin_networks in the policy";
+        }
+
+        private String actual() {
+            return ports.stream()
+                    .map(port -> port.service() + " from " + port.sources())
+                    .distinct()
+                    .collect(Collectors.joining("; "));
+        }
+
+        Remedy withAdvice(Remedy remedy) {
+            if (!isListIgnored) {
+                return remedy;
+            }
+            return remedy.advising(Stream.concat(Stream.of(READ_LIST), remedy.advice().stream())
+                    .toList());
+        }
+    }
+
+    /**
+     * Access that an earlier fix has allowed, and that the policy no longer approves.
+     *
+     * @param openings the rules in host.fw for former entries of the policy
+     * @param marked the lines for former admin networks and members
+     */
+    private record OutdatedAccess(List<String> openings, OutdatedLines marked) {
+
+        List<String> described() {
+            return Stream.concat(openings.stream(), marked.described().stream()).toList();
+        }
+
+        Verdict.Fail failure() {
+            String place = marked.described().isEmpty() ? "host.fw" : "the firewall";
+            String listed = Plural.list(described(), 5);
+            return fail("%s still allows %s, which the policy no longer approves", place, listed)
+                    .comparedOn("no-longer-approved", described())
+                    .severity(severity())
+                    .expected("no rule for an entry that was removed from the policy")
+                    .actual(listed);
+        }
+
+        private Severity severity() {
+            return openings.isEmpty() && marked.onlyAllowsPing() ? Severity.LOW : Severity.MEDIUM;
+        }
     }
 }

@@ -8,6 +8,7 @@ import holdfast.checks.firewall.FirewallLines.Section;
 import holdfast.remote.remedy.Edit;
 import holdfast.remote.remedy.EditException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -104,7 +105,7 @@ sealed interface FirewallEdit extends Edit {
             if (matching.isEmpty()) {
                 return added(lines);
             }
-            Line last = matching.get(matching.size() - 1);
+            Line last = matching.getLast();
             if (matching.size() == 1 && hasValue(last)) {
                 return text(lines.all());
             }
@@ -135,14 +136,12 @@ sealed interface FirewallEdit extends Edit {
             String end = lineEnd(line);
             String indent = line.raw().substring(0, line.raw().indexOf(line.text()));
             int commentStart = line.text().indexOf('#');
-            return (commentStart < 0
-                            ? ""
-                            : indent + line.text().substring(commentStart).strip() + (end.isEmpty() ? "\n" : end))
-                    + indent
-                    + key
-                    + ": "
-                    + value
-                    + end;
+            String option = indent + key + ": " + value + end;
+            if (commentStart < 0) {
+                return option;
+            }
+            String comment = line.text().substring(commentStart).strip();
+            return indent + comment + (end.isEmpty() ? "\n" : end) + option;
         }
 
         private String added(FirewallLines lines) {
@@ -195,13 +194,10 @@ sealed interface FirewallEdit extends Edit {
 
         @Override
         public String purpose() {
-            return "add %s to the IP set '%s'"
-                    .formatted(
-                            entries.stream()
-                                    .map(entry ->
-                                            "%s (%s)".formatted(entry.network().shortest(), entry.why()))
-                                    .collect(Collectors.joining(", ")),
-                            MANAGEMENT);
+            String networks = entries.stream()
+                    .map(entry -> "%s (%s)".formatted(entry.network().shortest(), entry.why()))
+                    .collect(Collectors.joining(", "));
+            return "add %s to the IP set '%s'".formatted(networks, MANAGEMENT);
         }
 
         @Override
@@ -209,38 +205,42 @@ sealed interface FirewallEdit extends Edit {
             List<FirewallFile.Entry> existing =
                     FirewallFile.parse(kind(), text(lines.all())).sets().getOrDefault(MANAGEMENT, List.of());
             List<String> missing = new ArrayList<>();
-            List<Cidr> covered = new ArrayList<>();
+            Set<Cidr> added = new HashSet<>();
             for (Entry entry : entries) {
-                if (entry.network().prefix() == 0) {
-                    throw new EditException(
-                            "an IP set cannot contain %s: list specific networks instead",
-                            entry.network().shortest());
-                }
-                Optional<FirewallFile.Entry> exclusion = FirewallFile.exclusion(existing, entry.network());
-                if (exclusion.isPresent()) {
-                    throw new EditException(
-                            "line %d of cluster.fw, '%s', explicitly excludes %s from the IP set '%s': remove that line, or stop requiring access for that network",
-                            exclusion.get().line(),
-                            Clean.line(exclusion.get().text(), 60),
-                            entry.network().shortest(),
-                            MANAGEMENT);
-                }
-                boolean wider = entries.stream()
-                        .anyMatch(other -> other.network().covers(entry.network())
-                                && !other.network().equals(entry.network()));
-                if (!wider
-                        && covered.stream().noneMatch(entry.network()::equals)
-                        && existing.stream()
-                                .filter(other -> !other.excluded() && !outdated.contains(other.text()))
-                                .flatMap(other -> other.network().stream())
-                                .noneMatch(network -> network.covers(entry.network()))) {
-                    covered.add(entry.network());
+                requireAddable(entry.network(), existing);
+                if (!isCovered(entry.network(), existing) && added.add(entry.network())) {
                     missing.add(entry.line());
                 }
             }
-            if (missing.isEmpty()) {
-                return text(lines.all());
+            return missing.isEmpty() ? text(lines.all()) : insertedIntoSet(lines, missing);
+        }
+
+        private static void requireAddable(Cidr network, List<FirewallFile.Entry> existing) throws EditException {
+            if (network.prefix() == 0) {
+                throw new EditException(
+                        "an IP set cannot contain %s: list specific networks instead", network.shortest());
             }
+            Optional<FirewallFile.Entry> exclusion = FirewallFile.exclusion(existing, network);
+            if (exclusion.isPresent()) {
+                throw new EditException(
+                        "line %d of cluster.fw, '%s', explicitly excludes %s from the IP set '%s': remove that line, or stop requiring access for that network",
+                        exclusion.get().line(), Clean.line(exclusion.get().text(), 60), network.shortest(), MANAGEMENT);
+            }
+        }
+
+        /** Whether a wider new entry, or an entry that stays in the set, includes the network. */
+        private boolean isCovered(Cidr network, List<FirewallFile.Entry> existing) {
+            boolean byNewEntry = entries.stream()
+                    .map(Entry::network)
+                    .anyMatch(other -> other.covers(network) && !other.equals(network));
+            boolean byExistingEntry = existing.stream()
+                    .filter(other -> !other.excluded() && !outdated.contains(other.text()))
+                    .flatMap(other -> other.network().stream())
+                    .anyMatch(other -> other.covers(network));
+            return byNewEntry || byExistingEntry;
+        }
+
+        private static String insertedIntoSet(FirewallLines lines, List<String> added) {
             // If a set is defined twice, only the last definition counts.
             int ordinal = lines.all().stream()
                     .filter(line -> line.header()
@@ -250,18 +250,14 @@ sealed interface FirewallEdit extends Edit {
                     .max()
                     .orElse(-1);
             if (ordinal >= 0) {
-                return insertedAtEnd(lines, line -> line.ordinal() == ordinal, missing);
+                return insertedAtEnd(lines, line -> line.ordinal() == ordinal, added);
             }
             List<String> section = new ArrayList<>(List.of("[IPSET %s]".formatted(MANAGEMENT), ""));
-            section.addAll(missing);
+            section.addAll(added);
             // Proxmox VE writes its sets above the rules, which may refer to them.
-            return inserted(
-                    lines,
-                    beforeHeader(
-                            lines,
-                            line -> line.header()
-                                    && (line.section() == Section.RULES || line.section() == Section.GROUP)),
-                    section);
+            Predicate<Line> startsRules =
+                    line -> line.header() && (line.section() == Section.RULES || line.section() == Section.GROUP);
+            return inserted(lines, beforeHeader(lines, startsRules), section);
         }
     }
 
@@ -323,11 +319,15 @@ sealed interface FirewallEdit extends Edit {
     record AddRules(Kind kind, List<String> rules, boolean first) implements FirewallEdit {
 
         AddRules(Kind kind, List<String> rules) {
-            this(kind, rules, false);
+            this(kind, rules, /* first= */ false);
         }
 
         public AddRules {
             rules = List.copyOf(rules);
+        }
+
+        static AddRules atTop(Kind kind, List<String> rules) {
+            return new AddRules(kind, rules, /* first= */ true);
         }
 
         @Override
@@ -342,22 +342,20 @@ sealed interface FirewallEdit extends Edit {
                     .filter(line -> line.section() == Section.RULES)
                     .toList();
             // The same rule further down has no effect if another one blocks its traffic.
-            List<String> missing = rules.stream()
-                    .filter(rule -> section.stream()
-                            .map(Line::text)
-                            .takeWhile(text -> !first || !text.matches("(?i)GROUP .*|IN \\S*(DROP|REJECT).*"))
-                            .noneMatch(rule::equals))
+            List<String> effective = section.stream()
+                    .map(Line::text)
+                    .takeWhile(text -> !first || !text.matches("(?i)GROUP .*|IN \\S*(DROP|REJECT).*"))
                     .toList();
+            List<String> missing =
+                    rules.stream().filter(rule -> !effective.contains(rule)).toList();
             if (missing.isEmpty()) {
                 return text(lines.all());
             }
             if (!section.isEmpty()) {
-                return insertedAtEnd(
-                        lines,
-                        first
-                                ? section.getFirst()::equals
-                                : line -> line.ordinal() == section.getLast().ordinal(),
-                        missing);
+                Predicate<Line> isFirstHeader = section.getFirst()::equals;
+                Predicate<Line> isInLastSection =
+                        line -> line.ordinal() == section.getLast().ordinal();
+                return insertedAtEnd(lines, first ? isFirstHeader : isInLastSection, missing);
             }
             List<String> added = new ArrayList<>(List.of("[RULES]", ""));
             added.addAll(missing);
@@ -379,11 +377,15 @@ sealed interface FirewallEdit extends Edit {
 
         @Override
         public String edited(FirewallLines lines) {
-            return lines.all().stream()
-                    .map(line -> line.body() && line.section() == Section.RULES && rules.contains(line.text())
-                            ? Mark.of(line.text()).isPresent() ? "" : line.raw().replace(line.text(), "|" + line.text())
-                            : line.raw())
-                    .collect(Collectors.joining());
+            return lines.all().stream().map(this::editedLine).collect(Collectors.joining());
+        }
+
+        private String editedLine(Line line) {
+            boolean isSelected = line.body() && line.section() == Section.RULES && rules.contains(line.text());
+            if (!isSelected) {
+                return line.raw();
+            }
+            return Mark.of(line.text()).isPresent() ? "" : line.raw().replace(line.text(), "|" + line.text());
         }
     }
 

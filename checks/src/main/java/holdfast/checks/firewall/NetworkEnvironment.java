@@ -82,56 +82,35 @@ record NetworkEnvironment(
 
         @Override
         public String toString() {
-            return "%s%s"
-                    .formatted(
-                            port == 0 ? "IP protocol " + protocol : protocol + " " + port,
-                            program.isEmpty() ? "" : " (" + program + ")");
+            String service = port == 0 ? "IP protocol " + protocol : protocol + " " + port;
+            return program.isEmpty() ? service : service + " (" + program + ")";
         }
     }
 
     /** Well-known names of UDP ports. */
-    private static final Map<Integer, String> UDP = Map.of(
-            53,
-            "DNS",
-            67,
-            "DHCP",
-            69,
-            "TFTP",
-            123,
-            "NTP",
-            161,
-            "SNMP",
-            500,
-            "IPsec",
-            514,
-            "syslog",
-            1194,
-            "OpenVPN",
-            4789,
-            "VXLAN",
-            51820,
-            "WireGuard");
+    private static final Map<Integer, String> UDP = Map.ofEntries(
+            Map.entry(53, "DNS"),
+            Map.entry(67, "DHCP"),
+            Map.entry(69, "TFTP"),
+            Map.entry(123, "NTP"),
+            Map.entry(161, "SNMP"),
+            Map.entry(500, "IPsec"),
+            Map.entry(514, "syslog"),
+            Map.entry(1194, "OpenVPN"),
+            Map.entry(4789, "VXLAN"),
+            Map.entry(51820, "WireGuard"));
 
     /** Well-known names of TCP ports. Other ports are described by their program's name. */
-    private static final Map<Integer, String> TCP = Map.of(
-            111,
-            "portmapper",
-            179,
-            "BGP",
-            2049,
-            "NFS",
-            3260,
-            "iSCSI",
-            3300,
-            "Ceph",
-            5403,
-            "QDevice",
-            6789,
-            "Ceph",
-            8007,
-            "Proxmox Backup Server",
-            9100,
-            "node exporter");
+    private static final Map<Integer, String> TCP = Map.ofEntries(
+            Map.entry(111, "portmapper"),
+            Map.entry(179, "BGP"),
+            Map.entry(2049, "NFS"),
+            Map.entry(3260, "iSCSI"),
+            Map.entry(3300, "Ceph"),
+            Map.entry(5403, "QDevice"),
+            Map.entry(6789, "Ceph"),
+            Map.entry(8007, "Proxmox Backup Server"),
+            Map.entry(9100, "node exporter"));
 
     private static final Pattern INSECURE = Pattern.compile("(?m)^migration:(.*type=|\\s*)insecure\\b");
     private static final Pattern NETWORK = Pattern.compile("[:,\\s]network=([0-9a-fA-F.:/]+)");
@@ -147,40 +126,54 @@ record NetworkEnvironment(
     }
 
     static Reading<NetworkEnvironment> parse(Sections sections, KernelRules rules, Map<String, ServiceState> services) {
-        return sections.text("connection")
-                .then(connection -> rules.sockets()
-                        .then(sockets -> rules.sections()
-                                .text("routes")
-                                .then(routes -> rules.sections()
-                                        .file("routes6")
-                                        .then(routes6 -> sections.text("networks")
-                                                .map(networks -> new NetworkEnvironment(
-                                                        word(connection, 0).flatMap(NetworkEnvironment::address),
-                                                        word(connection, 3)
-                                                                .filter(port -> port.matches("\\d{1,5}"))
-                                                                .map(Integer::parseInt),
-                                                        listeners(sockets),
-                                                        networks(networks),
-                                                        Stream.of(sections.section("storage")
-                                                                        .map(Sections.Section::text)
-                                                                        .orElse("")
-                                                                        .split("[,\\s]+"))
-                                                                .flatMap(network -> Cidr.enclosing(network).stream())
-                                                                .distinct()
-                                                                .toList(),
-                                                        INSECURE.matcher(networks)
-                                                                .find(),
-                                                        sections.section("self").stream()
-                                                                .flatMap(section -> section.text()
-                                                                        .lines())
-                                                                .flatMap(line -> word(line, 0).stream())
-                                                                .flatMap(address -> address(address).stream())
-                                                                .distinct()
-                                                                .toList(),
-                                                        routes(routes, routes6.orElse("")),
-                                                        names(sections),
-                                                        unitFiles(services),
-                                                        guestServices(sockets, rules)))))));
+        Reading<String> connection = sections.text("connection");
+        Reading<List<ListeningSocket>> sockets = connection.then(_ -> rules.sockets());
+        Reading<String> ipv4Routes = rules.sections().text("routes");
+        Reading<Optional<String>> ipv6Routes = rules.sections().file("routes6");
+        Reading<String> datacenter = sections.text("networks");
+        for (Reading<?> required : List.of(sockets, ipv4Routes, ipv6Routes, datacenter)) {
+            if (required instanceof Reading.Unknown(var why)) {
+                return new Reading.Unknown<>(why);
+            }
+        }
+        return Reading.known(new NetworkEnvironment(
+                clientAddress(connection.orThrow()),
+                serverPort(connection.orThrow()),
+                listeners(sockets.orThrow()),
+                networks(datacenter.orThrow()),
+                storageNetworks(sections),
+                INSECURE.matcher(datacenter.orThrow()).find(),
+                ownAddresses(sections),
+                routes(ipv4Routes.orThrow(), ipv6Routes.orThrow().orElse("")),
+                names(sections),
+                unitFiles(services),
+                guestServices(sockets.orThrow(), rules)));
+    }
+
+    /** SSH_CONNECTION has the client's address and port, and then the server's. */
+    private static Optional<Cidr> clientAddress(String connection) {
+        return word(connection, 0).flatMap(NetworkEnvironment::address);
+    }
+
+    private static Optional<Integer> serverPort(String connection) {
+        return word(connection, 3).filter(port -> port.matches("\\d{1,5}")).map(Integer::parseInt);
+    }
+
+    private static List<Cidr> storageNetworks(Sections sections) {
+        String text = sections.section("storage").map(Sections.Section::text).orElse("");
+        return Stream.of(text.split("[,\\s]+"))
+                .flatMap(network -> Cidr.enclosing(network).stream())
+                .distinct()
+                .toList();
+    }
+
+    private static List<Cidr> ownAddresses(Sections sections) {
+        return sections.section("self").stream()
+                .flatMap(section -> section.text().lines())
+                .flatMap(line -> word(line, 0).stream())
+                .flatMap(address -> address(address).stream())
+                .distinct()
+                .toList();
     }
 
     private static List<RequiredPath> guestServices(List<ListeningSocket> sockets, KernelRules rules) {
@@ -210,6 +203,11 @@ record NetworkEnvironment(
     /** Returns the address that the node's own name resolves to. */
     Optional<Cidr> self() {
         return ownAddresses.stream().findFirst();
+    }
+
+    /** Parses an address, or looks up a host name of corosync.conf. */
+    Optional<Cidr> resolve(String host) {
+        return Cidr.enclosing(host).or(() -> Optional.ofNullable(names.get(host)));
     }
 
     private static Optional<String> word(String text, int index) {
@@ -276,14 +274,7 @@ record NetworkEnvironment(
             // Proxmox VE accepts masks from /8 to /32 for a local network.
             if (prefix >= 8 && Integer.numberOfTrailingZeros(mask) == 32 - prefix) {
                 int network = Integer.reverseBytes(Integer.parseUnsignedInt(route.destination(), 16));
-                Cidr.enclosing("%d.%d.%d.%d/%d"
-                                .formatted(
-                                        network >>> 24,
-                                        network >>> 16 & 255,
-                                        network >>> 8 & 255,
-                                        network & 255,
-                                        prefix))
-                        .ifPresent(routes::add);
+                Cidr.enclosing(dottedDecimal(network) + "/" + prefix).ifPresent(routes::add);
             }
         }
         for (Ipv6Route route : table(ipv6, Ipv6Route.class)) {
@@ -294,6 +285,10 @@ record NetworkEnvironment(
             }
         }
         return routes;
+    }
+
+    private static String dottedDecimal(int address) {
+        return "%d.%d.%d.%d".formatted(address >>> 24, address >>> 16 & 255, address >>> 8 & 255, address & 255);
     }
 
     private static Map<String, Cidr> names(Sections sections) {

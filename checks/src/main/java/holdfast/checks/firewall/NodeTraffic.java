@@ -24,6 +24,7 @@ import holdfast.remote.probe.FieldFlag;
 import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.RowFormat;
 import holdfast.remote.probe.Sections;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -38,13 +39,16 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Compares every path to the node itself: its sockets, ICMP and other IP protocols. */
 record NodeTraffic(
         RequiredAccess access, ReachModel reach, PacketFilter filter, IncomingPaths paths, TrafficFindings findings) {
+
+    private static final Pattern FIREWALLD_RULE =
+            Pattern.compile("table inet firewalld|\"table\": ?\"firewalld\"|-A INPUT -j INPUT_ZONES");
+    private static final Pattern UFW_RULE = Pattern.compile("-A ufw-before-input ");
 
     /**
      * Adds the results to the findings, and returns the line of the losses that every node has.
@@ -53,91 +57,141 @@ record NodeTraffic(
      */
     LossText.Sentence compare(Sections sections, Tunnels tunnels) throws FirewallRefusal {
         List<Cidr> members = access.memberList();
-        LossText text = new LossText(members);
-        LossText standard = new LossText(members);
-        ping(standard);
-        Map<String, Listener> ports = new HashMap<>();
-        Set<String> usual = new HashSet<>();
-        Map<String, List<Loss>> services = new LinkedHashMap<>();
-        SortedMap<Integer, List<Loss>> tcp = new TreeMap<>();
+        LossText standardText = new LossText(members);
+        ping(standardText);
         List<Protocol> protocols =
                 RowFormat.words(Protocol.class).all(sections.required("protocols"), "unrecognized input: %s");
         PossibleClients clients = PossibleClients.of(sections, filter, access.administrators());
         ChangingRpcPorts rpc = new ChangingRpcPorts(
                 filter, clients.known(), protocols.stream().map(Protocol::port).toList());
-        filter.allSockets().stream()
+
+        Services services = new Services();
+        for (ListeningSocket socket : socketsToCompare()) {
+            compareSocket(socket, sections, members, rpc, services);
+        }
+        compareProtocols(protocols, members, services, tunnels);
+
+        LossText addedText = new LossText(members);
+        services.losses.forEach((name, losses) -> {
+            if (services.standard.contains(name)) {
+                standardText.add(name, losses);
+            } else if (!clients.keepAccess(services.listener(name), losses)) {
+                addedText.add(name, losses);
+            }
+        });
+        standardText.add("ICMP timestamps", paths.toNode(PacketKind.TIMESTAMP_REQUEST, /* ipv6= */ false, 0));
+        standardText.add("IPv6 multicast listener queries", listenerQueries());
+
+        addedText.lines(access.node()).forEach(line -> reportLoss(line, services));
+        rpc.report(access.node(), findings);
+        noteOtherFirewalls(sections);
+        reportBlockedOutput();
+        new WebAccess(access, filter, findings).verify(services.byTcpPort);
+        tunnels.verify(sections, this::sources);
+        String otherPorts = reach.policy() == InputPolicy.ACCEPT ? "" : "; every other port without a rule closes too";
+        return standardText.inOneLine(access.node(), otherPorts);
+    }
+
+    /** The results for the node's services, by the name that the plan shows. */
+    private static final class Services {
+        final Map<String, Listener> listeners = new HashMap<>();
+        final Map<String, List<Loss>> losses = new LinkedHashMap<>();
+        final SortedMap<Integer, List<Loss>> byTcpPort = new TreeMap<>();
+
+        /** The services that every node has, or that need no open port. */
+        final Set<String> standard = new HashSet<>();
+
+        Listener listener(String name) {
+            return Objects.requireNonNull(listeners.get(name));
+        }
+
+        List<Loss> lossesOf(String name) {
+            return losses.computeIfAbsent(name, _ -> new ArrayList<>());
+        }
+    }
+
+    /** {@link RequiredPath} examines the sockets of the node's DHCP clients. */
+    private List<ListeningSocket> socketsToCompare() {
+        return filter.allSockets().stream()
                 .filter(socket ->
                         socket.transport() == Transport.TCP || !RequiredPath.LEASES.containsKey(socket.port()))
                 .sorted(Comparator.comparing(ListeningSocket::transport).thenComparingInt(ListeningSocket::port))
-                .forEach(socket -> paths.toSocket(socket).forEach((port, losses) -> {
-                    Listener listener = new Listener(socket.transport().word(), socket.port(), socket.program());
-                    if (rpc.includes(listener)) {
-                        rpc.add(listener, losses);
-                        return;
-                    }
-                    boolean isOutward = Tunnels.isOutward(sections, listener);
-                    String service = name(listener, sections)
-                            + (isOutward ? ", whose tunnel connects outward and needs no open port" : "")
-                            + (port == socket.port() ? "" : " through port " + port);
-                    ports.put(service, listener);
-                    if ((listener.isStandard() || isOutward) && port == socket.port()) {
-                        usual.add(service);
-                    }
-                    losses.forEach(loss -> services.computeIfAbsent(service, key -> new ArrayList<>())
-                            .add(isCorosync(socket) ? keeping(loss, members) : loss));
-                    if (socket.transport() == Transport.TCP) {
-                        tcp.computeIfAbsent(socket.port(), key -> new ArrayList<>())
-                                .addAll(losses);
-                    }
-                }));
+                .toList();
+    }
 
-        protocols.forEach(one -> findings.obstacles().withdraw(one.name(), one.port()));
-        protocols.stream()
-                .filter(one -> !one.peer().equals("any") || protocols.stream().noneMatch(one::isDetailedBy))
-                .forEach(one -> protocol(one, members, services, tunnels));
-        protocols.forEach(one -> ports.putIfAbsent(
-                one.service(), new Listener(one.name(), PrivateService.hasPorts(one.name()) ? one.port() : 0, "")));
-
-        services.forEach((service, losses) -> {
-            if (usual.contains(service)) {
-                standard.add(service, losses);
-            } else if (!clients.keepAccess(Objects.requireNonNull(ports.get(service)), losses)) {
-                text.add(service, losses);
+    private void compareSocket(
+            ListeningSocket socket, Sections sections, List<Cidr> members, ChangingRpcPorts rpc, Services services) {
+        Listener listener = new Listener(socket.transport().word(), socket.port(), socket.program());
+        paths.toSocket(socket).forEach((port, losses) -> {
+            if (rpc.includes(listener)) {
+                rpc.add(listener, losses);
+                return;
+            }
+            boolean isOutward = Tunnels.isOutward(sections, listener);
+            boolean isRedirected = port != socket.port();
+            String name = name(listener, sections)
+                    + (isOutward ? ", whose tunnel connects outward and needs no open port" : "")
+                    + (isRedirected ? " through port " + port : "");
+            services.listeners.put(name, listener);
+            if ((listener.isStandard() || isOutward) && !isRedirected) {
+                services.standard.add(name);
+            }
+            for (Loss loss : losses) {
+                services.lossesOf(name).add(isCorosync(socket) ? keeping(loss, members) : loss);
+            }
+            if (socket.transport() == Transport.TCP) {
+                services.byTcpPort
+                        .computeIfAbsent(socket.port(), _ -> new ArrayList<>())
+                        .addAll(losses);
             }
         });
-        standard.add("ICMP timestamps", paths.toNode(PacketKind.TIMESTAMP_REQUEST, false, 0));
-        standard.add(
-                "IPv6 multicast listener queries",
-                filter.links().stream()
-                        .filter(link -> filter.addresses(link, true).stream()
-                                .anyMatch(own -> !Cidr.of(own).isLinkLocal()))
-                        .map(link -> paths.compare(
-                                PacketKind.LISTENER_QUERY,
-                                new ConnectionAttempt(Cidr.address("ff02::1").orElseThrow(), 0, link),
-                                filter.routedThrough(link, true)))
-                        .toList());
-        text.lines(access.node())
-                .forEach(line -> findings.ends(
-                        line.text(),
-                        line.identity(),
-                        line.services().stream()
-                                .flatMap(service -> entry(
-                                        Objects.requireNonNull(ports.get(service)),
-                                        services.getOrDefault(service, List.of()))
-                                        .stream())
-                                .toList()));
-        rpc.report(access.node(), findings);
-        otherFirewall(sections);
-        reach.blocking("out")
-                .forEach(rule ->
-                        findings.ends("outgoing traffic of %s that %s blocks".formatted(access.node(), rule.where())));
-        List.of(false, true)
-                .forEach(ipv6 -> paths.untrackedReplies(ipv6).keySet().forEach(this::refuseUntracked));
-        new WebAccess(access, filter, findings).verify(tcp);
-        tunnels.verify(sections, this::sources);
-        return standard.inOneLine(
-                access.node(),
-                reach.policy() == InputPolicy.ACCEPT ? "" : "; every other port without a rule closes too");
+    }
+
+    private void compareProtocols(List<Protocol> protocols, List<Cidr> members, Services services, Tunnels tunnels) {
+        protocols.forEach(protocol -> findings.obstacles().withdraw(protocol.name(), protocol.port()));
+        for (Protocol protocol : protocols) {
+            boolean isRedundant =
+                    protocol.peer().equals("any") && protocols.stream().anyMatch(protocol::isDetailedBy);
+            if (!isRedundant) {
+                List<Loss> losses = paths.toNode(PacketKind.of(protocol.number()), protocol.ipv6(), protocol.port());
+                // A tunnel over UDP is already named with its socket.
+                if (!protocol.name().equals("udp")) {
+                    services.lossesOf(protocol.service()).addAll(losses);
+                }
+                refuseIfBlocked(protocol, losses, members, tunnels);
+            }
+            services.listeners.putIfAbsent(protocol.service(), new Listener(protocol.name(), protocol.rulePort(), ""));
+        }
+    }
+
+    private List<Loss> listenerQueries() {
+        InetAddress allNodes = Cidr.address("ff02::1").orElseThrow();
+        List<Loss> losses = new ArrayList<>();
+        for (String link : filter.links()) {
+            boolean hasRoutableAddress = filter.addresses(link, /* ipv6= */ true).stream()
+                    .anyMatch(own -> !Cidr.of(own).isLinkLocal());
+            if (hasRoutableAddress) {
+                AddressSet sources = filter.routedThrough(link, /* ipv6= */ true);
+                losses.add(paths.compare(PacketKind.LISTENER_QUERY, new ConnectionAttempt(allNodes, 0, link), sources));
+            }
+        }
+        return losses;
+    }
+
+    private void reportLoss(LossText.Sentence line, Services services) {
+        List<PolicyEntry> entries = line.services().stream()
+                .flatMap(name -> entry(services.listener(name), services.lossesOf(name)).stream())
+                .toList();
+        findings.ends(line.text(), line.identity(), entries);
+    }
+
+    private void reportBlockedOutput() {
+        for (FirewallFile.Rule rule : reach.blocking("out").toList()) {
+            findings.ends("outgoing traffic of %s that %s blocks".formatted(access.node(), rule.where()));
+        }
+        for (boolean ipv6 : List.of(false, true)) {
+            paths.untrackedReplies(ipv6).keySet().forEach(this::refuseUntracked);
+        }
     }
 
     /** If any address can use a service now, its clients are unknown, and the entry proposes the admin networks. */
@@ -146,39 +200,38 @@ record NodeTraffic(
                 .map(loss -> SourceAddresses.of(loss.lost()))
                 .reduce(SourceAddresses.NONE, SourceAddresses::or)
                 .minus(SourceAddresses.of(AddressSet.LINK_LOCAL));
-        if (lost.isWide()
-                && access.policy().get(PolicyKeys.FIREWALL_PRIVATE_SERVICES).stream()
-                        .anyMatch(listed -> service.port() == 0
-                                ? listed.protocol().equals(service.protocol())
-                                : listed.isFor(service.protocol(), service.port()))) {
+        if (lost.isWide() && isPrivateService(service)) {
             // The policy already says who keeps it.
             return Optional.empty();
         }
         // The node's own addresses would split a network into many.
         SourceAddresses complete = lost.or(SourceAddresses.of(
                 losses.stream().map(loss -> Cidr.of(loss.to())).toList()));
-        List<Cidr> from = (lost.isWide() ? access.administrators() : complete.networks())
-                .stream()
-                        .filter(network ->
-                                !lost.and(SourceAddresses.of(List.of(network))).isEmpty())
-                        .toList();
+        List<Cidr> candidates = lost.isWide() ? access.administrators() : complete.networks();
+        List<Cidr> from = candidates.stream()
+                .filter(network ->
+                        !lost.and(SourceAddresses.of(List.of(network))).isEmpty())
+                .toList();
         return Optional.of(KeptAccess.service(service.protocol(), service.port(), from.size() > 20 ? List.of() : from));
     }
 
-    private void otherFirewall(Sections sections) {
-        new TreeMap<>(Map.of(
-                        "firewalld",
-                        "table inet firewalld|\"table\": ?\"firewalld\"|-A INPUT -j INPUT_ZONES",
-                        "ufw",
-                        "-A ufw-before-input "))
-                .forEach((name, rule) -> {
-                    if (sections.all().values().stream()
-                            .map(Sections.Section::text)
-                            .anyMatch(Pattern.compile(rule).asPredicate())) {
-                        findings.note("%s also filters on %s, and its rules are not copied to the Proxmox VE firewall"
-                                .formatted(name, access.node()));
-                    }
-                });
+    private boolean isPrivateService(Listener service) {
+        return access.policy().get(PolicyKeys.FIREWALL_PRIVATE_SERVICES).stream()
+                .anyMatch(listed -> service.port() == 0
+                        ? listed.protocol().equals(service.protocol())
+                        : listed.isFor(service.protocol(), service.port()));
+    }
+
+    private void noteOtherFirewalls(Sections sections) {
+        noteFirewall("firewalld", FIREWALLD_RULE, sections);
+        noteFirewall("ufw", UFW_RULE, sections);
+    }
+
+    private void noteFirewall(String name, Pattern rule, Sections sections) {
+        if (sections.all().values().stream().map(Sections.Section::text).anyMatch(rule.asPredicate())) {
+            findings.note("%s also filters on %s, and its rules are not copied to the Proxmox VE firewall"
+                    .formatted(name, access.node()));
+        }
     }
 
     private List<Tunnels.Sources> sources(Listener socket) {
@@ -190,12 +243,15 @@ record NodeTraffic(
         return Stream.of(false, true)
                 .flatMap(ipv6 -> paths.toNode(packets, ipv6, socket.port()).stream()
                         .map(loss -> new Tunnels.Sources(loss.kept(), loss.lost()))
-                        // A rule can name the one address of the node that the peers use.
-                        .reduce((one, other) -> new Tunnels.Sources(
-                                one.kept().or(other.kept()),
-                                one.lost().or(other.lost()).minus(one.kept()).minus(other.kept())))
+                        .reduce(NodeTraffic::throughEitherAddress)
                         .stream())
                 .toList();
+    }
+
+    /** A rule can name the one address of the node that the peers use. */
+    private static Tunnels.Sources throughEitherAddress(Tunnels.Sources one, Tunnels.Sources other) {
+        AddressSet kept = one.kept().or(other.kept());
+        return new Tunnels.Sources(kept, one.lost().or(other.lost()).minus(kept));
     }
 
     private static String name(Listener listener, Sections sections) {
@@ -214,9 +270,10 @@ record NodeTraffic(
                 .flatMap(link -> Stream.of(false, true).flatMap(ipv6 -> filter.addresses(link, ipv6).stream()))
                 .map(Cidr::of)
                 .toList();
-        for (Cidr network : Cidr.widest(filter.links().stream()
+        List<Cidr> attached = filter.links().stream()
                 .flatMap(link -> filter.networks(link).stream())
-                .toList())) {
+                .toList();
+        for (Cidr network : Cidr.widest(attached)) {
             // Each member can have the same address on a bridge for NAT.
             List<Cidr> all = members.within(List.of(network));
             AddressSet others = AddressSet.of(
@@ -237,24 +294,27 @@ record NodeTraffic(
     /** Names the observed traffic that ends. */
     void observed(ObservedTraffic observed) throws FirewallRefusal {
         List<Cidr> members = access.memberList();
-        Map<List<Object>, Loss> results = new HashMap<>();
-        Function<Flow, Loss> result = flow -> results.computeIfAbsent(List.of(flow.kind(), flow.connection()), key -> {
-            Loss loss = paths.compare(
-                    flow.kind(),
-                    flow.connection(),
-                    AddressSet.all(Cidr.of(flow.source()).isIpv6()));
-            return filter.sockets().stream()
-                            .anyMatch(socket -> isCorosync(socket)
-                                    && socket.port() == flow.connection().port())
-                    ? keeping(loss, members)
-                    : loss;
-        });
-        Predicate<Flow> inFamily = flow -> filter.sockets().stream()
-                .anyMatch(socket -> socket.port() == flow.connection().port()
-                        && !socket.isLocal()
-                        && socket.acceptsFamily(Cidr.of(flow.source()).isIpv6()));
-        observed.name(flow -> result.apply(flow).ends().contains(flow.source()), inFamily, true);
-        observed.name(flow -> result.apply(flow).mayEnd().contains(flow.source()), inFamily, false);
+        Map<List<Object>, Loss> cache = new HashMap<>();
+        Function<Flow, Loss> result =
+                flow -> cache.computeIfAbsent(List.of(flow.kind(), flow.connection()), _ -> compareFlow(flow, members));
+        observed.reportBlocked(flow -> result.apply(flow).ends().contains(flow.source()), this::hasListener);
+        observed.reportPossiblyBlocked(flow -> result.apply(flow).mayEnd().contains(flow.source()), this::hasListener);
+    }
+
+    private Loss compareFlow(Flow flow, List<Cidr> members) {
+        AddressSet sources = AddressSet.all(Cidr.of(flow.source()).isIpv6());
+        Loss loss = paths.compare(flow.kind(), flow.connection(), sources);
+        int port = flow.connection().port();
+        boolean isToCorosync =
+                filter.sockets().stream().anyMatch(socket -> isCorosync(socket) && socket.port() == port);
+        return isToCorosync ? keeping(loss, members) : loss;
+    }
+
+    private boolean hasListener(Flow flow) {
+        boolean ipv6 = Cidr.of(flow.source()).isIpv6();
+        int port = flow.connection().port();
+        return filter.sockets().stream()
+                .anyMatch(socket -> socket.port() == port && !socket.isLocal() && socket.acceptsFamily(ipv6));
     }
 
     /** Both ends of a corosync link send constantly, so each accepts the other's packets as replies. */
@@ -268,12 +328,11 @@ record NodeTraffic(
 
     /** The node's connections to storage and to members would end too. */
     private void refuseUntracked(String rule) {
-        findings.obstacles()
-                .add(
-                        Harm.CLUSTER,
-                        "the firewall would block the replies to connections of %s, because '%s' exempts them from connection tracking"
-                                .formatted(access.node(), Clean.line(rule, 200)))
-                .advising("remove that NOTRACK rule on %s, also where it is configured".formatted(access.node()));
+        String why =
+                "the firewall would block the replies to connections of %s, because '%s' exempts them from connection tracking"
+                        .formatted(access.node(), Clean.line(rule, 200));
+        String advice = "remove that NOTRACK rule on %s, also where it is configured".formatted(access.node());
+        findings.obstacles().add(Harm.CLUSTER, why).advising(advice);
     }
 
     private void ping(LossText text) {
@@ -281,12 +340,13 @@ record NodeTraffic(
                 .flatMap(ipv6 -> paths.toNode(PacketKind.ping(ipv6), ipv6, 0).stream())
                 .toList();
         text.add("ping", losses);
-        losses.stream()
-                .filter(loss -> !Cidr.of(loss.to()).isPrivate() && !loss.lost().isEmpty())
-                .findFirst()
-                .ifPresent(loss -> findings.note(
-                        "the address of %s is public. Providers may restart a server that ignores ping. To reply, add this rule: IN Ping(ACCEPT)"
-                                .formatted(access.node())));
+        if (losses.stream()
+                .anyMatch(
+                        loss -> !Cidr.of(loss.to()).isPrivate() && !loss.lost().isEmpty())) {
+            findings.note(
+                    "the address of %s is public. Providers may restart a server that ignores ping. To reply, add this rule: IN Ping(ACCEPT)"
+                            .formatted(access.node()));
+        }
     }
 
     /**
@@ -311,66 +371,77 @@ record NodeTraffic(
                     && equals(new Protocol(other.ipv6, other.number, other.port, peer, other.user));
         }
 
+        boolean isTunnel() {
+            return user.startsWith("tunnel ");
+        }
+
+        String tunnelName() {
+            return user.substring("tunnel ".length());
+        }
+
+        /** The port that a rule names; 0 for a protocol without ports. */
+        int rulePort() {
+            return PrivateService.hasPorts(name()) ? port : 0;
+        }
+
         String service() {
-            String label = PrivateService.name(name());
-            return name().equals("udp")
-                    ? "udp %d (%s)".formatted(port, user)
-                    : "IP protocol %d%s (%s%s)"
-                            .formatted(
-                                    number,
-                                    port == 0 ? "" : " port " + port,
-                                    label.equals(name()) ? "" : label.toUpperCase(Locale.ROOT) + ", ",
-                                    user);
+            if (name().equals("udp")) {
+                return "udp %d (%s)".formatted(port, user);
+            }
+            String knownName = PrivateService.name(name());
+            String label = knownName.equals(name()) ? "" : knownName.toUpperCase(Locale.ROOT) + ", ";
+            String portText = port == 0 ? "" : " port " + port;
+            return "IP protocol %d%s (%s%s)".formatted(number, portText, label, user);
         }
     }
 
     /** No connection shows whether a tunnel or a routing protocol is in use, and losing VRRP makes two hosts claim one address. */
-    private void protocol(Protocol one, List<Cidr> members, Map<String, List<Loss>> services, Tunnels tunnels) {
-        boolean tunnel = one.user().startsWith("tunnel ");
-        List<Loss> losses = paths.toNode(PacketKind.of(one.number()), one.ipv6(), one.port());
-        // A tunnel over UDP is already named with its socket.
-        if (!one.name().equals("udp")) {
-            services.computeIfAbsent(one.service(), key -> new ArrayList<>()).addAll(losses);
-        }
+    private void refuseIfBlocked(Protocol protocol, List<Loss> losses, List<Cidr> members, Tunnels tunnels) {
+        boolean ipv6 = protocol.ipv6();
         // Without a known peer, a rule for any source shows that the operator has decided on the protocol.
-        Optional<Cidr> peer = Cidr.parse(one.peer());
+        Optional<Cidr> peer = Cidr.parse(protocol.peer());
         AddressSet sources =
-                peer.map(known -> AddressSet.of(one.ipv6(), List.of(known))).orElse(AddressSet.all(one.ipv6()));
+                peer.map(known -> AddressSet.of(ipv6, List.of(known))).orElse(AddressSet.all(ipv6));
         List<Loss> relevant = losses.stream().map(loss -> loss.from(sources)).toList();
-        boolean forMembers = !tunnel && one.port() != 0;
-        AddressSet users = forMembers ? AddressSet.of(one.ipv6(), members) : sources;
+        boolean isForMembers = !protocol.isTunnel() && protocol.port() != 0;
+        AddressSet clients = isForMembers ? AddressSet.of(ipv6, members) : sources;
         Optional<String> administrator =
-                tunnel ? tunnels.user(one.user().substring("tunnel ".length())) : Optional.empty();
-        if (relevant.stream()
-                        .anyMatch(loss -> !loss.kept().isEmpty() || (loss.isDeliberate() && administrator.isEmpty()))
-                || relevant.stream().allMatch(loss -> loss.lost().and(users).isEmpty())) {
+                protocol.isTunnel() ? tunnels.administrator(protocol.tunnelName()) : Optional.empty();
+        boolean isDecided = relevant.stream()
+                .anyMatch(loss -> !loss.kept().isEmpty() || (loss.isDeliberate() && administrator.isEmpty()));
+        boolean blocksClient =
+                relevant.stream().anyMatch(loss -> !loss.lost().and(clients).isEmpty());
+        if (isDecided || !blocksClient) {
             return;
         }
-        FirewallObstacles.Reason reason = findings.obstacles()
-                .add(
-                        administrator.isPresent() ? Harm.LOCKOUT : Harm.CLUSTER,
-                        "the firewall would block %s on %s, %s"
-                                .formatted(
-                                        one.service(),
-                                        access.node(),
-                                        administrator
-                                                .map("and "::concat)
-                                                .orElse("which guests, storage or other hosts may need")))
-                .about(one.name(), one.port());
-        int port = PrivateService.hasPorts(one.name()) ? one.port() : 0;
+        FirewallObstacles.Reason reason = addBlocked(protocol, administrator);
+        if (protocol.user().endsWith(", WireGuard")) {
+            reason.publishing(protocol.name(), protocol.rulePort());
+        } else {
+            List<Cidr> proposed = peer.isPresent() || isForMembers ? clients.networks(64) : attachedNetworks(protocol);
+            reason.approving(protocol.name(), protocol.rulePort(), proposed);
+        }
+    }
+
+    private FirewallObstacles.Reason addBlocked(Protocol protocol, Optional<String> administrator) {
+        String dependents = administrator.map("and "::concat).orElse("which guests, storage or other hosts may need");
+        String why = "the firewall would block %s on %s, %s".formatted(protocol.service(), access.node(), dependents);
+        Harm harm = administrator.isPresent() ? Harm.LOCKOUT : Harm.CLUSTER;
+        FirewallObstacles.Reason reason = findings.obstacles().add(harm, why).about(protocol.name(), protocol.port());
         if (administrator.isEmpty()) {
-            reason.orDropping("IN DROP -p " + one.name() + (port == 0 ? "" : " -dport " + port));
+            int port = protocol.rulePort();
+            reason.orDropping("IN DROP -p " + protocol.name() + (port == 0 ? "" : " -dport " + port));
         }
-        if (one.user().endsWith(", WireGuard")) {
-            reason.publishing(one.name(), port);
-            return;
-        }
-        List<Cidr> near = filter.links().stream()
-                .filter(link -> one.peer().equals("any") || one.peer().equals(link))
+        return reason;
+    }
+
+    /** Returns the networks in which the unknown peers of a protocol probably are. */
+    private List<Cidr> attachedNetworks(Protocol protocol) {
+        return filter.links().stream()
+                .filter(link -> protocol.peer().equals("any") || protocol.peer().equals(link))
                 .flatMap(link -> filter.networks(link).stream())
-                .filter(network -> network.isIpv6() == one.ipv6() && !network.isLoopback())
-                .filter(network -> !tunnel || network.isPrivate())
+                .filter(network -> network.isIpv6() == protocol.ipv6() && !network.isLoopback())
+                .filter(network -> !protocol.isTunnel() || network.isPrivate())
                 .toList();
-        reason.approving(one.name(), port, peer.isPresent() || forMembers ? users.networks(64) : near);
     }
 }

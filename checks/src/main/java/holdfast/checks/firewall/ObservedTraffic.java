@@ -40,6 +40,11 @@ final class ObservedTraffic {
                     flows.stream().noneMatch(flow -> Cidr.of(flow.source()).isPrivate()))
             .thenComparingLong(flows -> -packets(flows));
 
+    private enum Certainty {
+        CERTAIN,
+        POSSIBLE
+    }
+
     private final RequiredAccess access;
     private final TrafficFindings findings;
     private final List<Flow> flows = new ArrayList<>();
@@ -62,79 +67,95 @@ final class ObservedTraffic {
     }
 
     private String describe(String run, TrafficObservation observation) {
-        List<String> full = observation.full().stream()
-                .map(part -> switch (part) {
-                    case "all" -> "all ports";
-                    case "closed" -> "the closed ports";
-                    default -> part.replace("ping 0", "ping");
-                })
-                .toList();
         String start = TIME.format(observation.start());
         String last = TIME.format(observation.last());
-        return "traffic to %s was observed %s UTC%s%s%s; all counts are in /%s/%s%s/counts"
-                .formatted(
-                        access.node(),
-                        start.equals(last) ? "at " + start : "from %s to %s".formatted(start, last),
-                        !observation.last().isBefore(observation.end())
-                                ? ""
-                                : (observation.running() ? "; counting continues until " : "; counting stopped before ")
-                                        + TIME.format(observation.end()),
-                        full.isEmpty()
-                                ? ""
-                                : "; the table was full for %s, so sources are missing"
-                                        .formatted(Plural.list(full, SHOWN)),
-                        observation.missed() == 0
-                                ? ""
-                                : "; %s arrived too fast to be counted"
-                                        .formatted(Plural.count(observation.missed(), "packet")),
-                        observation.running() ? "run" : "var/lib",
-                        TrafficObservation.PREFIX,
-                        run);
+        String period = start.equals(last) ? "at " + start : "from %s to %s".formatted(start, last);
+        String directory = observation.running() ? "run" : "var/lib";
+        return "traffic to %s was observed %s UTC%s; all counts are in /%s/%s%s/counts"
+                .formatted(access.node(), period, limitations(observation), directory, TrafficObservation.PREFIX, run);
+    }
+
+    /** Returns a clause for each reason why the counts are incomplete. */
+    private static String limitations(TrafficObservation observation) {
+        StringBuilder text = new StringBuilder();
+        if (observation.last().isBefore(observation.end())) {
+            text.append(observation.running() ? "; counting continues until " : "; counting stopped before ");
+            text.append(TIME.format(observation.end()));
+        }
+        if (!observation.full().isEmpty()) {
+            List<String> tables = observation.full().stream()
+                    .map(ObservedTraffic::describeTable)
+                    .toList();
+            text.append("; the table was full for %s, so sources are missing".formatted(Plural.list(tables, SHOWN)));
+        }
+        if (observation.missed() != 0) {
+            text.append("; %s arrived too fast to be counted".formatted(Plural.count(observation.missed(), "packet")));
+        }
+        return text.toString();
+    }
+
+    private static String describeTable(String name) {
+        return switch (name) {
+            case "all" -> "all ports";
+            case "closed" -> "the closed ports";
+            default -> name.replace("ping 0", "ping");
+        };
     }
 
     /**
-     * Adds a line for each service.
+     * Adds a line for each service whose observed clients the fix blocks.
      *
      * @param inFamily whether the port's listener accepts the flow's address family
-     * @param sure false if these flows only may end
      */
-    void name(Predicate<Flow> lost, Predicate<Flow> inFamily, boolean sure) {
-        String where = " on %s%s: ".formatted(access.node(), sure ? "" : " may end");
-        List<List<Flow>> closed = new ArrayList<>();
-        for (List<Flow> port : grouped(
-                flows.stream().filter(lost).toList(),
-                flow -> "%s %05d %s"
-                        .formatted(flow.protocol(), flow.connection().port(), service(flow, inFamily)))) {
-            Flow first = port.getFirst();
-            // The counts do not show which side sent the first packet.
-            String replies = first.protocol().equals("udp") ? "; replies to the node still pass" : "";
-            service(first, inFamily)
-                    .ifPresentOrElse(
-                            name -> findings.ends(
-                                    "observed access to " + name + where + networks(port, SHOWN) + replies,
-                                    Identity.of(
-                                            "observed access to %s on %s".formatted(name, access.node()),
-                                            port.stream()
-                                                    .map(ObservedTraffic::network)
-                                                    .distinct()
-                                                    .toList()),
-                                    entries(port)),
-                            () -> closed.add(port));
+    void reportBlocked(Predicate<Flow> isBlocked, Predicate<Flow> inFamily) {
+        report(isBlocked, inFamily, Certainty.CERTAIN);
+    }
+
+    /** As {@link #reportBlocked}, for clients that the fix may block. */
+    void reportPossiblyBlocked(Predicate<Flow> isBlocked, Predicate<Flow> inFamily) {
+        report(isBlocked, inFamily, Certainty.POSSIBLE);
+    }
+
+    private void report(Predicate<Flow> isBlocked, Predicate<Flow> inFamily, Certainty certainty) {
+        List<Flow> blocked = flows.stream().filter(isBlocked).toList();
+        Function<Flow, String> byService = flow ->
+                "%s %05d %s".formatted(flow.protocol(), flow.connection().port(), service(flow, inFamily));
+        List<List<Flow>> withoutListener = new ArrayList<>();
+        for (List<Flow> toPort : grouped(blocked, byService)) {
+            Optional<String> service = service(toPort.getFirst(), inFamily);
+            if (service.isPresent()) {
+                reportService(service.get(), toPort, certainty);
+            } else {
+                withoutListener.add(toPort);
+            }
         }
-        if (!closed.isEmpty()) {
-            findings.note("nothing listens now for these observed attempts on %s, which the firewall %s block: "
-                            .formatted(access.node(), sure ? "will" : "may")
-                    + Plural.list(
-                            closed.stream()
-                                    .sorted(RELEVANCE)
-                                    .map(port -> "%s %d from %s"
-                                            .formatted(
-                                                    port.getFirst().protocol(),
-                                                    port.getFirst().connection().port(),
-                                                    networks(port, 3)))
-                                    .toList(),
-                            SHOWN));
+        if (!withoutListener.isEmpty()) {
+            List<String> attempts = withoutListener.stream()
+                    .sorted(RELEVANCE)
+                    .map(ObservedTraffic::describeAttempts)
+                    .toList();
+            String verb = certainty == Certainty.CERTAIN ? "will" : "may";
+            findings.note("nothing listens now for these observed attempts on %s, which the firewall %s block: %s"
+                    .formatted(access.node(), verb, Plural.list(attempts, SHOWN)));
         }
+    }
+
+    private void reportService(String service, List<Flow> toPort, Certainty certainty) {
+        String subject = "observed access to %s on %s".formatted(service, access.node());
+        String qualifier = certainty == Certainty.CERTAIN ? "" : " may end";
+        // The counts do not show which side sent the first packet.
+        String replies = toPort.getFirst().protocol().equals("udp") ? "; replies to the node still pass" : "";
+        List<String> networks =
+                toPort.stream().map(ObservedTraffic::network).distinct().toList();
+        findings.ends(
+                subject + qualifier + ": " + networks(toPort, SHOWN) + replies,
+                Identity.of(subject, networks),
+                entries(toPort));
+    }
+
+    private static String describeAttempts(List<Flow> toPort) {
+        Flow first = toPort.getFirst();
+        return "%s %d from %s".formatted(first.protocol(), first.connection().port(), networks(toPort, 3));
     }
 
     /** Public sources are not proposed, because most of them are scanners. */
@@ -153,14 +174,14 @@ final class ObservedTraffic {
     }
 
     private Optional<String> service(Flow flow, Predicate<Flow> inFamily) {
-        return flow.protocol().equals("ping")
-                ? Optional.of("ping")
-                : access.environment().listeners().stream()
-                        .filter(listener -> listener.protocol().equals(flow.protocol())
-                                && listener.port() == flow.connection().port()
-                                && inFamily.test(flow))
-                        .map(Listener::describeByProgram)
-                        .findFirst();
+        if (flow.protocol().equals("ping")) {
+            return Optional.of("ping");
+        }
+        return access.environment().listeners().stream()
+                .filter(listener -> listener.protocol().equals(flow.protocol()))
+                .filter(listener -> listener.port() == flow.connection().port() && inFamily.test(flow))
+                .map(Listener::describeByProgram)
+                .findFirst();
     }
 
     private static String networks(List<Flow> port, int shown) {
@@ -178,13 +199,11 @@ final class ObservedTraffic {
                 .map(flow -> Cidr.of(flow.source()).shortest())
                 .distinct()
                 .toList();
-        boolean few = hosts.size() <= FEW_HOSTS;
-        return "%s on %s (%s%s)"
-                .formatted(
-                        few ? String.join(" and ", hosts) : network(first),
-                        first.connection().arrival(),
-                        few ? "" : hosts.size() + " hosts, ",
-                        Plural.count(packets(network), first.protocol().equals("tcp") ? "attempt" : "packet"));
+        String arrival = first.connection().arrival();
+        String count = Plural.count(packets(network), first.protocol().equals("tcp") ? "attempt" : "packet");
+        return hosts.size() <= FEW_HOSTS
+                ? "%s on %s (%s)".formatted(String.join(" and ", hosts), arrival, count)
+                : "%s on %s (%s hosts, %s)".formatted(network(first), arrival, hosts.size(), count);
     }
 
     private static String network(Flow flow) {

@@ -16,7 +16,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -28,34 +27,36 @@ import java.util.stream.Stream;
  */
 record PortRules(
         RequiredAccess access, Optional<ReachModel> before, ReachModel after, List<Cidr> added, List<OpenPort> open) {
-    /** Returns the comparison. If {@code isItemized}, a {@link TrafficComparison} names the losses. */
-    AccessEffect compare(boolean isItemized) throws FirewallRefusal {
-        List<Rule> old = before.stream().flatMap(ReachModel::activeRules).toList();
-        List<Rule> removed = without(old, after.activeRules().toList());
-        List<Rule> changed = before.isEmpty()
-                ? List.of()
-                : Stream.of(
-                                removed.stream(),
-                                without(after.activeRules().toList(), old).stream(),
-                                old.stream().filter(after::isForManagement))
-                        .flatMap(part -> part)
-                        .toList();
-        // The result can change only next to these ports.
-        NavigableSet<Integer> starts = new TreeSet<>(List.of(5900, 6000, 60_000, 60_051));
-        Stream.of(
-                        Stream.concat(old.stream(), changed.stream()).flatMapToInt(ReachModel::ends),
-                        IntStream.of(1, 3128, 8006, 65_535),
-                        access.environment().sshPorts().stream().mapToInt(port -> port),
-                        open.stream().mapToInt(OpenPort::port))
-                .flatMapToInt(ports -> ports)
-                .filter(port -> 0 < port && port <= 65_535)
-                .forEach(port -> starts.addAll(List.of(port, port + 1)));
+
+    AccessEffect compare() throws FirewallRefusal {
+        return new AccessEffect(
+                rules(), SourceAddresses.of(access.memberList()), AccessEffect.Keys.UNKNOWN, /* isItemized= */ false);
+    }
+
+    /** As {@link #compare}, for a plan in which a {@link TrafficComparison} names the losses. */
+    AccessEffect compareItemized() throws FirewallRefusal {
+        return new AccessEffect(
+                rules(), SourceAddresses.of(access.memberList()), AccessEffect.Keys.UNKNOWN, /* isItemized= */ true);
+    }
+
+    private List<AccessRule> rules() {
+        List<Rule> rulesBefore =
+                before.stream().flatMap(ReachModel::activeRules).toList();
+        List<Rule> rulesAfter = after.activeRules().toList();
+        List<Rule> removed = without(rulesBefore, rulesAfter);
+        List<Rule> changed = new ArrayList<>();
+        if (before.isPresent()) {
+            changed.addAll(removed);
+            changed.addAll(without(rulesAfter, rulesBefore));
+            rulesBefore.stream().filter(after::isForManagement).forEach(changed::add);
+        }
+        List<Integer> starts = rangeStarts(Stream.concat(rulesBefore.stream(), changed.stream()));
         Set<String> protocols = new LinkedHashSet<>(List.of("tcp", "udp"));
         changed.forEach(rule -> Opening.writtenAs(rule).map(Opening::protocol).ifPresent(protocols::add));
         List<AccessRule> rules = new ArrayList<>();
         for (String protocol : protocols) {
             if (PrivateService.hasPorts(protocol)) {
-                rules.addAll(ranges(protocol, List.copyOf(starts), changed, removed));
+                rules.addAll(ranges(protocol, starts, changed, removed));
             } else {
                 rules.add(named(at(protocol, 0, removed), AccessPath.PROTOCOL + PrivateService.name(protocol)));
             }
@@ -68,7 +69,22 @@ record PortRules(
                     SourceAddresses.ALL,
                     SourceAddresses.NONE));
         }
-        return new AccessEffect(rules, SourceAddresses.of(access.memberList()), AccessEffect.Keys.UNKNOWN, isItemized);
+        return rules;
+    }
+
+    /** Returns the first port of each range whose ports all have the same result, in ascending order. */
+    private List<Integer> rangeStarts(Stream<Rule> rules) {
+        List<Integer> boundaries = new ArrayList<>(List.of(1, 3128, 8006, 65_535));
+        rules.flatMapToInt(ReachModel::ends).forEach(boundaries::add);
+        boundaries.addAll(access.environment().sshPorts());
+        open.forEach(port -> boundaries.add(port.port()));
+        NavigableSet<Integer> starts = new TreeSet<>(List.of(5900, 6000, 60_000, 60_051));
+        for (int port : boundaries) {
+            if (0 < port && port <= 65_535) {
+                starts.addAll(List.of(port, port + 1));
+            }
+        }
+        return List.copyOf(starts);
     }
 
     private static List<Rule> without(List<Rule> rules, List<Rule> others) {
@@ -80,10 +96,7 @@ record PortRules(
     private List<AccessRule> ranges(String protocol, List<Integer> starts, List<Rule> changed, List<Rule> removed) {
         List<Optional<AccessRule>> results = starts.stream()
                 .map(start -> Optional.of(start)
-                        .filter(port -> port <= 65_535
-                                && (!service(protocol, port).isEmpty()
-                                        || (protocol.equals("tcp") && after.managed(port))
-                                        || changed.stream().anyMatch(rule -> ReachModel.accepts(rule, protocol, port))))
+                        .filter(port -> port <= 65_535 && isRelevant(protocol, port, changed))
                         .map(port -> at(protocol, port, removed))
                         .filter(rule -> rule.changes() || !rule.path().service().isEmpty()))
                 .toList();
@@ -100,35 +113,40 @@ record PortRules(
         return rules;
     }
 
+    private boolean isRelevant(String protocol, int port, List<Rule> changed) {
+        return !service(protocol, port).isEmpty()
+                || (protocol.equals("tcp") && after.managed(port))
+                || changed.stream().anyMatch(rule -> ReachModel.accepts(rule, protocol, port));
+    }
+
     private AccessRule at(String protocol, int port, List<Rule> removed) {
-        // A removed rule counts even if it is only for one interface.
-        boolean closes =
-                before.stream().flatMap(reach -> reach.naming(protocol, port)).anyMatch(removed::contains);
-        SourceAddresses now = open.stream()
+        SourceAddresses byFiles = before.map(reach -> reach.certainlyAdmitted(protocol, port, List.of()))
+                .orElse(SourceAddresses.ALL);
+        SourceAddresses certainBefore = open.stream()
                 .filter(one -> one.port() == port && one.transport().word().equals(protocol))
                 .map(one -> SourceAddresses.of(one.untrusted()))
-                .reduce(
-                        before.map(reach -> reach.admitted(protocol, port, List.of(), true))
-                                .orElse(SourceAddresses.ALL),
-                        SourceAddresses::or);
-        SourceAddresses possible = before.map(reach -> reach.admitted(protocol, port, List.of(), false))
+                .reduce(byFiles, SourceAddresses::or);
+        SourceAddresses possibleBefore = before.map(reach -> reach.possiblyAdmitted(protocol, port, List.of()))
                 .orElse(SourceAddresses.ALL);
-        SourceAddresses then = after.admitted(protocol, port, added, true);
-        SourceAddresses possibleThen = after.admitted(protocol, port, added, false);
-        // proxmox-firewall may admit the node's subnet by itself.
-        SourceAddresses subnet = SourceAddresses.of(
-                access
-                        .ownAddress()
-                        .filter(own -> access.nftables())
-                        .flatMap(access.environment()::localNetwork)
-                        .stream()
-                        .toList());
-        return new AccessRule(
-                AccessRule.Layer.FIREWALL,
-                new AccessPath("", service(protocol, port), ""),
-                closes ? now.or(possible.minus(possibleThen)) : now,
-                then.or(possibleThen.minus(possible)),
-                possible.and(possibleThen).or(subnet).minus(now.and(then)));
+        SourceAddresses certainAfter = after.certainlyAdmitted(protocol, port, added);
+        SourceAddresses possibleAfter = after.possiblyAdmitted(protocol, port, added);
+
+        // A removed rule counts even if it is only for one interface.
+        boolean losesRule =
+                before.stream().flatMap(reach -> reach.naming(protocol, port)).anyMatch(removed::contains);
+        SourceAddresses shownBefore = losesRule ? certainBefore.or(possibleBefore.minus(possibleAfter)) : certainBefore;
+        SourceAddresses shownAfter = certainAfter.or(possibleAfter.minus(possibleBefore));
+        SourceAddresses uncertain =
+                possibleBefore.and(possibleAfter).or(implicitSubnet()).minus(certainBefore.and(certainAfter));
+        AccessPath path = new AccessPath("", service(protocol, port), "");
+        return new AccessRule(AccessRule.Layer.FIREWALL, path, shownBefore, shownAfter, uncertain);
+    }
+
+    /** proxmox-firewall may admit the node's subnet by itself. */
+    private SourceAddresses implicitSubnet() {
+        Optional<Cidr> subnet =
+                access.nftables() ? access.ownAddress().flatMap(access.environment()::localNetwork) : Optional.empty();
+        return SourceAddresses.of(subnet.stream().toList());
     }
 
     private static AccessRule named(AccessRule rule, String ports) {

@@ -25,6 +25,10 @@ import java.util.stream.Stream;
  *
  * <p>If a rule may or may not match, the worse case is assumed: an ACCEPT does not count, but a DROP does.
  *
+ * <p>For example, host.fw has {@code IN DROP -source 10.0.0.9}, and the set 'management' has 10.0.0.0/24. For TCP port
+ * 22, the decision is {@code Allowed} for 10.0.0.5, and {@code NoMatch} for 192.0.2.1. For all of 10.0.0.0/24 it is
+ * {@code Blocked}, but not {@code definite}, because the rule matches only a part of that network.
+ *
  * @param cluster cluster.fw after the fix
  * @param host host.fw
  * @param localNetwork the network that Proxmox VE adds to the set automatically; empty if that is uncertain
@@ -57,9 +61,7 @@ record ReachModel(
             }
 
             boolean namesPort() {
-                return rule.filter(one ->
-                                one.macro().or(() -> one.parameter("dport")).isPresent())
-                        .isPresent();
+                return rule.filter(ReachModel::hasPorts).isPresent();
             }
         }
 
@@ -104,43 +106,58 @@ record ReachModel(
     }
 
     /**
-     * Returns the sources that can connect to a port.
+     * Returns the sources that can certainly connect to a port.
      *
      * @param added further entries of the IP set 'management'
-     * @param surely false to include those that only may be able to
      */
-    SourceAddresses admitted(String protocol, int port, List<Cidr> added, boolean surely) {
+    SourceAddresses certainlyAdmitted(String protocol, int port, List<Cidr> added) {
+        return admitted(protocol, port, added, Fit.FULLY);
+    }
+
+    /** As {@link #certainlyAdmitted}, with the sources that only may be able to connect. */
+    SourceAddresses possiblyAdmitted(String protocol, int port, List<Cidr> added) {
+        return admitted(protocol, port, added, Fit.MAYBE);
+    }
+
+    private SourceAddresses admitted(String protocol, int port, List<Cidr> added, Fit required) {
         SourceAddresses management = origins(management()).or(SourceAddresses.of(added));
         SourceAddresses managed = protocol.equals("tcp") && managed(port) ? management : SourceAddresses.NONE;
         // Backwards, so that an earlier rule overrides a later one.
         SourceAddresses allowed = policy == InputPolicy.ACCEPT ? SourceAddresses.ALL : managed;
-        for (Rule outer : Stream.concat(host.rules().stream(), cluster.rules().stream())
-                .toList()
-                .reversed()) {
-            for (Rule rule : outer.type().equals("group")
-                    ? cluster.groups().getOrDefault(outer.action(), List.of()).reversed()
-                    : List.of(outer)) {
-                Fit fit = traffic(rule, protocol, port).and(certainty(outer)).and(certainty(rule));
+        for (Rule outer : fileRules().reversed()) {
+            for (Rule rule : expanded(outer).reversed()) {
+                Fit fit = trafficFit(rule, protocol, port)
+                        .and(conditionFit(outer))
+                        .and(conditionFit(rule));
                 if (fit == Fit.NOT
                         || !rule.type().equals("in")
                         || !rule.action().matches("ACCEPT|DROP|REJECT")) {
                     continue;
                 }
-                Optional<SourceAddresses> from = isForManagement(rule)
-                        ? Optional.of(management)
-                        : sources(rule, false)
-                                .flatMap(ipv4 -> sources(rule, true).map(ipv6 -> new SourceAddresses(ipv4, ipv6)));
+                Optional<SourceAddresses> named = isForManagement(rule) ? Optional.of(management) : sources(rule);
+                SourceAddresses matched = named.orElse(SourceAddresses.ALL);
+                boolean isCertain = fit == Fit.FULLY && named.isPresent();
                 boolean accepts = rule.action().equals("ACCEPT");
-                if ((fit == Fit.FULLY && from.isPresent()) || accepts != surely) {
-                    allowed = accepts
-                            ? allowed.or(from.orElse(SourceAddresses.ALL))
-                            : allowed.minus(from.orElse(SourceAddresses.ALL));
+                if (accepts && (isCertain || required == Fit.MAYBE)) {
+                    allowed = allowed.or(matched);
+                } else if (!accepts && (isCertain || required == Fit.FULLY)) {
+                    allowed = allowed.minus(matched);
                 }
             }
         }
         List<Entry> banned = cluster.sets().getOrDefault(BLACKLIST, List.of());
         return allowed.or(nftables ? managed : SourceAddresses.NONE)
                 .minus(banned.size() > MAX_BANS ? SourceAddresses.NONE : origins(banned));
+    }
+
+    /** The rules of host.fw, and then those of cluster.fw. */
+    private List<Rule> fileRules() {
+        return Stream.concat(host.rules().stream(), cluster.rules().stream()).toList();
+    }
+
+    /** Returns the rules of the security group that a rule refers to, or else the rule itself. */
+    private List<Rule> expanded(Rule rule) {
+        return rule.type().equals("group") ? cluster.groups().getOrDefault(rule.action(), List.of()) : List.of(rule);
     }
 
     boolean isForManagement(Rule rule) {
@@ -150,8 +167,7 @@ record ReachModel(
     }
 
     private static SourceAddresses origins(List<Entry> entries) {
-        return new SourceAddresses(addresses(entries, false, false), addresses(entries, false, true))
-                .minus(new SourceAddresses(addresses(entries, true, false), addresses(entries, true, true)));
+        return new SourceAddresses(addresses(entries, /* ipv6= */ false), addresses(entries, /* ipv6= */ true));
     }
 
     /** Returns the first decision that does not allow a part of the opening. It can change only next to a rule's port. */
@@ -172,17 +188,13 @@ record ReachModel(
         boolean managed = protocol.equals("tcp") && managed(port);
         for (Entry entry : cluster.sets().getOrDefault(BLACKLIST, List.of())) {
             if (!entry.excluded() && entry.network().filter(source::overlaps).isPresent()) {
-                return new Decision.Blocked(
-                        "line %d of cluster.fw (%s in the IP set '%s')"
-                                .formatted(entry.line(), entry.text(), BLACKLIST),
-                        entry.network().orElseThrow().covers(source));
+                return blockedBy(entry, BLACKLIST, source);
             }
         }
         if (nftables && managed && inSet(FirewallEdit.MANAGEMENT, source) == Fit.FULLY) {
             return new Decision.Allowed();
         }
-        for (Rule rule :
-                Stream.concat(host.rules().stream(), cluster.rules().stream()).toList()) {
+        for (Rule rule : fileRules()) {
             Optional<Decision> decision = decide(rule, Fit.FULLY, protocol, source, port);
             if (decision.isPresent()) {
                 return decision.get();
@@ -194,22 +206,21 @@ record ReachModel(
             }
             Optional<Entry> exclusion = FirewallFile.exclusion(management(), source);
             if (exclusion.isPresent() && policy != InputPolicy.ACCEPT) {
-                return new Decision.Blocked(
-                        "line %d of cluster.fw (%s in the IP set '%s')"
-                                .formatted(
-                                        exclusion.get().line(), exclusion.get().text(), FirewallEdit.MANAGEMENT),
-                        exclusion.get().network().orElseThrow().covers(source));
+                return blockedBy(exclusion.get(), FirewallEdit.MANAGEMENT, source);
             }
         }
         return policy == InputPolicy.ACCEPT ? new Decision.Allowed() : new Decision.NoMatch();
     }
 
+    private static Decision blockedBy(Entry entry, String set, Cidr source) {
+        String where = "line %d of cluster.fw (%s in the IP set '%s')".formatted(entry.line(), entry.text(), set);
+        return new Decision.Blocked(where, entry.network().orElseThrow().covers(source));
+    }
+
     /** Whether a rule is meant for this port. One that only specifies a source does not cover the service's peers. */
     boolean opens(String protocol, int port) {
         return anyRule(rule -> accepts(rule, protocol, port)
-                && (rule.macro().isPresent()
-                        || rule.parameter("dport").isPresent()
-                        || rule.parameter("source").isEmpty()));
+                && (hasPorts(rule) || rule.parameter("source").isEmpty()));
     }
 
     /** Whether a rule of any action names this port, which shows that the operator has decided on it. */
@@ -217,8 +228,8 @@ record ReachModel(
         return opens(protocol, port)
                 || anyRule(rule -> rule.type().equals("in")
                         && !rule.broken()
-                        && traffic(rule, protocol, port) != Fit.NOT
-                        && (rule.macro().isPresent() || rule.parameter("dport").isPresent()));
+                        && trafficFit(rule, protocol, port) != Fit.NOT
+                        && hasPorts(rule));
     }
 
     /** Returns the rules that name this port for certain, which a name from /etc/services does not. */
@@ -226,17 +237,17 @@ record ReachModel(
         return activeRules()
                 .filter(rule -> rule.type().equals("in")
                         && !rule.broken()
-                        && traffic(rule, protocol, port) == Fit.FULLY
-                        && (rule.macro().isPresent() || rule.parameter("dport").isPresent()));
+                        && trafficFit(rule, protocol, port) == Fit.FULLY
+                        && hasPorts(rule));
     }
 
     /** Returns a rule that blocks some of the opening's sources by their address, even if another rule precedes it. */
     Optional<Rule> ban(Opening opening) {
         return blocking("in")
-                .filter(rule -> rule.parameter("source").isPresent() && conditions(rule, opening.source()) != Fit.NOT)
+                .filter(rule -> rule.parameter("source").isPresent() && sourceFit(rule, opening.source()) != Fit.NOT)
                 .filter(rule -> IntStream.concat(IntStream.of(opening.first()), ends(rule))
                         .anyMatch(port -> opening.isFor(opening.protocol(), port)
-                                && traffic(rule, opening.protocol(), port) != Fit.NOT))
+                                && trafficFit(rule, opening.protocol(), port) != Fit.NOT))
                 .findFirst();
     }
 
@@ -245,19 +256,20 @@ record ReachModel(
         return anyRule(rule -> rule.type().equals("in")
                 && !rule.broken()
                 && rule.macro().or(() -> rule.parameter("proto")).isPresent()
-                && other(rule, protocol, 0) != Fit.NOT);
+                && protocolFit(rule, protocol, 0) != Fit.NOT);
     }
 
     private boolean anyRule(Predicate<Rule> wanted) {
         return policy == InputPolicy.ACCEPT || activeRules().anyMatch(wanted);
     }
 
+    private static boolean hasPorts(Rule rule) {
+        return rule.macro().isPresent() || rule.parameter("dport").isPresent();
+    }
+
     /** The rules in their order, with the rules of each security group in its place. */
     Stream<Rule> activeRules() {
-        return Stream.concat(host.rules().stream(), cluster.rules().stream())
-                .flatMap(rule -> rule.type().equals("group")
-                        ? cluster.groups().getOrDefault(rule.action(), List.of()).stream()
-                        : Stream.of(rule));
+        return fileRules().stream().flatMap(rule -> expanded(rule).stream());
     }
 
     /** Returns the rules that block traffic in this direction. */
@@ -281,63 +293,68 @@ record ReachModel(
         String loaded =
                 open.rule().filter(rule -> open.through().isEmpty()).orElse("").replace("\"", "");
         return activeRules()
-                .filter(rule -> nftables
-                        ? loaded.endsWith("accept")
-                        : loaded.startsWith(rule.group()
-                                .map(name -> "-A GROUP-" + name + "-IN ")
-                                .orElse("-A PVEFW-HOST-IN ")))
-                .filter(rule -> rule.parameter("iface")
-                        .map(link -> loaded.contains(" " + link + " "))
-                        .orElse(!loaded.contains(" -i ")))
-                .filter(rule -> MANAGEMENT_SET.matcher(loaded).find()
-                        == rule.parameter("source").orElse("").contains("management"))
+                .filter(rule -> mayGenerate(rule, loaded))
                 .filter(rule -> accepts(rule, open.transport().word(), open.port()))
                 .filter(rule -> open.untrusted()
                         .first()
-                        .filter(source -> conditions(rule, Cidr.of(source)) != Fit.NOT)
+                        .filter(source -> sourceFit(rule, Cidr.of(source)) != Fit.NOT)
                         .isPresent())
                 .findFirst();
+    }
+
+    /** Whether a rule in the kernel has the chain, the interface and the IP set that this line would give it. */
+    private boolean mayGenerate(Rule rule, String loaded) {
+        String chain = rule.group().map(name -> "-A GROUP-" + name + "-IN ").orElse("-A PVEFW-HOST-IN ");
+        boolean matchesChain = nftables ? loaded.endsWith("accept") : loaded.startsWith(chain);
+        boolean matchesInterface = rule.parameter("iface")
+                .map(link -> loaded.contains(" " + link + " "))
+                .orElse(!loaded.contains(" -i "));
+        boolean usesManagement = rule.parameter("source").orElse("").contains("management");
+        return matchesChain
+                && matchesInterface
+                && MANAGEMENT_SET.matcher(loaded).find() == usesManagement;
     }
 
     static boolean accepts(Rule rule, String protocol, int port) {
         return rule.type().equals("in")
                 && rule.action().equals("ACCEPT")
                 && !rule.broken()
-                && traffic(rule, protocol, port) != Fit.NOT;
+                && trafficFit(rule, protocol, port) != Fit.NOT;
     }
 
-    private static Fit traffic(Rule rule, String protocol, int port) {
+    private static Fit trafficFit(Rule rule, String protocol, int port) {
         return switch (protocol) {
-            case "tcp" -> traffic(rule, port);
-            case "udp" -> udp(rule, port);
-            case "ping" -> ping(rule);
-            default -> other(rule, protocol, port);
+            case "tcp" -> tcpFit(rule, port);
+            case "udp" -> udpFit(rule, port);
+            case "ping" -> pingFit(rule);
+            default -> protocolFit(rule, protocol, port);
         };
     }
 
-    private static Fit other(Rule rule, String protocol, int port) {
+    private static Fit protocolFit(Rule rule, String protocol, int port) {
         if (rule.macro().isPresent()) {
             return Macros.protocols(rule.macro().get()).contains(protocol) ? Fit.FULLY : Fit.NOT;
         }
         String named = rule.parameter("proto").orElse(protocol).toLowerCase(Locale.ROOT);
         return PrivateService.canonical(named).equals(protocol)
-                ? rule.parameter("dport").map(ports -> ports(ports, port)).orElse(Fit.FULLY)
+                ? rule.parameter("dport").map(ports -> portFit(ports, port)).orElse(Fit.FULLY)
                 : Fit.NOT;
     }
 
-    private static Fit ping(Rule rule) {
+    private static Fit pingFit(Rule rule) {
         String protocol = rule.macro().or(() -> rule.parameter("proto")).orElse("ping");
+        if (protocol.equalsIgnoreCase("ping") && rule.parameter("dport").isEmpty()) {
+            return Fit.FULLY;
+        }
         // An ICMP protocol belongs to one address family, and may be limited to other types.
-        return protocol.equalsIgnoreCase("ping") && rule.parameter("dport").isEmpty()
-                ? Fit.FULLY
-                : protocol.contains("icmp") ? Fit.MAYBE : Fit.NOT;
+        return protocol.contains("icmp") ? Fit.MAYBE : Fit.NOT;
     }
 
-    private static Fit udp(Rule rule, int port) {
+    private static Fit udpFit(Rule rule, int port) {
         if (rule.macro().isPresent()) {
             return Macros.udp(rule.macro().get()).stream().anyMatch(span -> span.contains(port)) ? Fit.FULLY : Fit.NOT;
         }
-        Fit fit = rule.parameter("dport").map(ports -> ports(ports, port)).orElse(Fit.FULLY);
+        Fit fit = rule.parameter("dport").map(ports -> portFit(ports, port)).orElse(Fit.FULLY);
         return switch (rule.parameter("proto").orElse("")) {
             case "" -> rule.parameter("dport").isPresent() ? fit.and(Fit.MAYBE) : fit;
             case "udp", "17" -> fit;
@@ -361,7 +378,7 @@ record ReachModel(
         if (!rule.type().equals("in")) {
             return Optional.empty();
         }
-        Fit fit = outerFit.and(conditions(rule, source)).and(traffic(rule, protocol, port));
+        Fit fit = outerFit.and(sourceFit(rule, source)).and(trafficFit(rule, protocol, port));
         return switch (rule.action()) {
             case "ACCEPT" -> fit == Fit.FULLY ? Optional.of(new Decision.Allowed()) : Optional.empty();
             case "DROP", "REJECT" ->
@@ -373,7 +390,7 @@ record ReachModel(
         };
     }
 
-    private static Fit certainty(Rule rule) {
+    private static Fit conditionFit(Rule rule) {
         return rule.broken()
                         || Stream.of("iface", "dest", "sport", "icmp-type")
                                 .anyMatch(condition -> rule.parameter(condition).isPresent())
@@ -381,12 +398,14 @@ record ReachModel(
                 : Fit.FULLY;
     }
 
-    private Fit conditions(Rule rule, Cidr source) {
-        return certainty(rule)
-                .and(rule.parameter("source").map(from -> from(from, source)).orElse(Fit.FULLY));
+    private Fit sourceFit(Rule rule, Cidr source) {
+        return conditionFit(rule)
+                .and(rule.parameter("source")
+                        .map(from -> referenceFit(from, source))
+                        .orElse(Fit.FULLY));
     }
 
-    private Fit from(String reference, Cidr source) {
+    private Fit referenceFit(String reference, Cidr source) {
         if (reference.startsWith("+")) {
             return cluster.setName(reference).map(name -> inSet(name, source)).orElse(Fit.MAYBE);
         }
@@ -414,21 +433,17 @@ record ReachModel(
     }
 
     private static Fit fit(List<Cidr> networks, Cidr source) {
-        return networks.stream().anyMatch(network -> network.covers(source))
-                ? Fit.FULLY
-                : networks.stream().anyMatch(network -> network.overlaps(source)) ? Fit.MAYBE : Fit.NOT;
+        if (networks.stream().anyMatch(network -> network.covers(source))) {
+            return Fit.FULLY;
+        }
+        return networks.stream().anyMatch(network -> network.overlaps(source)) ? Fit.MAYBE : Fit.NOT;
     }
 
     private Fit inSet(String name, Cidr source) {
         List<Entry> entries = name.equals(FirewallEdit.MANAGEMENT)
                 ? management()
                 : cluster.sets().getOrDefault(name, List.of());
-        Fit fit = fit(
-                entries.stream()
-                        .filter(entry -> !entry.excluded())
-                        .flatMap(entry -> entry.network().stream())
-                        .toList(),
-                source);
+        Fit fit = fit(networksOf(entries, entry -> !entry.excluded()), source);
         return FirewallFile.exclusion(entries, source).isPresent() ? fit.and(Fit.MAYBE) : fit;
     }
 
@@ -440,7 +455,7 @@ record ReachModel(
     }
 
     static boolean matchesPort(Rule rule, int port) {
-        return traffic(rule, port) != Fit.NOT;
+        return tcpFit(rule, port) != Fit.NOT;
     }
 
     /** Returns the addresses of one family that a rule's source names; empty if they cannot be resolved. */
@@ -452,7 +467,7 @@ record ReachModel(
         if (reference.startsWith("+")) {
             return cluster.setName(reference)
                     .map(name -> cluster.sets().getOrDefault(name, List.of()))
-                    .map(entries -> addresses(entries, false, ipv6).minus(addresses(entries, true, ipv6)));
+                    .map(entries -> addresses(entries, ipv6));
         }
         List<Cidr> networks = cluster.alias(reference)
                 .map(List::of)
@@ -462,23 +477,32 @@ record ReachModel(
         return networks.isEmpty() ? Optional.empty() : Optional.of(AddressSet.of(ipv6, networks));
     }
 
-    private static AddressSet addresses(List<Entry> entries, boolean excluded, boolean ipv6) {
-        return AddressSet.of(
-                ipv6,
-                entries.stream()
-                        .filter(entry -> entry.excluded() == excluded)
-                        .flatMap(entry -> entry.network().stream())
-                        .toList());
+    private Optional<SourceAddresses> sources(Rule rule) {
+        Optional<AddressSet> ipv4 = sources(rule, /* ipv6= */ false);
+        return ipv4.flatMap(known -> sources(rule, /* ipv6= */ true).map(ipv6 -> new SourceAddresses(known, ipv6)));
+    }
+
+    /** Returns the addresses of an IP set, without those that it excludes. */
+    private static AddressSet addresses(List<Entry> entries, boolean ipv6) {
+        AddressSet included = AddressSet.of(ipv6, networksOf(entries, entry -> !entry.excluded()));
+        return included.minus(AddressSet.of(ipv6, networksOf(entries, Entry::excluded)));
+    }
+
+    private static List<Cidr> networksOf(List<Entry> entries, Predicate<Entry> wanted) {
+        return entries.stream()
+                .filter(wanted)
+                .flatMap(entry -> entry.network().stream())
+                .toList();
     }
 
     /** Whether a rule opens only TCP ports that the set 'management' also opens. */
     boolean opensOnlyManagedPorts(Rule rule) {
-        boolean named = rule.macro().isPresent() || rule.parameter("dport").isPresent();
+
         boolean opensMoreThanTcp = rule.macro()
                 .filter(macro ->
                         !Macros.udp(macro).isEmpty() || !Macros.protocols(macro).isEmpty())
                 .isPresent();
-        if (!named || opensMoreThanTcp) {
+        if (!hasPorts(rule) || opensMoreThanTcp) {
             return false;
         }
         // The result can change only at the boundaries of the rule's port ranges and of the set's.
@@ -488,6 +512,7 @@ record ReachModel(
                 .noneMatch(port -> !managed(port) && matchesPort(rule, port));
     }
 
+    /** Returns the first and the last port of each of the rule's ranges, and of those of the set 'management'. */
     static IntStream ends(Rule rule) {
         IntStream ends = NUMBER.matcher(rule.parameter("dport").orElse(""))
                 .results()
@@ -504,7 +529,7 @@ record ReachModel(
     private static final List<Integer> MANAGED_ENDS = List.of(1, 22, 3128, 5900, 5999, 8006, 60_000, 60_050, 65_535);
 
     /** Returns how far a rule matches this TCP port. */
-    private static Fit traffic(Rule rule, int port) {
+    private static Fit tcpFit(Rule rule, int port) {
         Map<String, String> parameters = rule.parameters();
         if (rule.macro().isPresent()) {
             Fit fit = Macros.tcp(rule.macro().get())
@@ -518,14 +543,14 @@ record ReachModel(
             // Proxmox VE skips a rule that has a port but no protocol.
             case "" -> parameters.containsKey("dport") ? Fit.MAYBE : Fit.FULLY;
             case "tcp", "6" ->
-                parameters.containsKey("dport") ? ports(parameters.getOrDefault("dport", ""), port) : Fit.FULLY;
+                parameters.containsKey("dport") ? portFit(parameters.getOrDefault("dport", ""), port) : Fit.FULLY;
             case "udp", "icmp", "icmpv6", "ipv6-icmp", "igmp", "gre", "esp", "ah", "ospf", "sctp", "udplite", "dccp" ->
                 Fit.NOT;
             default -> protocol.matches("[1-9]\\d*|vrrp") ? Fit.NOT : Fit.MAYBE;
         };
     }
 
-    private static Fit ports(String list, int port) {
+    private static Fit portFit(String list, int port) {
         Fit fit = Fit.NOT;
         for (String item : list.split(",", -1)) {
             if (item.matches("\\d{5,}") && (item.length() > 5 || Integer.parseInt(item) > 65_535)) {

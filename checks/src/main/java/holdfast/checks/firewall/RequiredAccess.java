@@ -50,14 +50,26 @@ record RequiredAccess(
     /** Returns the clients and the files as they are now. */
     static Reading<RequiredAccess> of(Enabled.Facts facts, Policy policy) {
         return facts.environment()
-                .then(environment -> facts.membership()
-                        .map(membership -> new RequiredAccess(
-                                policy,
-                                environment,
-                                membership,
-                                facts.cluster().orElse(FirewallFile.empty(Kind.CLUSTER)),
-                                facts.host().orElse(FirewallFile.empty(Kind.HOST)),
-                                facts.usesNftables())));
+                .then(environment -> facts.membership().map(membership -> of(facts, policy, environment, membership)));
+    }
+
+    private static RequiredAccess of(
+            Enabled.Facts facts, Policy policy, NetworkEnvironment environment, Membership membership) {
+        return new RequiredAccess(
+                policy, environment, membership, facts.clusterOrEmpty(), facts.hostOrEmpty(), facts.usesNftables());
+    }
+
+    List<Cidr> adminNetworks() {
+        return policy.get(PolicyKeys.FIREWALL_ADMIN_NETWORKS);
+    }
+
+    boolean hasAdminNetworks() {
+        return !adminNetworks().isEmpty();
+    }
+
+    /** Returns the path of cluster.fw, or of this node's host.fw. */
+    String path(Kind kind) throws FirewallRefusal {
+        return kind == Kind.CLUSTER ? EnableFirewall.CLUSTER_FILE : EnableFirewall.hostFile(membership);
     }
 
     /** The node's name, for messages. */
@@ -119,9 +131,9 @@ record RequiredAccess(
     }
 
     /** Returns what the firewall would allow with these files and this input policy. */
-    ReachModel reach(InputPolicy then) {
+    ReachModel reach(InputPolicy inputPolicy) {
         // proxmox-firewall before 1.2.0 omits the local network if the IP set 'management' is defined.
-        return new ReachModel(cluster, host, nftables ? Optional.empty() : localNetwork(), nftables, then);
+        return new ReachModel(cluster, host, nftables ? Optional.empty() : localNetwork(), nftables, inputPolicy);
     }
 
     private Optional<Cidr> approvedSubnet() {
@@ -156,49 +168,48 @@ record RequiredAccess(
     }
 
     /** Returns all networks that must keep access, with their ports. */
-    private List<RequiredClient> callers() throws FirewallRefusal {
-        List<Integer> ssh = environment.sshPorts();
-        if (ssh.isEmpty()) {
+    private List<RequiredClient> requiredClients() throws FirewallRefusal {
+        List<Integer> sshPorts = environment.sshPorts();
+        if (sshPorts.isEmpty()) {
             throw new FirewallRefusal(
                     "no listening SSH server was found, so the port that must stay open is unknown",
                     "list the listening sockets: ss -ltnp");
         }
-        List<Integer> adminPorts = union(ssh.contains(SSH) ? List.of(SSH) : ssh, List.of(API));
-        List<Integer> nodes = nftables ? adminPorts : union(adminPorts, MIGRATION);
-        List<RequiredClient> callers = new ArrayList<>();
-        policy.get(PolicyKeys.FIREWALL_ADMIN_NETWORKS)
-                .forEach(network -> callers.add(new RequiredClient(network, Mark.ADMIN_NETWORK.label, adminPorts)));
-        environment
-                .clusterNetworks()
-                .forEach(network -> callers.add(new RequiredClient(network, Mark.MIGRATION_NETWORK.label, nodes)));
+        List<Integer> adminPorts = union(sshPorts.contains(SSH) ? List.of(SSH) : sshPorts, List.of(API));
+        List<Integer> memberPorts = nftables ? adminPorts : union(adminPorts, MIGRATION);
+        List<Integer> controllerPorts =
+                union(adminPorts, environment.clientPort().stream().toList());
+        List<RequiredClient> clients = new ArrayList<>();
+        for (Cidr network : adminNetworks()) {
+            clients.add(new RequiredClient(network, Mark.ADMIN_NETWORK.label, adminPorts));
+        }
+        for (Cidr network : environment.clusterNetworks()) {
+            clients.add(new RequiredClient(network, Mark.MIGRATION_NETWORK.label, memberPorts));
+        }
         if (membership.clustered()) {
-            memberAddresses()
-                    .forEach((address, name) ->
-                            callers.add(new RequiredClient(address, Mark.MEMBER.label + " " + name, nodes)));
+            for (Map.Entry<Cidr, String> member : memberAddresses().entrySet()) {
+                String label = Mark.MEMBER.label + " " + member.getValue();
+                clients.add(new RequiredClient(member.getKey(), label, memberPorts));
+            }
         }
         if (nftables) {
             approvedSubnet()
-                    .ifPresent(network -> callers.add(new RequiredClient(network, "local network", adminPorts)));
+                    .ifPresent(network -> clients.add(new RequiredClient(network, "local network", adminPorts)));
         }
-        environment
-                .client()
-                // A source that the policy approves for SSH gets a rule for that alone, if administrators have other
-                // networks.
-                .filter(client -> policy.get(PolicyKeys.FIREWALL_ADMIN_NETWORKS).isEmpty()
-                        || client.isWithin(policy.get(PolicyKeys.FIREWALL_ADMIN_NETWORKS))
-                        || !hasSshOpening(client))
-                .ifPresent(client -> callers.add(new RequiredClient(
-                        client,
-                        Mark.CONTROLLER.label,
-                        union(adminPorts, environment.clientPort().stream().toList()))));
-        return callers;
+        Optional<Cidr> controller = environment.client().filter(client -> !needsOnlySsh(client));
+        controller.ifPresent(client -> clients.add(new RequiredClient(client, Mark.CONTROLLER.label, controllerPorts)));
+        return clients;
+    }
+
+    /** A source that the policy approves for SSH gets a rule for that alone, if administrators have other networks. */
+    private boolean needsOnlySsh(Cidr controller) {
+        return hasAdminNetworks() && !controller.isWithin(adminNetworks()) && hasSshOpening(controller);
     }
 
     /** Returns what the policy approves, apart from SSH for the admin networks, which have their own rules. */
     List<Opening> openings() {
         return Opening.of(policy, environment.sshPorts()).stream()
-                .filter(opening ->
-                        !(isSsh(opening) && opening.source().isWithin(policy.get(PolicyKeys.FIREWALL_ADMIN_NETWORKS))))
+                .filter(opening -> !(isSsh(opening) && opening.source().isWithin(adminNetworks())))
                 .toList();
     }
 
@@ -210,9 +221,8 @@ record RequiredAccess(
 
     /** Returns the admin networks and the source of the present login. */
     List<Cidr> administrators() {
-        return Cidr.widest(
-                Stream.concat(policy.get(PolicyKeys.FIREWALL_ADMIN_NETWORKS).stream(), environment.client().stream())
-                        .toList());
+        return Cidr.widest(Stream.concat(adminNetworks().stream(), environment.client().stream())
+                .toList());
     }
 
     /** Returns the addresses of all members; empty on a standalone node. */
@@ -240,22 +250,26 @@ record RequiredAccess(
 
     /** Whether firewall.exposure accepts this source for any port. */
     boolean isApproved(Cidr source) throws FirewallRefusal {
-        return policy.get(PolicyKeys.FIREWALL_ADMIN_NETWORKS).isEmpty() || isTrusted(source);
+        return !hasAdminNetworks() || isTrusted(source);
     }
 
     /** Whether firewall.exposure would fail on a rule for this opening, unless the policy lists it. */
     boolean needsApproval(Opening opening) throws FirewallRefusal {
-
-        return ExposedPorts.examines(policy, opening.protocol(), opening.first())
-                && !policy.get(PolicyKeys.FIREWALL_PUBLIC_PORTS).contains(opening.first())
-                && !(ExposedPorts.isPrivate(policy, opening.protocol(), opening.first())
-                        ? isTrusted(opening.source())
-                        : isApproved(opening.source()));
+        String protocol = opening.protocol();
+        int port = opening.first();
+        if (!ExposedPorts.examines(policy, protocol, port)
+                || policy.get(PolicyKeys.FIREWALL_PUBLIC_PORTS).contains(port)) {
+            return false;
+        }
+        return ExposedPorts.isPrivate(policy, protocol, port)
+                ? !isTrusted(opening.source())
+                : !isApproved(opening.source());
     }
 
+    /** Whether the source is in an admin network or belongs to the cluster. */
     boolean isTrusted(Cidr source) throws FirewallRefusal {
         return Stream.of(
-                        policy.get(PolicyKeys.FIREWALL_ADMIN_NETWORKS),
+                        adminNetworks(),
                         memberList(),
                         environment.clusterNetworks(),
                         environment.storageNetworks(),
@@ -279,22 +293,23 @@ record RequiredAccess(
     /** Returns the networks that keep ping. All members must plan the same rules, so a subnet counts only if they share it. */
     List<Cidr> pingClients() throws FirewallRefusal {
         Map<Cidr, String> members = membership.clustered() ? memberAddresses() : Map.of();
-        return widest(Stream.concat(
-                localNetwork()
-                        .filter(subnet ->
-                                membership.clustered() || !ownAddress().equals(Optional.of(subnet)))
-                        .filter(subnet -> members.keySet().stream()
-                                .filter(subnet::covers)
-                                .map(members::get)
-                                .collect(Collectors.toSet())
-                                .containsAll(members.values()))
-                        .stream(),
-                environment.storageNetworks().stream()));
+        Optional<Cidr> sharedSubnet = localNetwork()
+                .filter(subnet -> membership.clustered() || !ownAddress().equals(Optional.of(subnet)))
+                .filter(subnet -> containsEveryMember(subnet, members));
+        return widest(Stream.concat(sharedSubnet.stream(), environment.storageNetworks().stream()));
+    }
+
+    private static boolean containsEveryMember(Cidr subnet, Map<Cidr, String> members) {
+        Set<String> inSubnet = members.keySet().stream()
+                .filter(subnet::covers)
+                .map(members::get)
+                .collect(Collectors.toSet());
+        return inSubnet.containsAll(members.values());
     }
 
     private List<Cidr> widest(Stream<Cidr> others) throws FirewallRefusal {
         Set<Cidr> all = new LinkedHashSet<>();
-        callers().forEach(caller -> all.add(caller.network()));
+        requiredClients().forEach(client -> all.add(client.network()));
         others.forEach(all::add);
         return Cidr.widest(all);
     }
@@ -311,26 +326,10 @@ record RequiredAccess(
                 .orElseThrow(() -> new FirewallRefusal(
                         "the addresses of the cluster members are unknown: /etc/pve/.members could not be read",
                         "fix pve-cluster on this node, then scan again"));
-        Map<String, List<String>> addresses = new LinkedHashMap<>();
-        known.nodes()
-                .forEach((name, node) -> node.ip()
-                        .ifPresent(ip -> addresses
-                                .computeIfAbsent(name, key -> new ArrayList<>())
-                                .add(ip)));
-        membership
-                .corosync()
-                .ifPresent(conf -> conf.nodes()
-                        .forEach(node -> addresses
-                                .computeIfAbsent(node.name(), key -> new ArrayList<>())
-                                .addAll(node.addresses())));
         Map<Cidr, String> networks = new LinkedHashMap<>();
         for (String name : membership.memberNames()) {
-            List<Cidr> own = addresses.getOrDefault(name, List.of()).stream()
-                    .flatMap(text ->
-                            Cidr.enclosing(text)
-                                    .or(() -> Optional.ofNullable(
-                                            environment.names().get(text)))
-                                    .stream())
+            List<Cidr> own = hostsOf(name, known)
+                    .flatMap(host -> environment.resolve(host).stream())
                     .toList();
             if (own.isEmpty()) {
                 throw new FirewallRefusal(
@@ -343,50 +342,73 @@ record RequiredAccess(
         return networks;
     }
 
+    /** Returns a member's main address, and then the addresses or host names of its corosync links. */
+    private Stream<String> hostsOf(String member, Membership.Members members) {
+        Optional<String> mainAddress =
+                Optional.ofNullable(members.nodes().get(member)).flatMap(Membership.MemberNode::ip);
+        Stream<String> links = membership.corosync().stream()
+                .flatMap(conf -> conf.nodes().stream())
+                .filter(node -> node.name().equals(member))
+                .flatMap(node -> node.addresses().stream());
+        return Stream.concat(mainAddress.stream(), links);
+    }
+
     /** Returns the networks to add to the IP set 'management'. Refuses if adding a network would not give it access. */
     List<Entry> additions(ReachModel reach, FirewallObstacles obstacles) throws FirewallRefusal {
         Map<Cidr, String> missing = new LinkedHashMap<>();
-        for (RequiredClient caller : callers()) {
-            Map<ReachModel.Decision.Blocked, List<Integer>> blocked = new LinkedHashMap<>();
-            for (int port : caller.ports()) {
-                switch (reach.tcp(caller.network(), port)) {
+        for (RequiredClient client : requiredClients()) {
+            Map<ReachModel.Decision.Blocked, List<Integer>> blockedPorts = new LinkedHashMap<>();
+            for (int port : client.ports()) {
+                switch (reach.tcp(client.network(), port)) {
                     case ReachModel.Decision.Allowed() -> {}
                     case ReachModel.Decision.Blocked block ->
-                        blocked.computeIfAbsent(block, first -> new ArrayList<>())
+                        blockedPorts
+                                .computeIfAbsent(block, _ -> new ArrayList<>())
                                 .add(port);
                     // The other ports of sshd have their own rules.
-                    case ReachModel.Decision.NoMatch() -> missing.putIfAbsent(caller.network(), caller.label());
+                    case ReachModel.Decision.NoMatch() -> missing.putIfAbsent(client.network(), client.label());
                 }
             }
-            blocked.forEach((block, ports) -> {
-                String list = ports.stream()
-                        .map(Object::toString)
-                        .collect(Collectors.joining(","))
-                        .replace("60000,", "60000:");
-                obstacles.blocked(
-                        Harm.LOCKOUT,
-                        block,
-                        "%s (%s) from port %s once the firewall is enabled"
-                                .formatted(caller.network().shortest(), Clean.line(caller.label(), 80), list),
-                        "IN ACCEPT -source %s -p tcp -dport %s"
-                                .formatted(caller.network().shortest(), list));
-            });
-            if ((!blocked.isEmpty() || missing.containsKey(caller.network())) && !isApproved(caller.network())) {
+            blockedPorts.forEach((block, ports) -> refuseBlocked(client, block, ports, obstacles));
+            boolean lacksAccess = !blockedPorts.isEmpty() || missing.containsKey(client.network());
+            if (lacksAccess && !isApproved(client.network())) {
                 unapprovedController(obstacles);
             }
         }
+        return managementEntries(missing);
+    }
+
+    private static void refuseBlocked(
+            RequiredClient client,
+            ReachModel.Decision.Blocked block,
+            List<Integer> ports,
+            FirewallObstacles obstacles) {
+        String source = client.network().shortest();
+        // The two migration ports stand for their range.
+        String portList = ports.stream()
+                .map(Object::toString)
+                .collect(Collectors.joining(","))
+                .replace("60000,", "60000:");
+        String blocked = "%s (%s) from port %s once the firewall is enabled"
+                .formatted(source, Clean.line(client.label(), 80), portList);
+        String rule = "IN ACCEPT -source %s -p tcp -dport %s".formatted(source, portList);
+        obstacles.blocked(Harm.LOCKOUT, block, blocked, rule);
+    }
+
+    /** Returns an entry for each of these labeled networks, unless another one covers it. */
+    private static List<Entry> managementEntries(Map<Cidr, String> labels) throws FirewallRefusal {
         List<Entry> entries = new ArrayList<>();
-        for (Map.Entry<Cidr, String> one : missing.entrySet()) {
-            if (one.getKey().prefix() == 0) {
+        for (Map.Entry<Cidr, String> labeled : labels.entrySet()) {
+            Cidr network = labeled.getKey();
+            if (network.prefix() == 0) {
                 throw new FirewallRefusal(
-                        "an IP set cannot contain %s (%s)"
-                                .formatted(one.getKey().shortest(), one.getValue()),
+                        "an IP set cannot contain %s (%s)".formatted(network.shortest(), labeled.getValue()),
                         "list specific networks in firewall.admin_networks");
             }
-            boolean covered = missing.keySet().stream()
-                    .anyMatch(other -> other.covers(one.getKey()) && !other.equals(one.getKey()));
-            if (!covered) {
-                entries.add(new Entry(one.getKey(), one.getValue()));
+            boolean isCovered =
+                    labels.keySet().stream().anyMatch(other -> other.covers(network) && !other.equals(network));
+            if (!isCovered) {
+                entries.add(new Entry(network, labeled.getValue()));
             }
         }
         return entries;
@@ -396,7 +418,7 @@ record RequiredAccess(
      * Whether this run's access would rest on a network that the owner has chosen: one in the firewall's files, or the
      * node's private subnet. A public subnet belongs to the provider.
      */
-    boolean hasChosenNetwork(InputPolicy then) {
+    boolean hasChosenNetwork(InputPolicy inputPolicy) {
         Optional<Cidr> subnet = localNetwork()
                 .filter(local -> local.isPrivate() || cluster.aliases().containsKey(LocalSubnet.ALIAS));
         Cidr client = environment.client().orElse(null);
@@ -411,25 +433,22 @@ record RequiredAccess(
         boolean wasAddedByFix = management().stream()
                 .anyMatch(entry ->
                         Mark.CONTROLLER.isOn(entry.text()) && entry.network().equals(Optional.of(client)));
-        ReachModel reach = new ReachModel(cluster, host, Optional.empty(), nftables, then);
-        return client.isWithin(subnet.stream().toList())
-                || (!wasAddedByFix
-                        && Stream.of(environment.clientPort().orElse(SSH), API)
-                                .allMatch(port -> reach.tcp(client, port) instanceof ReachModel.Decision.Allowed));
+        ReachModel reach = new ReachModel(cluster, host, Optional.empty(), nftables, inputPolicy);
+        boolean isAllowedByFiles = Stream.of(environment.clientPort().orElse(SSH), API)
+                .allMatch(port -> reach.tcp(client, port) instanceof ReachModel.Decision.Allowed);
+        return client.isWithin(subnet.stream().toList()) || (isAllowedByFiles && !wasAddedByFix);
     }
 
     /** Refuses to use the controller's present address in place of the admin networks. */
     void requireAdminNetworks() throws FirewallRefusal {
-        if (policy.get(PolicyKeys.FIREWALL_ADMIN_NETWORKS).isEmpty()) {
+        if (!hasAdminNetworks()) {
+            String occasion = environment
+                    .client()
+                    .filter(client -> !environment.ownAddresses().contains(client))
+                    .map(client -> " when this machine's address %s changes".formatted(client.shortest()))
+                    .orElse("");
             throw new FirewallRefusal(
-                    "the policy lists no admin network, so the firewall could lock you out"
-                            + environment
-                                    .client()
-                                    .filter(client ->
-                                            !environment.ownAddresses().contains(client))
-                                    .map(client ->
-                                            " when this machine's address %s changes".formatted(client.shortest()))
-                                    .orElse(""),
+                    "the policy lists no admin network, so the firewall could lock you out" + occasion,
                     PolicyEntry.add(PolicyKeys.FIREWALL_ADMIN_NETWORKS, PolicyEntry.Placeholder.NETWORK)
                             .step("list a network or a fixed address that you always connect from in the policy"),
                     Advice.holdfast("without one, leave SSH open to any address, and accept this failure", "waive"));

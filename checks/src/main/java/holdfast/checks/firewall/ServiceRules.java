@@ -34,7 +34,7 @@ final class ServiceRules {
     private static final Map<Integer, String> ESSENTIAL_UDP =
             Map.of(DNS, "DNS", 67, "DHCP", 500, "IPsec", 1194, "OpenVPN", 4789, "VXLAN", 51820, "WireGuard");
 
-    private final RequiredAccess callers;
+    private final RequiredAccess access;
     private final ReachModel reach;
     private final List<Listener> listeners;
     private final List<KnownClient> known;
@@ -50,15 +50,15 @@ final class ServiceRules {
         this.queried = queried;
         this.inUse = inUse;
         this.obstacles = inUse.obstacles();
-        this.callers = inUse.callers();
+        this.access = inUse.access();
         this.reach = inUse.reach();
-        this.listeners = callers.environment().listeners();
+        this.listeners = access.environment().listeners();
         this.known = known.stream()
                 .filter(client -> servesNfs() || !client.origin().equals(EXPORTS))
                 .filter(client -> client.origin().equals("ACME")
                         || listeners.stream().anyMatch(listener -> isFor(client, listener)))
                 .toList();
-        this.node = callers.node();
+        this.node = access.node();
     }
 
     /**
@@ -160,7 +160,7 @@ final class ServiceRules {
                 .add(inUse.isEssential(protocol, port) ? Harm.CLUSTER : Harm.SERVICE, why)
                 .about(protocol, port)
                 .orDropping("IN DROP -p %s -dport %d".formatted(protocol, port));
-        return isVpn ? reason.publishing(protocol, port) : reason.approving(protocol, port, callers.neighbors());
+        return isVpn ? reason.publishing(protocol, port) : reason.approving(protocol, port, access.neighbors());
     }
 
     /** A file on the node cannot approve a source. The next scan would fail on a rule that the policy lacks. */
@@ -189,8 +189,8 @@ final class ServiceRules {
     }
 
     private boolean needsApproval(Opening opening) throws FirewallRefusal {
-        return callers.needsApproval(opening)
-                && callers.environment().guestServices().stream()
+        return access.needsApproval(opening)
+                && access.environment().guestServices().stream()
                         .noneMatch(path -> path.connection().port() == opening.first()
                                 && path.sources().covers(opening.source()));
     }
@@ -200,10 +200,10 @@ final class ServiceRules {
     }
 
     private void allowMembers() throws FirewallRefusal {
-        if (!callers.membership().clustered()) {
+        if (!access.membership().clustered()) {
             return;
         }
-        for (Map.Entry<Cidr, String> member : callers.memberAddresses().entrySet()) {
+        for (Map.Entry<Cidr, String> member : access.memberAddresses().entrySet()) {
             for (Listener listener : listeners) {
                 // The operator may close a port that is open to anyone. Only the query shows whether it is.
                 boolean closed = ((undecidedPorts().contains(listener.port())
@@ -278,8 +278,8 @@ final class ServiceRules {
         }
         for (int port : ports) {
             List.of("tcp", "udp")
-                    .forEach(protocol ->
-                            reason.approving(protocol, port, named.isEmpty() ? callers.neighbors() : named));
+                    .forEach(
+                            protocol -> reason.approving(protocol, port, named.isEmpty() ? access.neighbors() : named));
         }
         if (!changing.isEmpty()) {
             reason.advising("give these services fixed ports on %s, which pauses NFS briefly: %s"
@@ -335,7 +335,7 @@ final class ServiceRules {
                 FirewallObstacles.Reason reason = obstacles
                         .add(Harm.GUESTS, why + "the guests that use it")
                         .about("udp", port);
-                callers.environment().guestServices().stream()
+                access.environment().guestServices().stream()
                         .filter(path -> !reach.names("udp", path.connection().port()))
                         .forEach(path -> path.resolve(reason, node));
                 continue;
@@ -346,7 +346,7 @@ final class ServiceRules {
                     Set.of(500, 1194, 51_820).contains(port),
                     why + "its peers, which holdfast cannot determine");
             switch (port) {
-                case DNS -> reason.approving("tcp", DNS, callers.neighbors());
+                case DNS -> reason.approving("tcp", DNS, access.neighbors());
                 // A client without a lease has no address.
                 case 67 ->
                     reason.approving("udp", port, Cidr.parse("0.0.0.0").stream().toList());
@@ -357,7 +357,7 @@ final class ServiceRules {
     }
 
     private boolean servesGuests(int port) {
-        return callers.environment().guestServices().stream()
+        return access.environment().guestServices().stream()
                 .anyMatch(path -> path.connection().port() == port);
     }
 
@@ -370,7 +370,7 @@ final class ServiceRules {
                 && !listener.program().equals("corosync")
                 && !(listener.protocol().equals("udp") && RequiredPath.LEASES.containsKey(port))
                 && !(listener.program().startsWith("ceph-")
-                        && !callers.environment().storageNetworks().isEmpty()
+                        && !access.environment().storageNetworks().isEmpty()
                         && Macros.tcp("Ceph").orElseThrow().stream().anyMatch(ports -> ports.contains(port)));
     }
 
@@ -381,7 +381,7 @@ final class ServiceRules {
     private boolean isManagement(Listener listener) {
         return listener.protocol().equals("tcp")
                 && (reach.managed(listener.port())
-                        || callers.environment().sshPorts().contains(listener.port()));
+                        || access.environment().sshPorts().contains(listener.port()));
     }
 
     /** NFS version 3 and showmount also need the portmapper, mountd, statd and the kernel's lock manager. */

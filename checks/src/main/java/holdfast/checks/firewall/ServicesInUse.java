@@ -21,7 +21,7 @@ import java.util.Set;
  * The services in use on a node that the firewall would block. Each one gets a new rule, or is a reason to refuse the
  * fix.
  */
-record ServicesInUse(RequiredAccess callers, ReachModel reach, FirewallObstacles obstacles) {
+record ServicesInUse(RequiredAccess access, ReachModel reach, FirewallObstacles obstacles) {
 
     /** The monitor ports, and both ends of the range in Proxmox VE's Ceph macro. */
     private static final List<Integer> CEPH = List.of(3300, 6789, 6800, 7300);
@@ -32,7 +32,7 @@ record ServicesInUse(RequiredAccess callers, ReachModel reach, FirewallObstacles
     /** The rules that keep Ceph and sshd's other ports reachable, as lines of cluster.fw. */
     List<String> missingRules() throws FirewallRefusal {
         List<String> rules = new ArrayList<>();
-        for (Cidr network : callers.environment().storageNetworks()) {
+        for (Cidr network : access.environment().storageNetworks()) {
             if (needsRule(network, CEPH, "Ceph")) {
                 rules.add("IN Ceph(ACCEPT) -source %s # holdfast: Ceph network".formatted(network.shortest()));
             }
@@ -44,9 +44,9 @@ record ServicesInUse(RequiredAccess callers, ReachModel reach, FirewallObstacles
     /** The rules for sshd's ports other than 22, which the IP set 'management' does not open. */
     List<String> sshPortRules() throws FirewallRefusal {
         List<String> rules = new ArrayList<>();
-        for (int port : callers.environment().sshPorts()) {
+        for (int port : access.environment().sshPorts()) {
             if (!reach.managed(port)) {
-                for (Cidr network : callers.sshClients()) {
+                for (Cidr network : access.sshClients()) {
                     if (needsRule(network, List.of(port), "sshd")) {
                         rules.add(Mark.SSH_PORT.on(RequiredAccess.rule(network, port)));
                     }
@@ -58,7 +58,7 @@ record ServicesInUse(RequiredAccess callers, ReachModel reach, FirewallObstacles
 
     /** The rules that keep ping for the administrators and the members, unless a rule already decides on it. */
     List<String> pingRules() throws FirewallRefusal {
-        return callers.pingClients().stream()
+        return access.pingClients().stream()
                 .filter(source -> lacksPing(reach, source))
                 .map(ServicesInUse::pingRule)
                 .toList();
@@ -67,8 +67,8 @@ record ServicesInUse(RequiredAccess callers, ReachModel reach, FirewallObstacles
     static boolean lacksPing(ReachModel reach, Cidr source) {
         return switch (reach.decide("ping", source, 0)) {
             case ReachModel.Decision.Allowed() -> false;
-            case ReachModel.Decision.Blocked(var by, var surely, var line) ->
-                !surely || reach.catchAlls().anyMatch(rule -> rule.where().equals(by));
+            case ReachModel.Decision.Blocked(var by, var isDefinite, var line) ->
+                !isDefinite || reach.catchAlls().anyMatch(rule -> rule.where().equals(by));
             case ReachModel.Decision.NoMatch() -> true;
         };
     }
@@ -80,23 +80,20 @@ record ServicesInUse(RequiredAccess callers, ReachModel reach, FirewallObstacles
     /** Adds a reason for each listening port of firewall.public_ports on which no rule decides, and returns them. */
     Set<Integer> refuseClosingPublicPorts() {
         Set<Integer> closed = new HashSet<>();
-        for (Listener listener : callers.environment().listeners()) {
+        for (Listener listener : access.environment().listeners()) {
             String protocol = listener.protocol();
             int port = listener.port();
             // A container's port is forwarded, and stays open.
             boolean isClosed =
                     !reach.names(protocol, port) && !listener.program().equals("docker-proxy");
             if (isClosed
-                    && callers.policy().get(PolicyKeys.FIREWALL_PUBLIC_PORTS).contains(port)) {
+                    && access.policy().get(PolicyKeys.FIREWALL_PUBLIC_PORTS).contains(port)) {
                 closed.add(port);
-                obstacles
-                        .add(
-                                Harm.SERVICE,
-                                "the firewall would close %s on %s, which firewall.public_ports lists"
-                                        .formatted(service(protocol, port), callers.node()))
-                        .publishing(protocol, port)
-                        .advising(PolicyEntry.remove(PolicyKeys.FIREWALL_PUBLIC_PORTS, port)
-                                .alternative("remove the port from the policy"));
+                String why = "the firewall would close %s on %s, which firewall.public_ports lists"
+                        .formatted(service(protocol, port), access.node());
+                CharSequence alternative = PolicyEntry.remove(PolicyKeys.FIREWALL_PUBLIC_PORTS, port)
+                        .alternative("remove the port from the policy");
+                obstacles.add(Harm.SERVICE, why).publishing(protocol, port).advising(alternative);
             }
         }
         return closed;
@@ -124,7 +121,7 @@ record ServicesInUse(RequiredAccess callers, ReachModel reach, FirewallObstacles
     boolean isEssential(String protocol, int port) {
         return protocol.equals("tcp")
                 && (ESSENTIAL.contains(port)
-                        || callers.environment().listeners().stream()
+                        || access.environment().listeners().stream()
                                 .anyMatch(listener -> listener.port() == port
                                         && listener.program().startsWith("ceph-")));
     }
@@ -137,7 +134,7 @@ record ServicesInUse(RequiredAccess callers, ReachModel reach, FirewallObstacles
     }
 
     private boolean isProtected(Cidr source) throws FirewallRefusal {
-        return source.isWithin(callers.essentialClients());
+        return source.isWithin(access.essentialClients());
     }
 
     /**
@@ -155,39 +152,35 @@ record ServicesInUse(RequiredAccess callers, ReachModel reach, FirewallObstacles
                         .add(client);
             }
         }
-        for (List<Opening> same : byService.values()) {
-            String protocol = same.getFirst().protocol();
-            int port = same.getFirst().first();
-            List<Cidr> sources = same.stream().map(Opening::source).distinct().toList();
-            FirewallObstacles.Reason reason = obstacles
-                    .add(
-                            isEssential(protocol, port) ? Harm.CLUSTER : Harm.SERVICE,
-                            "%s %s %s on %s, and the firewall would block it"
-                                    .formatted(
-                                            Plural.list(
-                                                    sources.stream()
-                                                            .map(Cidr::shortest)
-                                                            .toList(),
-                                                    5),
-                                            sources.size() > 1 ? plural : singular,
-                                            service(protocol, port),
-                                            callers.node()))
-                    .about(protocol, port)
-                    .approving(protocol, port, sources);
-            for (Opening client : same) {
-                if (reach.decide(client) instanceof Decision.Blocked block && block.namesSource()) {
-                    reason.advising("narrow or remove " + block.by());
-                } else if (!isProtected(client.source()) && !isEssential(protocol, port)) {
-                    reason.orDropping(client.rule());
-                }
+        for (List<Opening> ofService : byService.values()) {
+            List<Cidr> sources =
+                    ofService.stream().map(Opening::source).distinct().toList();
+            refuseClientsOfService(ofService, sources, sources.size() > 1 ? plural : singular);
+        }
+    }
+
+    private void refuseClientsOfService(List<Opening> clients, List<Cidr> sources, String verb) throws FirewallRefusal {
+        String protocol = clients.getFirst().protocol();
+        int port = clients.getFirst().first();
+        boolean isEssential = isEssential(protocol, port);
+        String addresses = Plural.list(sources.stream().map(Cidr::shortest).toList(), 5);
+        String why = "%s %s %s on %s, and the firewall would block it"
+                .formatted(addresses, verb, service(protocol, port), access.node());
+        FirewallObstacles.Reason reason = obstacles.add(isEssential ? Harm.CLUSTER : Harm.SERVICE, why);
+        reason.about(protocol, port).approving(protocol, port, sources);
+        for (Opening client : clients) {
+            if (reach.decide(client) instanceof Decision.Blocked block && block.namesSource()) {
+                reason.advising("narrow or remove " + block.by());
+            } else if (!isProtected(client.source()) && !isEssential) {
+                reason.orDropping(client.rule());
             }
         }
     }
 
     /** Proxmox VE accepts corosync only after the rules of the files. */
     private void refuseBlockedLinks() throws FirewallRefusal {
-        for (Listener link : callers.environment().listeners()) {
-            for (Cidr member : link.program().equals("corosync") ? callers.memberList() : List.<Cidr>of()) {
+        for (Listener link : access.environment().listeners()) {
+            for (Cidr member : link.program().equals("corosync") ? access.memberList() : List.<Cidr>of()) {
                 Opening opening = new Opening(link.protocol(), link.port(), member);
                 if (reach.decide(opening) instanceof Decision.Blocked block && block.namesPort()) {
                     obstacles.blocked(Harm.CLUSTER, block, "the members from " + link, opening.rule());
@@ -203,59 +196,52 @@ record ServicesInUse(RequiredAccess callers, ReachModel reach, FirewallObstacles
      */
     void refuseInterruptions(Traffic traffic, Set<Integer> undecided) throws FirewallRefusal {
         refuseBlockedLinks();
-        refuseClients(
-                traffic.clients().stream()
-                        .filter(client -> !isManagement(client.port()) && !undecided.contains(client.port()))
-                        .map(client -> new Opening("tcp", client.port(), client.address()))
-                        .toList(),
-                "is connected to",
-                "are connected to");
-        for (String name : traffic.protocols()) {
-            String protocol = PrivateService.canonical(name);
-            if (!reach.namesProtocol(protocol)) {
-                obstacles
-                        .add(
-                                Harm.CLUSTER,
-                                "a daemon uses %s, and the firewall would block it"
-                                        .formatted(name.toUpperCase(Locale.ROOT)))
-                        .about(protocol, 0)
-                        .approving(protocol, 0, callers.neighbors());
-            }
+        List<Opening> connected = traffic.clients().stream()
+                .filter(client -> !isManagement(client.port()) && !undecided.contains(client.port()))
+                .map(client -> new Opening("tcp", client.port(), client.address()))
+                .toList();
+        refuseClients(connected, "is connected to", "are connected to");
+        traffic.protocols().forEach(this::refuseBlockedProtocol);
+        refuseBlockedForwarding(traffic);
+    }
+
+    private void refuseBlockedProtocol(String name) {
+        String protocol = PrivateService.canonical(name);
+        if (!reach.namesProtocol(protocol)) {
+            String why = "a daemon uses %s, and the firewall would block it".formatted(name.toUpperCase(Locale.ROOT));
+            obstacles.add(Harm.CLUSTER, why).about(protocol, 0).approving(protocol, 0, access.neighbors());
         }
-        if (callers.nftables()
-                && "1".equals(traffic.settings().get("ipv4/ip_forward"))
-                && !callers.cluster()
-                        .options()
-                        .getOrDefault("policy_forward", "ACCEPT")
-                        .equalsIgnoreCase("ACCEPT")) {
-            obstacles
-                    .add(
-                            Harm.GUESTS,
-                            "this node routes traffic for guests, and policy_forward in cluster.fw would block all traffic that no FORWARD rule allows")
-                    .advising(
-                            "set policy_forward: ACCEPT in cluster.fw for now, and restrict it once the firewall is enabled");
+    }
+
+    private void refuseBlockedForwarding(Traffic traffic) {
+        boolean isRouter = "1".equals(traffic.settings().get("ipv4/ip_forward"));
+        String forwardPolicy = access.cluster().options().getOrDefault("policy_forward", "ACCEPT");
+        if (access.nftables() && isRouter && !forwardPolicy.equalsIgnoreCase("ACCEPT")) {
+            String why =
+                    "this node routes traffic for guests, and policy_forward in cluster.fw would block all traffic that no FORWARD rule allows";
+            String advice =
+                    "set policy_forward: ACCEPT in cluster.fw for now, and restrict it once the firewall is enabled";
+            obstacles.add(Harm.GUESTS, why).advising(advice);
         }
     }
 
     /** Whether a guest behind NAT is cut off as soon as it has a firewall bridge. The nftables back end has no such bridges. */
     boolean endangersNat(Traffic traffic) {
-        return !callers.nftables()
+        return !access.nftables()
                 && traffic.nat()
                 && !traffic.conntrackZone()
                 && !"1".equals(traffic.settings().get("bridge/bridge-nf-call-iptables"));
     }
 
     private boolean isManagement(int port) {
-        return reach.managed(port) || callers.environment().sshPorts().contains(port);
+        return reach.managed(port) || access.environment().sshPorts().contains(port);
     }
 
     private String service(String protocol, int port) {
-        return Clean.line(
-                callers.environment().listeners().stream()
-                        .filter(listener -> listener.protocol().equals(protocol) && listener.port() == port)
-                        .findFirst()
-                        .orElse(new Listener(protocol, port, ""))
-                        .toString(),
-                60);
+        Listener service = access.environment().listeners().stream()
+                .filter(listener -> listener.protocol().equals(protocol) && listener.port() == port)
+                .findFirst()
+                .orElse(new Listener(protocol, port, ""));
+        return Clean.line(service.toString(), 60);
     }
 }

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -76,42 +77,80 @@ record Tunnels(RequiredAccess access, ReachModel after, Routes routes, FirewallO
         }
     }
 
+    /**
+     * A port of a tunnel, and what the fix does to it.
+     *
+     * @param peers the addresses that the tunnel's peers connect from now
+     * @param results the sources that keep and lose the port, for each address family
+     */
+    private record Handshake(String tunnel, Listener socket, List<Cidr> peers, List<Sources> results) {
+        boolean blocksAnySource() {
+            return results.stream().anyMatch(result -> !result.lost().isEmpty());
+        }
+
+        boolean blocksPeer() {
+            return peers.stream().anyMatch(this::blocks);
+        }
+
+        private boolean blocks(Cidr peer) {
+            return results.stream().anyMatch(result -> result.lost().contains(peer.address()));
+        }
+
+        String describePeers() {
+            List<String> addresses = peers.stream().map(Cidr::text).distinct().toList();
+            return addresses.isEmpty() ? "" : " from " + Plural.list(addresses, 3);
+        }
+    }
+
     /** Adds an obstacle for each port that a new handshake may need. */
     void verify(Sections sections, Function<Listener, List<Sources>> compare) throws FirewallRefusal {
         for (Port port : sections.rows("tunnels", Port.class)) {
-            String tunnel = port.tunnel();
-            Need need = port.need();
-            Listener socket = new Listener(port.protocol(), port.number(), port.program());
-            List<Cidr> peers = port.peers().stream()
-                    .flatMap(peer -> Cidr.parse(peer).stream())
-                    .toList();
-            Optional<String> user = user(tunnel);
-            if (need == Need.UNSAVED && !isDecided(socket, peers, compare.apply(socket))) {
-                obstacles
-                        .add(
-                                Harm.SERVICE,
-                                "the port of %s on %s may be random: /etc/wireguard has no file for it"
-                                        .formatted(tunnel, access.node()))
-                        .advising(
-                                "set the listen port %d in the configuration of %s, so that its rule still applies after a restart"
-                                        .formatted(socket.port(), tunnel));
+            verify(port, compare);
+        }
+    }
+
+    private void verify(Port port, Function<Listener, List<Sources>> compare) throws FirewallRefusal {
+        String tunnel = port.tunnel();
+        Need need = port.need();
+        Listener socket = new Listener(port.protocol(), port.number(), port.program());
+        List<Cidr> peers =
+                port.peers().stream().flatMap(peer -> Cidr.parse(peer).stream()).toList();
+        // The comparison is expensive, and not every case needs it.
+        Supplier<Handshake> handshake = () -> new Handshake(tunnel, socket, peers, compare.apply(socket));
+        Optional<String> administrator = administrator(tunnel);
+        if (need == Need.UNSAVED && !isDecided(handshake.get())) {
+            refuseRandomPort(tunnel, socket);
+        }
+        if (need == Need.OUTWARD) {
+            obstacles.withdraw(socket.protocol(), socket.port());
+        } else if (need == Need.IDLE) {
+            requireKeepalive(administrator, new Handshake(tunnel, socket, List.of(), compare.apply(socket)));
+        } else if (administrator.isEmpty()) {
+            if (socket.program().equals("WireGuard")) {
+                requireDecisionOnPeers(handshake.get());
             }
-            if (need == Need.OUTWARD) {
-                obstacles.withdraw(socket.protocol(), socket.port());
-            } else if (need == Need.IDLE) {
-                requireKeepalive(user, tunnel, socket, compare.apply(socket));
-            } else if (user.isEmpty() && socket.program().equals("WireGuard")) {
-                decideOnOtherPeers(tunnel, socket, peers, compare.apply(socket));
-            } else if (user.isPresent() && (need == Need.NEEDED || need == Need.UNSAVED)) {
-                require(user.get(), tunnel, socket, peers, compare.apply(socket));
-            } else if (user.isPresent() && need == Need.POSSIBLE) {
-                decide(user.get(), socket, peers, compare.apply(socket));
-            } else if (user.isPresent() && !routes.isUplink(tunnel)) {
-                access.environment().listeners().stream()
-                        .filter(listener -> !listener.isStandard())
-                        .forEach(listener -> decide(user.get(), listener, List.of(), compare.apply(listener)));
+        } else if (need == Need.NEEDED || need == Need.UNSAVED) {
+            requireOpenPort(administrator.get(), handshake.get());
+        } else if (need == Need.POSSIBLE) {
+            requireDecision(administrator.get(), handshake.get());
+        } else if (!routes.isUplink(tunnel)) {
+            // The tunnel's socket is unknown, so it can be any that the administrator has added.
+            for (Listener listener : access.environment().listeners()) {
+                if (!listener.isStandard()) {
+                    requireDecision(
+                            administrator.get(), new Handshake(tunnel, listener, List.of(), compare.apply(listener)));
+                }
             }
         }
+    }
+
+    private void refuseRandomPort(String tunnel, Listener socket) {
+        String why = "the port of %s on %s may be random: /etc/wireguard has no file for it"
+                .formatted(tunnel, access.node());
+        String advice =
+                "set the listen port %d in the configuration of %s, so that its rule still applies after a restart"
+                        .formatted(socket.port(), tunnel);
+        obstacles.add(Harm.SERVICE, why).advising(advice);
     }
 
     /** Whether a socket only receives the replies for a tunnel that the node opens. */
@@ -123,8 +162,8 @@ record Tunnels(RequiredAccess access, ReachModel after, Routes routes, FirewallO
                                 && port.number() == socket.port());
     }
 
-    /** Says who arrives through a tunnel, if an administrator does. */
-    Optional<String> user(String tunnel) {
+    /** Describes the login or admin network that arrives through a tunnel; empty if none does. */
+    Optional<String> administrator(String tunnel) {
         if (tunnel.equals("login")) {
             return Optional.of("this login arrives through a program on " + access.node());
         }
@@ -146,98 +185,94 @@ record Tunnels(RequiredAccess access, ReachModel after, Routes routes, FirewallO
                 .or(AddressSet.of(ipv6, Cidr.enclosing(tunnel).stream().toList()));
     }
 
-    private void require(String user, String tunnel, Listener socket, List<Cidr> peers, List<Sources> results)
-            throws FirewallRefusal {
+    private void requireOpenPort(String administrator, Handshake handshake) throws FirewallRefusal {
+        Listener socket = handshake.socket();
         obstacles.withdraw(socket.protocol(), socket.port());
-        List<Cidr> members = access.memberList();
-        boolean isKept = !loses(peers, results)
-                && (!losesAny(results)
-                        || (socket.isStandard() && !peers.isEmpty())
-                        // A rule for the tunnel's own network, or for the members, admits no handshake.
-                        || (hasRule(socket)
-                                && results.stream()
-                                        .map(Sources::kept)
-                                        .anyMatch(kept -> !kept.minus(
-                                                        routes.isUplink(tunnel)
-                                                                ? AddressSet.none(kept.isIpv6())
-                                                                : inside(tunnel, kept.isIpv6()))
-                                                .minus(AddressSet.of(kept.isIpv6(), members))
-                                                .isEmpty())));
-        if (isKept) {
+        if (staysOpen(handshake, access.memberList())) {
             return;
         }
-        FirewallObstacles.Reason reason = obstacles.add(
-                Harm.LOCKOUT,
-                "%s, and the firewall would block a new handshake at %s%s"
-                        .formatted(
-                                user,
-                                socket,
-                                peers.isEmpty()
-                                        ? ""
-                                        : " from "
-                                                + Plural.list(
-                                                        peers.stream()
-                                                                .map(Cidr::text)
-                                                                .distinct()
-                                                                .toList(),
-                                                        3)));
+        String why = "%s, and the firewall would block a new handshake at %s%s"
+                .formatted(administrator, socket, handshake.describePeers());
+        FirewallObstacles.Reason reason = obstacles.add(Harm.LOCKOUT, why);
         if (socket.isStandard()) {
-            reason.approving(socket.protocol(), socket.port(), peers);
+            reason.approving(socket.protocol(), socket.port(), handshake.peers());
         } else {
             reason.publishing(socket.protocol(), socket.port());
         }
     }
 
+    private boolean staysOpen(Handshake handshake, List<Cidr> members) {
+        if (handshake.blocksPeer()) {
+            return false;
+        }
+        boolean keepsKnownPeers =
+                handshake.socket().isStandard() && !handshake.peers().isEmpty();
+        if (!handshake.blocksAnySource() || keepsKnownPeers) {
+            return true;
+        }
+        return hasRule(handshake.socket())
+                && handshake.results().stream()
+                        .anyMatch(result -> hasOutsideSource(result.kept(), handshake.tunnel(), members));
+    }
+
+    /** A rule for the tunnel's own network, or for the members, admits no handshake. */
+    private boolean hasOutsideSource(AddressSet sources, String tunnel, List<Cidr> members) {
+        boolean ipv6 = sources.isIpv6();
+        AddressSet inTunnel = routes.isUplink(tunnel) ? AddressSet.none(ipv6) : inside(tunnel, ipv6);
+        return !sources.minus(inTunnel).minus(AddressSet.of(ipv6, members)).isEmpty();
+    }
+
     /** An ACCEPT rule for a random port would last only until the tunnel restarts. */
-    private void requireKeepalive(Optional<String> user, String tunnel, Listener socket, List<Sources> results) {
+    private void requireKeepalive(Optional<String> administrator, Handshake handshake) {
+        Listener socket = handshake.socket();
+        String tunnel = handshake.tunnel();
         obstacles.withdraw(socket.protocol(), socket.port());
-        if (user.isEmpty() ? isDecided(socket, List.of(), results) : !hasRule(socket) && !losesAny(results)) {
+        boolean isAcceptable =
+                administrator.isEmpty() ? isDecided(handshake) : !hasRule(socket) && !handshake.blocksAnySource();
+        if (isAcceptable) {
             return;
         }
-        FirewallObstacles.Reason reason = obstacles
-                .add(
-                        user.isPresent() ? Harm.LOCKOUT : Harm.SERVICE,
-                        "%s, and the firewall would block its peers whenever it is idle: it has neither a ListenPort nor a keepalive below 30 seconds for every peer"
-                                .formatted(
-                                        user.orElse("%s has the WireGuard tunnel %s".formatted(access.node(), tunnel))))
-                .advising(
-                        Advice.block(
-                                "in /etc/wireguard/%s.conf, give each [Peer] an Endpoint and this line"
-                                        .formatted(tunnel),
-                                List.of("PersistentKeepalive = 25")),
-                        Advice.block(
-                                "load the file, as root on " + access.node(),
-                                List.of("wg-quick strip %1$s | wg addconf %1$s /dev/stdin"
-                                        .formatted(Shell.word(tunnel)))),
-                        "if a peer's address can change, also set a ListenPort in that file; the fix then prints its rule");
-        if (user.isEmpty()) {
+        String subject = administrator.orElse("%s has the WireGuard tunnel %s".formatted(access.node(), tunnel));
+        String why =
+                "%s, and the firewall would block its peers whenever it is idle: it has neither a ListenPort nor a keepalive below 30 seconds for every peer"
+                        .formatted(subject);
+        Advice edit = Advice.block(
+                "in /etc/wireguard/%s.conf, give each [Peer] an Endpoint and this line".formatted(tunnel),
+                List.of("PersistentKeepalive = 25"));
+        Advice load = Advice.block(
+                "load the file, as root on " + access.node(),
+                List.of("wg-quick strip %1$s | wg addconf %1$s /dev/stdin".formatted(Shell.word(tunnel))));
+        FirewallObstacles.Reason reason = obstacles.add(administrator.isPresent() ? Harm.LOCKOUT : Harm.SERVICE, why);
+        reason.advising(
+                edit,
+                load,
+                "if a peer's address can change, also set a ListenPort in that file; the fix then prints its rule");
+        if (administrator.isEmpty()) {
             reason.orDropping("IN DROP -p udp -dport " + socket.port());
         }
     }
 
     /** No administrator is known to use this tunnel, so blocking it is a valid decision too. */
-    private void decideOnOtherPeers(String tunnel, Listener socket, List<Cidr> peers, List<Sources> results) {
-        if (!isDecided(socket, peers, results)) {
-            obstacles.withdraw(socket.protocol(), socket.port());
-            obstacles
-                    .add(
-                            Harm.CLUSTER,
-                            "the firewall would block the peers of the tunnel %s on %s at %s"
-                                    .formatted(tunnel, access.node(), socket))
-                    .publishing(socket.protocol(), socket.port())
-                    .orDropping("IN DROP -p udp -dport " + socket.port());
+    private void requireDecisionOnPeers(Handshake handshake) {
+        if (isDecided(handshake)) {
+            return;
         }
+        Listener socket = handshake.socket();
+        String why = "the firewall would block the peers of the tunnel %s on %s at %s"
+                .formatted(handshake.tunnel(), access.node(), socket);
+        obstacles.withdraw(socket.protocol(), socket.port());
+        obstacles
+                .add(Harm.CLUSTER, why)
+                .publishing(socket.protocol(), socket.port())
+                .orDropping("IN DROP -p udp -dport " + socket.port());
     }
 
     /** An ACCEPT for other sources is no decision on a present peer. */
-    private boolean isDecided(Listener socket, List<Cidr> peers, List<Sources> results) {
-        return !losesAny(results)
+    private boolean isDecided(Handshake handshake) {
+        Listener socket = handshake.socket();
+        return !handshake.blocksAnySource()
                 || after.naming(socket.protocol(), socket.port())
-                        .anyMatch(rule -> !rule.action().equals("ACCEPT") || !loses(peers, results));
-    }
-
-    private static boolean losesAny(List<Sources> results) {
-        return results.stream().anyMatch(one -> !one.lost().isEmpty());
+                        .anyMatch(rule -> !rule.action().equals("ACCEPT") || !handshake.blocksPeer());
     }
 
     private boolean hasRule(Listener socket) {
@@ -246,27 +281,21 @@ record Tunnels(RequiredAccess access, ReachModel after, Routes routes, FirewallO
                 : after.opens(socket.protocol(), socket.port());
     }
 
-    private static boolean loses(List<Cidr> peers, List<Sources> results) {
-        return peers.stream()
-                .anyMatch(peer -> results.stream().anyMatch(one -> one.lost().contains(peer.address())));
-    }
-
-    private void decide(String user, Listener socket, List<Cidr> peers, List<Sources> results) {
-        if (!isDecided(socket, peers, results)) {
-            // Any service can be among these ports, so the block must not open them to every address.
-            String rule = "IN ACCEPT -p %s -dport %d".formatted(socket.protocol(), socket.port());
-            obstacles
-                    .add(
-                            Harm.LOCKOUT,
-                            "%s, which may need %s, and no rule decides on that port".formatted(user, socket))
-                    .advising("only if the tunnel uses %s, %s: %s"
-                            .formatted(
-                                    socket,
-                                    ExposedPorts.examines(access.policy(), socket.protocol(), socket.port())
-                                            ? "add the port to firewall.public_ports, and open it"
-                                            : "open it",
-                                    FirewallObstacles.command(access.apiNode(), rule)))
-                    .orDropping(rule);
+    /** Any service can be among these ports, so the advice opens each one in a step of its own. */
+    private void requireDecision(String administrator, Handshake handshake) {
+        if (isDecided(handshake)) {
+            return;
         }
+        Listener socket = handshake.socket();
+        String rule = "IN ACCEPT -p %s -dport %d".formatted(socket.protocol(), socket.port());
+        String why = "%s, which may need %s, and no rule decides on that port".formatted(administrator, socket);
+        String action = ExposedPorts.examines(access.policy(), socket.protocol(), socket.port())
+                ? "add the port to firewall.public_ports, and open it"
+                : "open it";
+        String command = FirewallObstacles.command(access.apiNode(), rule);
+        obstacles
+                .add(Harm.LOCKOUT, why)
+                .advising("only if the tunnel uses %s, %s: %s".formatted(socket, action, command))
+                .orDropping(rule);
     }
 }

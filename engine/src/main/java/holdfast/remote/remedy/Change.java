@@ -237,6 +237,11 @@ public sealed interface Change {
         }
     }
 
+    /** Returns an edit that takes effect immediately, and therefore waits for the rollback timer. */
+    static EditFile editLive(String path, Edit edit) {
+        return new EditFile(path, edit, /* live= */ true);
+    }
+
     /**
      * A command that must exit with 0 before anything takes effect; otherwise its output is the error message.
      *
