@@ -5,6 +5,8 @@ import static holdfast.base.text.Plural.count;
 import static holdfast.checks.access.common.Access.failFor;
 import static holdfast.checks.access.common.Access.names;
 
+import holdfast.model.access.UserConfig.Grant;
+import java.util.Objects;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.Member;
 import holdfast.audit.check.Severity;
@@ -68,130 +70,76 @@ public final class Administrators implements AccessCheck {
         return Access.evaluate(members, List.of(Observed.ADMINISTRATORS), access -> evaluate(access, policy));
     }
 
-    private static Verdict evaluate(Access access, Policy policy) {
-        Map<Principal, Violation> violations = violations(access, policy);
-        if (violations.isEmpty()) {
-            long administrators = access.config().users().keySet().stream()
-                    .filter(user -> access.isAdministrative(Principal.user(user)))
-                    .count();
-            return pass(
-                    "%s on /, limited to root@pam and access.administrators",
-                    count(administrators, "administrator", "administrators"));
-        }
-        return planFix(access, policy, violations.keySet())
-                .on(failFor(
-                                "administrators on / that are not in access.administrators",
-                                List.copyOf(violations.values()))
-                        .expected(
-                                policy.get(PolicyKeys.ACCESS_ADMINISTRATORS).isEmpty()
-                                        ? "only root@pam (access.administrators is empty)"
-                                        : "root@pam, %s".formatted(names(policy.get(PolicyKeys.ACCESS_ADMINISTRATORS))))
-                        .comparedOn("allowed", policy.get(PolicyKeys.ACCESS_ADMINISTRATORS)));
-    }
+private static Verdict evaluate(Access access, Policy policy) {
+Map<Principal, Violation> violations = violations(access, policy);
+if (violations.isEmpty()) {
+long administrators = access.config().users().keySet().stream().filter(user -> access.isAdministrative(Principal.user(user))).count();
+return pass("%s on /, limited to root@pam and access.administrators", count(administrators, "administrator", "administrators"));
+}
+List<String> approved = policy.get(PolicyKeys.ACCESS_ADMINISTRATORS);
+String expected = approved.isEmpty() ? "only root@pam (access.administrators is empty)" : "root@pam, %s".formatted(names(approved));
+Verdict.Fail failure = failFor("administrators on / that are not in access.administrators", List.copyOf(violations.values())).expected(expected).comparedOn("allowed", approved);
+return planFix(access, policy, violations.keySet()).on(failure);
+}
 
-    static Map<Principal, Violation> violations(Access access, Policy policy) {
-        UserConfig config = access.config();
-        Map<Principal, Violation> violations = new LinkedHashMap<>();
-        Set<String> throughGroups = new TreeSet<>();
-        for (Group group : config.groups().values()) {
-            Principal subject = Principal.group(group.name());
-            if (access.isAdministrative(subject) && !isListed(access, group, policy)) {
-                throughGroups.addAll(group.members());
-                violations.put(
-                        subject,
-                        violationOf(
-                                access,
-                                subject,
-                                group.members().isEmpty()
-                                        ? " (no members)"
-                                        : " (%s)".formatted(names(List.copyOf(group.members()))),
-                                ""));
-            }
-        }
-        for (User user : config.users().values()) {
-            Principal subject = Principal.user(user.id());
-            if (access.isAdministrative(subject)
-                    && !access.isListed(subject, policy)
-                    && !(throughGroups.contains(user.id()) && isOnlyThroughGroups(access, subject))) {
-                violations.put(subject, violationOf(access, subject, "", remark(access, user)));
-            }
-        }
-        for (Token token : config.tokens().values()) {
-            Principal subject = Principal.token(token.id());
-            // The token's own entries count, even if its user currently lacks the privileges.
-            if (!administratorRoles(access, subject).isEmpty() && !access.isListed(subject, policy)) {
-                violations.put(subject, violationOf(access, subject, "", remark(access, token)));
-            }
-        }
-        return violations;
-    }
+static Map<Principal, Violation> violations(Access access, Policy policy) {
+Map<Principal, Violation> violations = new LinkedHashMap<>();
+for (Principal subject : unapproved(access, policy)) { violations.put(subject, new Unapproved(access, subject).violation()); }
+return violations;
+}
+
+/** Returns the groups, users and tokens that are administrators without approval. */
+private static List<Principal> unapproved(Access access, Policy policy) {
+UserConfig config = access.config();
+List<Principal> unapproved = new ArrayList<>();
+Set<String> reportedWithGroup = new TreeSet<>();
+for (Group group : config.groups().values()) {
+Principal subject = Principal.group(group.name());
+if (access.isAdministrative(subject) && !isListed(access, group, policy)) {
+reportedWithGroup.addAll(group.members());
+unapproved.add(subject);
+}
+}
+for (User user : config.users().values()) {
+Principal subject = Principal.user(user.id());
+if (access.isAdministrative(subject) && !access.isListed(subject, policy) && !(reportedWithGroup.contains(user.id()) && isOnlyThroughGroups(access, subject))) { unapproved.add(subject); }
+}
+for (Token token : config.tokens().values()) {
+Principal subject = Principal.token(token.id());
+// The token's own entries count, even if its user currently lacks the privileges.
+if (!administratorRoles(access, subject).isEmpty() && !access.isListed(subject, policy)) { unapproved.add(subject); }
+}
+return unapproved;
+}
 
     // ------------------------------------------------------------------ the fix
 
-    private static AdvisedRemedy planFix(Access access, Policy policy, Set<Principal> violations) {
-        return switch (access.list(policy)) {
-            case Reading.Unknown<Optional<AccessList>>(var why) ->
-                AdvisedRemedy.refused(
-                        "the fix requires an access list; " + why,
-                        "scan again to determine the replacement permissions");
-            case Reading.Known<Optional<AccessList>>(var list) ->
-                list.map(known -> narrowed(access, policy, known, violations))
-                        .orElseGet(
-                                () -> AdvisedRemedy.refused(
-                                        "the policy has no access list that specifies which permissions these accounts should have instead"));
-        };
-    }
+private static AdvisedRemedy planFix(Access access, Policy policy, Set<Principal> violations) {
+return switch (access.list(policy)) {
+case Reading.Unknown(var why) -> AdvisedRemedy.refused("the fix requires an access list; " + why, "scan again to determine the replacement permissions");
+case Reading.Known(var list) when list.isPresent() -> narrowed(access, policy, list.get(), violations);
+case Reading.Known(_) -> AdvisedRemedy.refused("the policy has no access list that specifies which permissions these accounts should have instead");
+};
+}
 
     /** Adds the permissions from the access list first, then removes the administrator entries. */
     private static AdvisedRemedy narrowed(Access access, Policy policy, AccessList list, Set<Principal> violations) {
         PermissionSimulation simulation = new PermissionSimulation(access.config());
         FixBlockers blockers = new FixBlockers();
         for (Principal subject : violations) {
-            narrow(access, simulation, list, subject)
-                    .ifPresent(why -> blockers.addUndefined(
-                            subject,
-                            why,
-                            PolicyEntry.add(PolicyKeys.ACCESS_ADMINISTRATORS, subject)
-                                    .step(
-                                            "define its permissions in the policy's access.lists, as in acl: [{ path: PATH, subject: '%s', role: ROLE }], or approve it in the policy"
-                                                    .formatted(Clean.line(subject.toString())))));
-        }
-        if (!blockers.isEmpty()) {
-            return blockers.refused();
-        }
-        Access after = access.with(simulation.after());
-        for (Principal left : violations(after, policy).keySet()) {
-            blockers.add(
-                    "%s would remain an administrator through the entry on %s"
-                            .formatted(
-                                    left,
-                                    administratorRoles(after, left).stream()
-                                            .map(HeldRole::source)
-                                            .distinct()
-                                            .collect(Collectors.joining("; "))),
-                    left.kind() == Principal.Kind.USER
-                            ? leaveAdministratorGroups(after, left)
-                            : PolicyEntry.add(PolicyKeys.ACCESS_ADMINISTRATORS, left)
-                                    .step(
-                                            "remove the entry that makes the account an administrator, or approve it in the policy"));
-        }
-        subjects(access)
-                .filter(subject -> access.isListed(subject, policy)
-                        && access.isAdministrative(subject)
-                        && !after.isAdministrative(subject))
-                .forEach(subject -> blockers.add(
-                        "approved administrator %s would lose administrator privileges".formatted(subject),
-                        Stream.concat(
-                                        Stream.of("assign the role directly to %s: %s"
-                                                .formatted(
-                                                        subject,
-                                                        PveumAdvice.addAcl(
-                                                                "/", subject, Privileges.ADMINISTRATOR, true))),
-                                        violations.stream()
-                                                .filter(group -> group.kind() == Principal.Kind.GROUP)
-                                                .flatMap(group -> removeUnapprovedMembers(access, policy, group)))
-                                .toArray(String[]::new)));
-        if (!after.hasAdministrator()) {
+            narrow(access, simulation, list, subject).ifPresent(why -> blockers.addUndefined(subject, why, definitionAdvice(subject)));
+}
+if (!blockers.isEmpty()) { return blockers.refused(); }
+Access after = access.with(simulation.after());
+for (Principal subject : unapproved(after, policy)) {
+Unapproved remaining = new Unapproved(after, subject);
+blockers.add(remaining.whyRemaining(), remaining.removalAdvice());
+}
+List<Principal> demoted = subjects(access).filter(subject -> access.isListed(subject, policy) && access.isAdministrative(subject)).filter(subject -> !after.isAdministrative(subject)).toList();
+for (Principal subject : demoted) {
+blockers.add("approved administrator %s would lose administrator privileges".formatted(subject), retentionAdvice(access, policy, subject, violations));
+}
+if (!after.hasAdministrator()) {
             blockers.add(
                     "no administrator would be able to log in after the fix",
                     PveumAdvice.modifyUser(UserConfig.ROOT, "--enable 1 --expire 0"));
@@ -204,6 +152,18 @@ public final class Administrators implements AccessCheck {
                 .formatted(names(violations.stream().map(Principal::toString).toList())));
         return simulation.toRemedy(access, notes).ending(Losses.of(access, after));
     }
+
+private static CharSequence definitionAdvice(Principal subject) {
+String step = "define its permissions in the policy's access.lists, as in acl: [{ path: PATH, subject: '%s', role: ROLE }], or approve it in the policy".formatted(Clean.line(subject.toString()));
+return PolicyEntry.add(PolicyKeys.ACCESS_ADMINISTRATORS, subject).step(step);
+}
+
+/** The steps that keep the privileges which an approved administrator has through an unapproved group. */
+private static String[] retentionAdvice(Access access, Policy policy, Principal approved, Set<Principal> violations) {
+String command = PveumAdvice.addAcl("/", approved, Privileges.ADMINISTRATOR, /* propagate= */ true);
+Stream<String> removals = violations.stream().filter(subject -> subject.kind() == Principal.Kind.GROUP).flatMap(group -> removeUnapprovedMembers(access, policy, group));
+return Stream.concat(Stream.of("assign the role directly to %s: %s".formatted(approved, command)), removals).toArray(String[]::new);
+}
 
     private static Stream<Principal> subjects(Access access) {
         return Stream.concat(
@@ -252,29 +212,19 @@ public final class Administrators implements AccessCheck {
     private static Stream<String> removeUnapprovedMembers(Access access, Policy policy, Principal group) {
         return access.permissions().usersOf(group).stream()
                 .filter(member -> !policy.get(PolicyKeys.ACCESS_ADMINISTRATORS).contains(member))
-                .map(member -> setGroups(access, member, Set.of(group.id())));
+                .map(member -> leaveGroups(access, member, Set.of(group.id())));
     }
 
     /** The command that removes a user from all administrator groups. */
-    private static String leaveAdministratorGroups(Access access, Principal user) {
-        return setGroups(
-                access,
-                user.id(),
-                access.config().groupsOf(user.id()).stream()
-                        .map(Group::name)
-                        .filter(group -> access.isAdministrative(Principal.group(group)))
-                        .collect(Collectors.toSet()));
-    }
+private static String leaveAdministratorGroups(Access access, Principal user) {
+Set<String> groups = access.config().groupsOf(user.id()).stream().map(Group::name).filter(group -> access.isAdministrative(Principal.group(group))).collect(Collectors.toSet());
+return leaveGroups(access, user.id(), groups);
+}
 
-    private static String setGroups(Access access, String user, Set<String> without) {
-        return PveumAdvice.modifyUser(
-                user,
-                "--groups %s"
-                        .formatted(PveumAdvice.quote(access.config().groupsOf(user).stream()
-                                .map(Group::name)
-                                .filter(group -> !without.contains(group))
-                                .collect(Collectors.joining(",")))));
-    }
+private static String leaveGroups(Access access, String user, Set<String> groups) {
+String remaining = access.config().groupsOf(user).stream().map(Group::name).filter(group -> !groups.contains(group)).collect(Collectors.joining(","));
+return PveumAdvice.modifyUser(user, "--groups %s".formatted(PveumAdvice.quote(remaining)));
+}
 
     // ------------------------------------------------------------------ violations
 
@@ -292,11 +242,7 @@ public final class Administrators implements AccessCheck {
                 .allMatch(grant -> grant.subject().kind() == Principal.Kind.GROUP);
     }
 
-    private static boolean isOnlyDirect(List<HeldRole> administratorRoles, Principal subject) {
-        return administratorRoles.stream()
-                .flatMap(held -> held.grants().stream())
-                .allMatch(grant -> grant.subject().equals(subject));
-    }
+
 
     private static List<HeldRole> administratorRoles(Access access, Principal subject) {
         return access.permissions().at(subject, "/").roles().values().stream()
@@ -304,85 +250,107 @@ public final class Administrators implements AccessCheck {
                 .toList();
     }
 
-    private static String remark(Access access, User user) {
-        return !user.enabled() ? " (disabled)" : user.isExpired(access.now()) ? " (expired)" : "";
-    }
 
-    private static String remark(Access access, Token token) {
-        return token.isExpired(access.now())
-                ? " (expired)"
-                : access.isAdministrative(Principal.token(token.id()))
-                        ? ""
-                        : " (currently limited by the permissions of %s)".formatted(token.user());
-    }
 
-    private static ViolationId fault(Access access, Principal subject, List<HeldRole> administratorRoles) {
-        ViolationId fault = ViolationId.of("unlisted-administrator", subject).with("acl", administratorRoles);
-        UserConfig config = access.config();
-        return switch (subject.kind()) {
-            case GROUP -> fault.with("member", access.permissions().usersOf(subject));
-            case USER -> {
-                User user = config.user(subject.id()).orElseThrow();
-                yield fault.with("enable", user.enabled()).with("expired", user.isExpired(access.now()));
-            }
-            case TOKEN -> {
-                Token token = config.token(subject.id()).orElseThrow();
-                yield fault.with("privsep", token.separated())
-                        .with("expired", token.isExpired(access.now()))
-                        .with("effective", access.isAdministrative(subject));
-            }
-        };
-    }
 
-    /** The name of a custom role does not show why its holder is an administrator. */
-    private static String decisivePrivileges(Access access, List<HeldRole> roles) {
-        return roles.stream()
-                .filter(held -> !access.config().release().isBuiltIn(held.role()))
-                .map(held -> " (role %s has %s)"
-                        .formatted(
-                                held.role(),
-                                access.config().role(held.role()).stream()
-                                        .flatMap(role -> role.privileges().stream())
-                                        .filter(privilege ->
-                                                Privileges.areAdministrativeOnRoot(Set.of(privilege), held.propagate()))
-                                        .sorted()
-                                        .collect(Collectors.joining(" and "))))
-                .collect(Collectors.joining());
-    }
 
-    private static Violation violationOf(Access access, Principal subject, String members, String remark) {
-        List<HeldRole> administratorRoles = administratorRoles(access, subject);
-        Optional<Token> unseparated = access.config().token(subject.id()).filter(token -> !token.separated());
-        List<CharSequence> advice = new ArrayList<>();
-        if (!access.config().user(UserConfig.ROOT).orElseThrow().isActive(access.now())) {
-            advice.add("root@pam is disabled or expired: first make sure that another administrator can log in");
-        }
-        if (unseparated.isPresent()) {
-            // The token inherits the privileges from its user, who may be an approved administrator.
-            advice.add(PveumAdvice.separate(unseparated.get()));
-        } else {
-            administratorRoles.stream()
-                    .flatMap(held -> held.grants().stream())
-                    .filter(grant -> grant.subject().equals(subject))
-                    .forEach(grant -> advice.add(PveumAdvice.narrow("replace the entry with a narrower one", grant)));
-            if (subject.kind() == Principal.Kind.USER && !isOnlyDirect(administratorRoles, subject)) {
-                advice.add(
-                        "remove the user from the administrator groups: " + leaveAdministratorGroups(access, subject));
-            }
-        }
-        advice.add(PolicyEntry.add(PolicyKeys.ACCESS_ADMINISTRATORS, subject)
-                .step("or, if this is intended, approve the account with 'holdfast init' or in the policy"));
-        return new Violation(
-                fault(access, subject, administratorRoles),
-                subject + members + remark + decisivePrivileges(access, administratorRoles),
-                "%s: %s%s"
-                        .formatted(
-                                subject,
-                                administratorRoles.stream()
-                                        .map(held -> "%s on %s".formatted(held.role(), held.source()))
-                                        .collect(Collectors.joining("; ")),
-                                unseparated.isPresent() ? ", inherited from its user (no privilege separation)" : ""),
-                advice,
-                Optional.empty());
-    }
+
+
+    
+
+/**
+ * A group, user or token that is an administrator without approval.
+ *
+ * @param roles the roles on {@code /} that make it one
+ */
+private record Unapproved(Access access, Principal subject, List<HeldRole> roles) {
+
+Unapproved(Access access, Principal subject) { this(access, subject, administratorRoles(access, subject)); }
+
+Violation violation() { return new Violation(id(), subject + remark() + decisivePrivileges(), evidence(), advice(), Optional.empty()); }
+
+private ViolationId id() {
+ViolationId id = ViolationId.of("unlisted-administrator", subject).with("acl", roles);
+return switch (subject.kind()) {
+case GROUP -> id.with("member", access.permissions().usersOf(subject));
+case USER -> id.with("enable", user().enabled()).with("expired", user().isExpired(access.now()));
+case TOKEN -> id.with("privsep", token().separated()).with("expired", token().isExpired(access.now())).with("effective", access.isAdministrative(subject));
+};
+}
+
+private String remark() {
+return switch (subject.kind()) {
+case GROUP -> groupRemark();
+case USER -> userRemark();
+case TOKEN -> tokenRemark();
+};
+}
+
+private String groupRemark() {
+List<String> members = List.copyOf(Objects.requireNonNull(access.config().groups().get(subject.id())).members());
+return members.isEmpty() ? " (no members)" : " (%s)".formatted(names(members));
+}
+
+private String userRemark() {
+if (!user().enabled()) { return " (disabled)"; }
+return user().isExpired(access.now()) ? " (expired)" : "";
+}
+
+private String tokenRemark() {
+if (token().isExpired(access.now())) { return " (expired)"; }
+return access.isAdministrative(subject) ? "" : " (currently limited by the permissions of %s)".formatted(token().user());
+}
+
+/** The name of a custom role does not show why its holder is an administrator. */
+private String decisivePrivileges() {
+return roles.stream().filter(held -> !access.config().release().isBuiltIn(held.role())).map(held -> " (role %s has %s)".formatted(held.role(), administrativePrivileges(held))).collect(Collectors.joining());
+}
+
+private String administrativePrivileges(HeldRole held) {
+return access.config().role(held.role()).stream().flatMap(role -> role.privileges().stream()).filter(privilege -> Privileges.areAdministrativeOnRoot(Set.of(privilege), held.propagate())).sorted().collect(Collectors.joining(" and "));
+}
+
+private String evidence() {
+String entries = roles.stream().map(held -> "%s on %s".formatted(held.role(), held.source())).collect(Collectors.joining("; "));
+String inheritance = unseparatedToken().isPresent() ? ", inherited from its user (no privilege separation)" : "";
+return "%s: %s%s".formatted(subject, entries, inheritance);
+}
+
+private List<CharSequence> advice() {
+List<CharSequence> advice = new ArrayList<>();
+if (!access.config().user(UserConfig.ROOT).orElseThrow().isActive(access.now())) {
+advice.add("root@pam is disabled or expired: first make sure that another administrator can log in");
+}
+// Such a token inherits the privileges from its user, who may be an approved administrator.
+unseparatedToken().ifPresentOrElse(token -> advice.add(PveumAdvice.separate(token)), () -> advice.addAll(narrowingAdvice()));
+advice.add(PolicyEntry.add(PolicyKeys.ACCESS_ADMINISTRATORS, subject).step("or, if this is intended, approve the account with 'holdfast init' or in the policy"));
+return advice;
+}
+
+private List<CharSequence> narrowingAdvice() {
+List<CharSequence> advice = new ArrayList<>();
+List<Grant> grants = roles.stream().flatMap(held -> held.grants().stream()).toList();
+grants.stream().filter(grant -> grant.subject().equals(subject)).forEach(grant -> advice.add(PveumAdvice.narrow("replace the entry with a narrower one", grant)));
+boolean inheritsFromGroup = grants.stream().anyMatch(grant -> !grant.subject().equals(subject));
+if (subject.kind() == Principal.Kind.USER && inheritsFromGroup) { advice.add("remove the user from the administrator groups: " + leaveAdministratorGroups(access, subject)); }
+return advice;
+}
+
+/** Why the fix is refused, if the subject is still an administrator after it. */
+String whyRemaining() {
+String sources = roles.stream().map(HeldRole::source).distinct().collect(Collectors.joining("; "));
+return "%s would remain an administrator through the entry on %s".formatted(subject, sources);
+}
+
+CharSequence removalAdvice() {
+if (subject.kind() == Principal.Kind.USER) { return leaveAdministratorGroups(access, subject); }
+return PolicyEntry.add(PolicyKeys.ACCESS_ADMINISTRATORS, subject).step("remove the entry that makes the account an administrator, or approve it in the policy");
+}
+
+private Optional<Token> unseparatedToken() { return access.config().token(subject.id()).filter(token -> !token.separated()); }
+
+private User user() { return access.config().user(subject.id()).orElseThrow(); }
+
+private Token token() { return access.config().token(subject.id()).orElseThrow(); }
+}
 }

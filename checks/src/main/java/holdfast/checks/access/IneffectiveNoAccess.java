@@ -54,77 +54,116 @@ public final class IneffectiveNoAccess implements AccessCheck {
     private static final int MAX_PATHS = 4;
 
     private static Verdict evaluate(Access access) {
-        List<Violation> overridden = new ArrayList<>();
-        int entries = 0;
-        Set<String> giving = access.config().grants().stream()
-                .filter(grant -> !grant.role().equals(Privileges.NO_ACCESS))
-                .map(Grant::path)
-                .collect(Collectors.toSet());
-        for (Grant grant : access.config().grants()) {
-            if (grant.role().equals(Privileges.NO_ACCESS) && access.config().exists(grant.subject())) {
-                entries++;
-                List<RemainingAccess> remaining = remaining(access, grant);
-                if (!remaining.isEmpty()) {
-                    overridden.add(violation(
-                            ViolationId.of("overridden-no-access", grant)
-                                    .with(
-                                            "override",
-                                            remaining.stream()
-                                                    .map(one -> one.fault().value())
-                                                    .toList()),
-                            "%s (%s)"
-                                    .formatted(
-                                            grant.description(),
-                                            remaining.get(0).where()),
-                            line(
-                                    grant.line(),
-                                    "%s: %s%s"
-                                            .formatted(
-                                                    grant.description(),
-                                                    remaining.stream()
-                                                            .limit(MAX_PATHS)
-                                                            .map(RemainingAccess::description)
-                                                            .collect(Collectors.joining("; ")),
-                                                    Plural.more(remaining.size(), MAX_PATHS))),
-                            "remove the overriding entry, or waive the finding if the exception is intended",
-                            isNeeded(access, grant, giving)
-                                    ? "keep the NoAccess entry: it still blocks permissions granted on this path or above"
-                                    : "remove the NoAccess entry, because no permissions are granted on this path or above: "
-                                            + PveumAdvice.deleteAcl(grant)));
-                }
-            }
+        List<Grant> denials = access.config().grants().stream()
+                .filter(grant -> grant.role().equals(Privileges.NO_ACCESS))
+                .filter(grant -> access.config().exists(grant.subject()))
+                .toList();
+        if (denials.isEmpty()) {
+            return pass("there are no NoAccess entries").withReason(SkipReason.NOTHING_TO_EXAMINE);
         }
-        if (overridden.isEmpty()) {
-            return entries == 0
-                    ? pass("there are no NoAccess entries").withReason(SkipReason.NOTHING_TO_EXAMINE)
-                    : pass("%s", count(entries, "NoAccess entry is effective", "NoAccess entries are effective"));
+        List<Violation> violations = overridden(access, denials).stream()
+                .map(Overridden::toViolation)
+                .toList();
+        if (violations.isEmpty()) {
+            return pass("%s", count(denials.size(), "NoAccess entry is effective", "NoAccess entries are effective"));
         }
-        return failFor("NoAccess is overridden by an ACL entry on a subpath or for a specific user", overridden)
+        return failFor("NoAccess is overridden by an ACL entry on a subpath or for a specific user", violations)
                 .expected("no permissions for the subject on or below a NoAccess path");
     }
 
-    /** Whether any subject has an entry on the same path, above it, or on the pool of the guest or storage. */
-    private static boolean isNeeded(Access access, Grant grant, Set<String> giving) {
-        String path = grant.path();
-        return Stream.concat(
-                                Stream.iterate(
-                                        path,
-                                        above -> !above.isEmpty(),
-                                        above -> above.substring(0, above.lastIndexOf('/'))),
-                                Stream.of("/"))
-                        .anyMatch(giving::contains)
-                || access.config().pools().values().stream()
-                        .filter(pool -> giving.contains(pool.path()))
-                        .anyMatch(pool -> pool.guests().stream().anyMatch(guest -> path.equals("/vms/" + guest))
-                                || pool.storages().stream().anyMatch(storage -> path.equals("/storage/" + storage)));
+    private static List<Overridden> overridden(Access access, List<Grant> denials) {
+        Set<String> grantedPaths = access.config().grants().stream()
+                .filter(grant -> !grant.role().equals(Privileges.NO_ACCESS))
+                .map(Grant::path)
+                .collect(Collectors.toSet());
+        List<Overridden> overridden = new ArrayList<>();
+        for (Grant denial : denials) {
+            List<RemainingAccess> remaining = remaining(access, denial);
+            if (!remaining.isEmpty()) {
+                overridden.add(new Overridden(denial, remaining, isNeeded(access, denial.path(), grantedPaths)));
+            }
+        }
+        return overridden;
     }
 
     /**
-     * A permission that remains despite NoAccess.
+     * A NoAccess entry whose subjects still have permissions.
      *
-     * @param where the subject and path
+     * @param isNeeded whether it still blocks other permissions
      */
-    private record RemainingAccess(ViolationId fault, String where, String description) {}
+    private record Overridden(Grant denial, List<RemainingAccess> remaining, boolean isNeeded) {
+
+        Violation toViolation() {
+            return violation(
+                    id(),
+                    name(),
+                    evidence(),
+                    "remove the overriding entry, or waive the finding if the exception is intended",
+                    denialAdvice());
+        }
+
+        private ViolationId id() {
+            List<String> overrides =
+                    remaining.stream().map(access -> access.id().value()).toList();
+            return ViolationId.of("overridden-no-access", denial).with("override", overrides);
+        }
+
+        private String name() {
+            return "%s (%s)"
+                    .formatted(denial.description(), remaining.getFirst().where());
+        }
+
+        private String evidence() {
+            String shown = remaining.stream()
+                    .limit(MAX_PATHS)
+                    .map(RemainingAccess::description)
+                    .collect(Collectors.joining("; "));
+            String more = Plural.more(remaining.size(), MAX_PATHS);
+            return line(denial.line(), "%s: %s%s".formatted(denial.description(), shown, more));
+        }
+
+        private String denialAdvice() {
+            if (isNeeded) {
+                return "keep the NoAccess entry: it still blocks permissions granted on this path or above";
+            }
+            return "remove the NoAccess entry, because no permissions are granted on this path or above: "
+                    + PveumAdvice.deleteAcl(denial);
+        }
+    }
+
+    /** Whether any subject has an entry on the same path, above it, or on the pool of the guest or storage. */
+    private static boolean isNeeded(Access access, String path, Set<String> grantedPaths) {
+        Stream<String> ancestors =
+                Stream.iterate(path, above -> !above.isEmpty(), above -> above.substring(0, above.lastIndexOf('/')));
+        if (ancestors.anyMatch(grantedPaths::contains) || grantedPaths.contains("/")) {
+            return true;
+        }
+        return access.config().pools().values().stream()
+                .filter(pool -> grantedPaths.contains(pool.path()))
+                .anyMatch(pool -> pool.guests().stream().anyMatch(guest -> path.equals("/vms/" + guest))
+                        || pool.storages().stream().anyMatch(storage -> path.equals("/storage/" + storage)));
+    }
+
+    /** The permissions that a subject has on a path despite NoAccess. */
+    private record RemainingAccess(Principal subject, String path, EffectivePermissions permissions) {
+
+        ViolationId id() {
+            return ViolationId.of("override", subject)
+                    .with("path", path)
+                    .with("acl", permissions.roles().values());
+        }
+
+        String where() {
+            return "%s on %s".formatted(subject, path);
+        }
+
+        String description() {
+            String roles = permissions.roles().values().stream()
+                    .map(held -> "%s on %s".formatted(held.role(), held.source()))
+                    .collect(Collectors.joining(", "));
+            return "%s still has access to %s: %s".formatted(subject, path, roles);
+        }
+    }
 
     private static List<String> pathsToExamine(Access access, Grant denial, Principal subject) {
         if (!denial.propagate()) {
@@ -154,18 +193,7 @@ public final class IneffectiveNoAccess implements AccessCheck {
             for (String path : pathsToExamine(access, grant, subject)) {
                 EffectivePermissions effective = access.permissions().at(subject, path);
                 if (!effective.privileges().isEmpty()) {
-                    remaining.add(new RemainingAccess(
-                            ViolationId.of("override", subject)
-                                    .with("path", path)
-                                    .with("acl", effective.roles().values()),
-                            "%s on %s".formatted(subject, path),
-                            "%s still has access to %s: %s"
-                                    .formatted(
-                                            subject,
-                                            path,
-                                            effective.roles().values().stream()
-                                                    .map(held -> "%s on %s".formatted(held.role(), held.source()))
-                                                    .collect(Collectors.joining(", ")))));
+                    remaining.add(new RemainingAccess(subject, path, effective));
                 }
             }
         }

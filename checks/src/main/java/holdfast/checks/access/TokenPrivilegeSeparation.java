@@ -70,18 +70,18 @@ public final class TokenPrivilegeSeparation implements AccessCheck {
 
     @Override
     public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
-        return Access.evaluate(members, List.of(Observed.TOKENS), access -> evaluate(access, policy, token -> true));
+        return Access.evaluate(members, List.of(Observed.TOKENS), access -> evaluate(access, policy, _ -> true));
     }
 
     @Override
     public Verdict evaluateFixed(List<Member<Access.Facts>> members, Policy policy) {
         return Access.evaluate(
-                members,
-                access -> evaluate(
-                        access,
-                        policy,
-                        token -> !access.list(policy).matches(Optional::isEmpty)
-                                || !needsApproval(access, policy, token)));
+                members, access -> evaluate(access, policy, token -> isCoveredByFix(access, policy, token)));
+    }
+
+    private static boolean isCoveredByFix(Access access, Policy policy, Token token) {
+        boolean lacksAccessList = access.list(policy).matches(Optional::isEmpty);
+        return !lacksAccessList || !needsApproval(access, policy, token);
     }
 
     private static boolean needsApproval(Access access, Policy policy, Token token) {
@@ -100,13 +100,13 @@ public final class TokenPrivilegeSeparation implements AccessCheck {
                             count(access.liveTokens().size(), "token", "tokens"))
                     .examining(access.liveTokens());
         }
-        return planFix(access, policy, tokens)
-                .on(failFor(
-                                "API tokens without privilege separation inherit all of their user's permissions",
-                                tokens.stream()
-                                        .map(token -> violationOf(access, token))
-                                        .toList())
-                        .expected("privsep 1, and ACL entries for the token itself"));
+        List<Violation> violations = tokens.stream()
+                .map(token -> new Unseparated(access, token).violation())
+                .toList();
+        Verdict.Fail failure = failFor(
+                        "API tokens without privilege separation inherit all of their user's permissions", violations)
+                .expected("privsep 1, and ACL entries for the token itself");
+        return planFix(access, policy, tokens).on(failure);
     }
 
     // ------------------------------------------------------------------ the fix
@@ -115,21 +115,22 @@ public final class TokenPrivilegeSeparation implements AccessCheck {
     private static final int MAX_NAMES = 3;
 
     private static AdvisedRemedy planFix(Access access, Policy policy, List<Token> tokens) {
-        return switch (access.list(policy)) {
-            case Reading.Unknown<Optional<AccessList>>(var why) ->
-                AdvisedRemedy.refused(
-                        "the fix needs the access list to determine each token's permissions; " + why,
-                        "scan again to determine the required permissions");
-            case Reading.Known<Optional<AccessList>>(var list) ->
-                access.exceedsLookupLimit(tokens.stream()
-                                .map(token -> Principal.token(token.id()))
-                                .toList())
-                        ? AdvisedRemedy.refused(
-                                "there are too many tokens and paths to evaluate",
-                                "check user.cfg for unneeded tokens and ACL entries")
-                        : list.map(known -> fromAccessList(access, known, tokens))
-                                .orElseGet(() -> withoutList(access, policy, tokens));
-        };
+        Reading<Optional<AccessList>> list = access.list(policy);
+        if (list instanceof Reading.Unknown(var why)) {
+            return AdvisedRemedy.refused(
+                    "the fix needs the access list to determine each token's permissions; " + why,
+                    "scan again to determine the required permissions");
+        }
+        List<Principal> subjects =
+                tokens.stream().map(token -> Principal.token(token.id())).toList();
+        if (access.exceedsLookupLimit(subjects)) {
+            return AdvisedRemedy.refused(
+                    "there are too many tokens and paths to evaluate",
+                    "check user.cfg for unneeded tokens and ACL entries");
+        }
+        return list.orThrow()
+                .map(known -> fromAccessList(access, known, tokens))
+                .orElseGet(() -> withoutList(access, policy, tokens));
     }
 
     /** The entries of a token without privilege separation have no effect, so adding them first breaks nothing. */
@@ -145,19 +146,16 @@ public final class TokenPrivilegeSeparation implements AccessCheck {
         }
         Permissions after = new Permissions(simulation.after());
         List<String> notes = new ArrayList<>();
-        List<String> losses = new ArrayList<>();
+        List<Change.Precondition> losses = new ArrayList<>();
         for (Token token : tokens) {
-            loss(access, after, token)
-                    .ifPresentOrElse(
-                            losses::add,
-                            () -> notes.add("%s keeps all of its permissions through its own ACL entries"
-                                    .formatted(token.id())));
+            Optional<String> loss = loss(access, after, token);
+            if (loss.isPresent()) {
+                losses.add(Change.Precondition.ends(loss.get(), ""));
+            } else {
+                notes.add("%s keeps all of its permissions through its own ACL entries".formatted(token.id()));
+            }
         }
-        return simulation
-                .toRemedy(access, notes)
-                .ending(losses.stream()
-                        .map(loss -> Change.Precondition.ends(loss, ""))
-                        .toList());
+        return simulation.toRemedy(access, notes).ending(losses);
     }
 
     /**
@@ -192,14 +190,13 @@ public final class TokenPrivilegeSeparation implements AccessCheck {
                 lost.add("%s (%s)".formatted(place, Plural.list(privileges, MAX_NAMES)));
             }
         }
-        return lost.isEmpty()
-                ? Optional.empty()
-                : Optional.of("%s keeps the permissions from the access list and loses privileges on %s: %s%s"
-                        .formatted(
-                                token.id(),
-                                count(lost.size(), "path", "paths"),
-                                lost.stream().limit(MAX_NAMES).collect(Collectors.joining("; ")),
-                                lost.size() > MAX_NAMES ? "; and more" : ""));
+        if (lost.isEmpty()) {
+            return Optional.empty();
+        }
+        String shown = lost.stream().limit(MAX_NAMES).collect(Collectors.joining("; "));
+        String more = lost.size() > MAX_NAMES ? "; and more" : "";
+        return Optional.of("%s keeps the permissions from the access list and loses privileges on %s: %s%s"
+                .formatted(token.id(), count(lost.size(), "path", "paths"), shown, more));
     }
 
     /** Only an approved token gets the entries of an administrator. The other tokens do not wait for that decision. */
@@ -211,12 +208,10 @@ public final class TokenPrivilegeSeparation implements AccessCheck {
                 .filter(token -> !needsApproval(access, policy, token))
                 .toList();
         if (!ready.isEmpty()) {
-            AdvisedRemedy copies = fromUserEntries(
-                    access,
-                    ready,
-                    undecided.stream()
-                            .map(token -> "not changed: " + whyUndecided(token))
-                            .toList());
+            List<String> remarks = undecided.stream()
+                    .map(token -> "not changed: " + whyUndecided(token))
+                    .toList();
+            AdvisedRemedy copies = fromUserEntries(access, ready, remarks);
             return new AdvisedRemedy(
                     copies.remedy(),
                     Stream.concat(copies.commands().stream(), undecided.stream().map(PveumAdvice::separate))
@@ -224,9 +219,8 @@ public final class TokenPrivilegeSeparation implements AccessCheck {
         }
         FixBlockers blockers = new FixBlockers();
         undecided.forEach(token -> blockers.add(whyUndecided(token), PveumAdvice.separate(token)));
-        blockers.advise(PolicyEntry.addAll(
-                        PolicyKeys.ACCESS_ADMINISTRATORS,
-                        undecided.stream().map(Token::id).toList())
+        List<String> ids = undecided.stream().map(Token::id).toList();
+        blockers.advise(PolicyEntry.addAll(PolicyKeys.ACCESS_ADMINISTRATORS, ids)
                 .step("or, if the token must be an administrator, approve it in the policy"));
         return blockers.refused();
     }
@@ -242,53 +236,80 @@ public final class TokenPrivilegeSeparation implements AccessCheck {
         FixBlockers blockers = new FixBlockers();
         List<String> notes = new ArrayList<>(remarks);
         for (Token token : tokens) {
-            // root@pam has all privileges without an entry.
-            List<Grant> grants = token.user().equals(UserConfig.ROOT)
-                    ? List.of(new Grant("/", Principal.user(UserConfig.ROOT), Privileges.ADMINISTRATOR, true, 0))
-                    : grantsOf(access, token);
+            List<Grant> grants = grantsToCopy(access, token);
             Optional<Grant> invalid = grants.stream()
                     .filter(grant -> !AclPaths.isKnown(grant.path()))
                     .findFirst();
             if (invalid.isPresent()) {
-                blockers.add(
-                        "%s has the entry %s, which pveum cannot copy because the path is not valid"
-                                .formatted(token.user(), invalid.get().description()),
-                        Advice.holdfast("remove that entry first", "fix --checks access.orphaned-acls"));
-                continue;
+                String why = "%s has the entry %s, which pveum cannot copy because the path is not valid"
+                        .formatted(token.user(), invalid.get().description());
+                blockers.add(why, Advice.holdfast("remove that entry first", "fix --checks access.orphaned-acls"));
+            } else {
+                copy(grants, token, simulation);
+                simulation.separate(token);
+                notes.add(describeCopy(grants, token));
             }
-            // A user's entry and a group's entry on the same path may differ in propagation.
-            Map<List<String>, Boolean> propagation = new LinkedHashMap<>();
-            grants.forEach(grant ->
-                    propagation.merge(List.of(grant.path(), grant.role()), grant.propagate(), Boolean::logicalOr));
-            propagation.forEach((place, propagate) ->
-                    simulation.add(place.get(0), Principal.token(token.id()), place.get(1), propagate));
-            simulation.separate(token);
-            notes.add(
-                    grants.isEmpty()
-                            ? "%s still has no permissions: %s has no ACL entries".formatted(token.id(), token.user())
-                            : "%s keeps its current permissions because the ACL entries of %s are copied to it (%s); narrow them afterward"
-                                    .formatted(token.id(), token.user(), count(grants.size(), "entry", "entries")));
         }
-        Permissions after = new Permissions(simulation.after());
-        SortedSet<String> paths = new TreeSet<>(access.paths().all());
-        paths.addAll(after.listedPaths());
-        PathIndex places = new PathIndex(paths);
-        for (Token token : blockers.isEmpty() ? tokens : List.<Token>of()) {
-            Principal subject = Principal.token(token.id());
-            // A token never has more privileges than its user, whose entries stay the same.
-            access.permissions().reached(subject, places).stream()
-                    .filter(place -> !access.permissions()
-                            .at(subject, place)
-                            .privileges()
-                            .equals(after.at(subject, place).privileges()))
-                    .findFirst()
-                    .ifPresent(place -> blockers.add(
-                            "with privilege separation and the ACL entries of %s, %s would lose privileges on %s, because one of the token's own unused entries would take effect there"
-                                    .formatted(token.user(), token.id(), place),
-                            "review the token's entries: pveum acl list",
-                            "remove that entry, or grant the token the required role on that path"));
+        if (blockers.isEmpty()) {
+            refuseLostPrivileges(access, new Permissions(simulation.after()), tokens, blockers);
         }
         return blockers.isEmpty() ? simulation.toRemedy(access, notes) : blockers.refused();
+    }
+
+    private static List<Grant> grantsToCopy(Access access, Token token) {
+        if (token.user().equals(UserConfig.ROOT)) {
+            // root@pam has all privileges without an entry.
+            return List.of(new Grant(
+                    "/", Principal.user(UserConfig.ROOT), Privileges.ADMINISTRATOR, /* propagate= */ true, 0));
+        }
+        return grantsOf(access, token);
+    }
+
+    private record RoleOnPath(String path, String role) {}
+
+    private static void copy(List<Grant> grants, Token token, PermissionSimulation simulation) {
+        // A user's entry and a group's entry on the same path may differ in propagation.
+        Map<RoleOnPath, Boolean> propagation = new LinkedHashMap<>();
+        for (Grant grant : grants) {
+            propagation.merge(new RoleOnPath(grant.path(), grant.role()), grant.propagate(), Boolean::logicalOr);
+        }
+        Principal subject = Principal.token(token.id());
+        propagation.forEach((entry, propagate) -> simulation.add(entry.path(), subject, entry.role(), propagate));
+    }
+
+    private static String describeCopy(List<Grant> grants, Token token) {
+        if (grants.isEmpty()) {
+            return "%s still has no permissions: %s has no ACL entries".formatted(token.id(), token.user());
+        }
+        return "%s keeps its current permissions because the ACL entries of %s are copied to it (%s); narrow them afterward"
+                .formatted(token.id(), token.user(), count(grants.size(), "entry", "entries"));
+    }
+
+    private static void refuseLostPrivileges(
+            Access access, Permissions after, List<Token> tokens, FixBlockers blockers) {
+        Permissions before = access.permissions();
+        SortedSet<String> paths = new TreeSet<>(access.paths().all());
+        paths.addAll(after.listedPaths());
+        PathIndex index = new PathIndex(paths);
+        for (Token token : tokens) {
+            Principal subject = Principal.token(token.id());
+            Predicate<String> isUnchanged = path -> before.at(subject, path)
+                    .privileges()
+                    .equals(after.at(subject, path).privileges());
+            // A token never has more privileges than its user, whose entries stay the same.
+            Optional<String> changed = before.reached(subject, index).stream()
+                    .filter(isUnchanged.negate())
+                    .findFirst();
+            if (changed.isPresent()) {
+                String why =
+                        "with privilege separation and the ACL entries of %s, %s would lose privileges on %s, because one of the token's own unused entries would take effect there"
+                                .formatted(token.user(), token.id(), changed.get());
+                blockers.add(
+                        why,
+                        "review the token's entries: pveum acl list",
+                        "remove that entry, or grant the token the required role on that path");
+            }
+        }
     }
 
     /**
@@ -307,31 +328,41 @@ public final class TokenPrivilegeSeparation implements AccessCheck {
 
     // ------------------------------------------------------------------ messages
 
-    private static Violation violationOf(Access access, Token token) {
-        Principal user = Principal.user(token.user());
-        boolean administrative = access.isAdministrative(user);
-        List<Grant> grants = grantsOf(access, token);
-        return new Violation(
-                ViolationId.of("no-privilege-separation", token.id())
-                        .with("administrator", administrative)
-                        .with("acl", grants),
-                token.id() + (administrative ? " (its user is an administrator)" : ""),
-                line(
-                        token.line(),
-                        "token %s, privsep 0; %s"
-                                .formatted(
-                                        token.id(),
-                                        grants.isEmpty()
-                                                ? user.id().equals(UserConfig.ROOT)
-                                                        ? "root@pam has full access"
-                                                        : token.user() + " has no ACL entries"
-                                                : "its user has "
-                                                        + grants.stream()
-                                                                .limit(5)
-                                                                .map(grant -> "%s (line %s)"
-                                                                        .formatted(grant.description(), grant.line()))
-                                                                .collect(Collectors.joining("; ")))),
-                List.of(),
-                Optional.of(administrative ? Severity.CRITICAL : Severity.HIGH));
+    /**
+     * A token without privilege separation.
+     *
+     * @param grants the entries that it inherits from its user
+     */
+    private record Unseparated(Token token, boolean isOfAdministrator, List<Grant> grants) {
+
+        Unseparated(Access access, Token token) {
+            this(token, access.isAdministrative(Principal.user(token.user())), grantsOf(access, token));
+        }
+
+        Violation violation() {
+            String name = token.id() + (isOfAdministrator ? " (its user is an administrator)" : "");
+            String evidence = line(token.line(), "token %s, privsep 0; %s".formatted(token.id(), describeGrants()));
+            Severity severity = isOfAdministrator ? Severity.CRITICAL : Severity.HIGH;
+            return new Violation(id(), name, evidence, List.of(), Optional.of(severity));
+        }
+
+        private ViolationId id() {
+            return ViolationId.of("no-privilege-separation", token.id())
+                    .with("administrator", isOfAdministrator)
+                    .with("acl", grants);
+        }
+
+        private String describeGrants() {
+            if (grants.isEmpty()) {
+                return token.user().equals(UserConfig.ROOT)
+                        ? "root@pam has full access"
+                        : token.user() + " has no ACL entries";
+            }
+            String entries = grants.stream()
+                    .limit(5)
+                    .map(grant -> "%s (line %s)".formatted(grant.description(), grant.line()))
+                    .collect(Collectors.joining("; "));
+            return "its user has " + entries;
+        }
     }
 }
