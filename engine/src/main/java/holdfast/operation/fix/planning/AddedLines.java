@@ -19,6 +19,10 @@ import java.util.stream.Collectors;
  * The lines that were added to a file which holdfast renders from a template. A changed value of one of holdfast's own
  * lines is no addition.
  *
+ * <p>For example, a fix has written {@code MaxAuthTries 3}. The file now has {@code MaxAuthTries 6} and {@code Banner
+ * none}. The first line takes the place of holdfast's missing line for the same setting, so only the second is added, and
+ * the file is not intact. If {@code MaxAuthTries 3} were still there, both would be added.
+ *
  * @param added in the order of the file
  * @param isIntact whether all of holdfast's own lines are unchanged
  */
@@ -34,56 +38,68 @@ record AddedLines(String path, String text, List<Line> added, boolean isIntact) 
      * @param rendered what holdfast would write, which shows the place of a line that occurs several times
      */
     static AddedLines of(String path, String text, List<Write> writes, String rendered) {
-        List<Line> lines = ConfigSections.lines(path, text);
-        Map<String, Integer> introduced = introduced(path, writes);
-        // For each setting, the number of holdfast's lines that are no longer there.
-        Map<String, Integer> missing = new HashMap<>();
-        Map<String, Integer> left = new HashMap<>(introduced);
-        for (Line line : ConfigSections.lines(path, writes.getLast().after())) {
-            if (take(left, line.identity()) && !line.isComment()) {
-                missing.merge(line.setting(), 1, Integer::sum);
-            }
-        }
+        Map<String, Integer> unmatchedOwnLines = countOwnLines(path, writes);
+        Map<String, Integer> missingBySetting = countOwnSettings(path, writes.getLast(), unmatchedOwnLines);
+
+        // Match the file's lines with holdfast's. Afterward, both maps count only those that the file lacks.
         List<Line> foreign = new ArrayList<>();
-        for (Line line : alignedFirst(lines, ConfigSections.lines(path, rendered))) {
-            if (take(introduced, line.identity())) {
-                take(missing, line.setting());
+        for (Line line : alignedFirst(ConfigSections.lines(path, text), ConfigSections.lines(path, rendered))) {
+            if (decrement(unmatchedOwnLines, line.identity())) {
+                decrement(missingBySetting, line.setting());
             } else {
                 foreign.add(line);
             }
         }
-        boolean isIntact = missing.values().stream().allMatch(count -> count == 0);
+        boolean isIntact = missingBySetting.values().stream().allMatch(count -> count == 0);
+
         foreign.sort(Comparator.comparingInt(Line::number));
         List<Line> added = new ArrayList<>();
         for (Line line : foreign) {
             boolean isHeader = line.words().equals(line.context());
-            if (line.isComment() || isHeader || !take(missing, line.setting())) {
+            boolean isChangedValue = !line.isComment() && !isHeader && decrement(missingBySetting, line.setting());
+            if (!isChangedValue) {
                 added.add(line);
             }
         }
         return new AddedLines(path, text, added, isIntact);
     }
 
-    /** Counts the lines that a fix has put into the file. A line that a fix has only kept was there before it. */
-    private static Map<String, Integer> introduced(String path, List<Write> writes) {
-        Map<String, Integer> introduced = new HashMap<>();
-        Set<String> settings = new HashSet<>();
-        for (Write write : writes) {
-            if (!write.isUndo()) {
-                Map<String, Integer> before = counts(path, write.before());
-                counts(path, write.after()).forEach((identity, count) -> {
-                    if (count > before.getOrDefault(identity, 0)) {
-                        introduced.merge(identity, count, Math::max);
-                    }
-                });
-                keptValues(path, write, introduced.keySet(), settings)
-                        .forEach(line -> introduced.put(line.identity(), 1));
-                ConfigSections.lines(path, write.after()).stream()
-                        .filter(line -> introduced.containsKey(line.identity()))
-                        .forEach(line -> settings.add(line.setting()));
+    /** Counts holdfast's lines in the text that a run has left, by setting. */
+    private static Map<String, Integer> countOwnSettings(String path, Write write, Map<String, Integer> ownLines) {
+        Map<String, Integer> unmatched = new HashMap<>(ownLines);
+        Map<String, Integer> bySetting = new HashMap<>();
+        for (Line line : ConfigSections.lines(path, write.after())) {
+            if (decrement(unmatched, line.identity()) && !line.isComment()) {
+                bySetting.merge(line.setting(), 1, Integer::sum);
             }
         }
-        return introduced;
+        return bySetting;
+    }
+
+    /** Counts the lines that a fix has put into the file, by identity. A line that a fix has only kept was there before it. */
+    private static Map<String, Integer> countOwnLines(String path, List<Write> writes) {
+        Map<String, Integer> ownLines = new HashMap<>();
+        Set<String> ownSettings = new HashSet<>();
+        for (Write write : writes) {
+            if (write.isUndo()) {
+                continue;
+            }
+            Map<String, Integer> before = counts(path, write.before());
+            counts(path, write.after()).forEach((identity, count) -> {
+                if (count > before.getOrDefault(identity, 0)) {
+                    ownLines.merge(identity, count, Math::max);
+                }
+            });
+            for (Line line : keptValues(path, write, ownLines.keySet(), ownSettings)) {
+                ownLines.put(line.identity(), 1);
+            }
+            for (Line line : ConfigSections.lines(path, write.after())) {
+                if (ownLines.containsKey(line.identity())) {
+                    ownSettings.add(line.setting());
+                }
+            }
+        }
+        return ownLines;
     }
 
     /**
@@ -110,7 +126,8 @@ record AddedLines(String path, String text, List<Line> added, boolean isIntact) 
         return counts;
     }
 
-    private static boolean take(Map<String, Integer> counts, String key) {
+    /** Lowers a count by one. Returns false if it is zero already. */
+    private static boolean decrement(Map<String, Integer> counts, String key) {
         int count = counts.getOrDefault(key, 0);
         if (count > 0) {
             counts.put(key, count - 1);
@@ -157,33 +174,24 @@ record AddedLines(String path, String text, List<Line> added, boolean isIntact) 
         List<Section> merged = new ArrayList<>(ConfigSections.parse(path, rendered));
         List<Section> sections = ConfigSections.parse(path, text);
         Set<String> presentIds = sections.stream().map(Section::id).collect(Collectors.toSet());
-        int previous = 0;
+        int lastPlaced = 0;
         for (Section present : sections) {
             int index = merged.stream().map(Section::id).toList().indexOf(present.id());
             if (index >= 0) {
                 Section wanted = merged.get(index);
-                merged.set(
-                        index,
-                        new Section(
-                                present.id(),
-                                merge(present.head(), wanted.head(), kept),
-                                merge(present.body(), wanted.body(), kept)));
-                previous = index;
+                List<Line> head = merge(present.head(), wanted.head(), kept);
+                List<Line> body = merge(present.body(), wanted.body(), kept);
+                merged.set(index, new Section(present.id(), head, body));
+                lastPlaced = index;
                 continue;
             }
-            // The template has no such section, or no longer. Its added lines still need their header.
-            List<Line> head = merge(present.head(), List.of(), kept);
-            List<Line> body = merge(present.body(), List.of(), kept);
-            if (!head.contains(present.head().getLast()) && !body.stream().allMatch(Line::isComment)) {
-                head.add(present.head().getLast());
-            }
-            merged.add(++previous, new Section(present.id(), head, body));
+            merged.add(++lastPlaced, onlyAddedLines(present, kept));
             // sshd uses the first block that matches, so the successor of an own block stays above the added blocks.
             boolean isOwn = !kept.contains(present.head().getLast());
             while (isOwn
-                    && previous + 1 < merged.size()
-                    && !presentIds.contains(merged.get(previous + 1).id())) {
-                previous++;
+                    && lastPlaced + 1 < merged.size()
+                    && !presentIds.contains(merged.get(lastPlaced + 1).id())) {
+                lastPlaced++;
             }
         }
         List<Line> lines = new ArrayList<>();
@@ -194,6 +202,18 @@ record AddedLines(String path, String text, List<Line> added, boolean isIntact) 
         return joined(lines);
     }
 
+    /** For a section that the template does not have, or no longer. Its added lines still need their header. */
+    private static Section onlyAddedLines(Section present, Set<Line> kept) {
+        List<Line> head = merge(present.head(), List.of(), kept);
+        List<Line> body = merge(present.body(), List.of(), kept);
+        Line header = present.head().getLast();
+        if (!head.contains(header) && !body.stream().allMatch(Line::isComment)) {
+            head.add(header);
+        }
+        return new Section(present.id(), head, body);
+    }
+
+    /** Returns the wanted lines, with each kept line after the counterpart of the own line that it follows now. */
     private static List<Line> merge(List<Line> present, List<Line> wanted, Set<Line> kept) {
         List<Line> own = present.stream().filter(line -> !kept.contains(line)).toList();
         // The template may now have a line that was added.
@@ -206,7 +226,7 @@ record AddedLines(String path, String text, List<Line> added, boolean isIntact) 
             if (!kept.contains(line)) {
                 above++;
             } else if (!adopted.contains(line.identity())) {
-                following.computeIfAbsent(above, key -> new ArrayList<>()).add(line);
+                following.computeIfAbsent(above, _ -> new ArrayList<>()).add(line);
             }
         }
         List<Line> merged = new ArrayList<>(following.getOrDefault(0, List.of()));
