@@ -15,11 +15,17 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
  * Finds the rules that start to drop or translate bridged traffic once bridge netfilter is on. The guests' addresses and
  * ports are not known, so one packet of each class that the rules distinguish is sent through them.
+ *
+ * <p>For example, Docker has set the policy of FORWARD to DROP, and guests are connected to vmbr0. Their traffic works now,
+ * because bridged packets skip iptables. A test packet that arrives on vmbr0 for a private address matches no rule, and
+ * is dropped by the policy. The result is an {@link Obstacle} for vmbr0 and that policy, with the harm {@code DROPPED}. It
+ * is essential, because it affects a wide range of ports.
  */
 public final class BridgedPaths {
 
@@ -85,7 +91,7 @@ public final class BridgedPaths {
     private final boolean ipv6;
     private final Map<String, Ruleset> rulesets;
     private final Netfilter netfilter;
-    private final List<AddressSet> tested;
+    private final List<AddressSet> destinationsInRules;
     private final Set<Obstacle> found;
 
     private BridgedPaths(FirewallPreview preview, boolean ipv6, PacketKind packets, Set<Obstacle> found) {
@@ -100,11 +106,10 @@ public final class BridgedPaths {
                         base.hook().stage() != Stage.INGRESS && base.hook().stage() != Stage.INPUT)
                 .sorted(Comparator.comparing(base -> base.hook().stage()))
                 .toList());
-        this.tested = rulesets.values().stream()
+        this.destinationsInRules = rulesets.values().stream()
                 .flatMap(rules -> rules.reachable(stage -> stage != Stage.INPUT).stream())
                 .flatMap(rule -> rule.conditions().stream())
-                .flatMap(condition ->
-                        condition instanceof RuleCondition.Destinations some ? Stream.of(some.where()) : Stream.empty())
+                .flatMap(BridgedPaths::destinationsOf)
                 .distinct()
                 .toList();
     }
@@ -126,11 +131,11 @@ public final class BridgedPaths {
                     discovery,
                     PacketKind.UDP.to(PacketKind.Delivery.MULTICAST))) {
                 BridgedPaths paths = new BridgedPaths(preview, ipv6, packets.onBridge(), found);
-                paths.distinct(bridges).forEach(paths::bridged);
+                paths.representatives(bridges).forEach(paths::examineBridged);
             }
             for (Transport transport : Transport.values()) {
                 BridgedPaths paths = new BridgedPaths(preview, ipv6, transport.kind(), found);
-                paths.distinct(bridges).forEach(bridge -> paths.routedAfter(bridge, bridges));
+                paths.representatives(bridges).forEach(bridge -> paths.examineRouted(bridge, bridges));
             }
         }
         return List.copyOf(found);
@@ -141,35 +146,44 @@ public final class BridgedPaths {
      * bridged, but never to the sender's own port. A firewall bridge has no address, so nothing can be routed from it.
      */
     public static boolean losesForwardedPorts(FirewallPreview preview, Bridge bridge) {
+        if (!bridge.inUse()) {
+            return false;
+        }
         Interfaces interfaces = preview.routing().interfaces();
-        return bridge.inUse()
-                && Stream.of(false, true)
-                        .filter(preview::startsBridgeNetfilter)
-                        .flatMap(ipv6 -> Stream.of(Transport.values())
-                                .map(transport -> preview.filter().netfilter(ipv6, transport)))
-                        .filter(rules -> !isExemptFromNat(rules, bridge))
-                        .flatMap(rules -> rules.translations().stream())
-                        .filter(nat -> nat.conditions().stream()
-                                .noneMatch(condition ->
-                                        condition instanceof RuleCondition.Link link && !link.matches(bridge.name())))
-                        .flatMap(nat -> nat.target().addresses().flatMap(AddressSet::first).stream())
-                        .anyMatch(to -> !interfaces.isOwn(to)
-                                && (bridge.isFirewallBridge()
-                                        || interfaces.exits(to).contains(bridge.name()))
-                                && !to.isAnyLocalAddress());
+        return Stream.of(false, true)
+                .filter(preview::startsBridgeNetfilter)
+                .flatMap(ipv6 -> Stream.of(Transport.values())
+                        .map(transport -> preview.filter().netfilter(ipv6, transport)))
+                .filter(rules -> !isExemptFromNat(rules, bridge))
+                .flatMap(rules -> natTargets(rules, bridge))
+                .filter(target -> !interfaces.isOwn(target) && !target.isAnyLocalAddress())
+                .anyMatch(target ->
+                        bridge.isFirewallBridge() || interfaces.exits(target).contains(bridge.name()));
+    }
+
+    /** Returns the addresses that NAT can send a connection to if it arrives on the bridge. */
+    private static Stream<InetAddress> natTargets(Netfilter rules, Bridge bridge) {
+        Predicate<RuleCondition> isForOtherLink =
+                condition -> condition instanceof RuleCondition.Link link && !link.matches(bridge.name());
+        return rules.translations().stream()
+                .filter(nat -> nat.conditions().stream().noneMatch(isForOtherLink))
+                .flatMap(nat -> nat.target().addresses().flatMap(AddressSet::first).stream());
+    }
+
+    private static Stream<AddressSet> destinationsOf(RuleCondition condition) {
+        return condition instanceof RuleCondition.Destinations some ? Stream.of(some.where()) : Stream.empty();
     }
 
     /** Whether every NAT chain before routing starts with a rule that accepts all that arrives on the bridge. */
     private static boolean isExemptFromNat(Netfilter rules, Bridge bridge) {
+        Predicate<RuleCondition> matchesBridge = condition ->
+                condition instanceof RuleCondition.Link link && !link.outgoing() && link.matches(bridge.name());
         return rules.baseChains().stream()
                 .filter(base -> base.hook().nat() && base.hook().stage() == Stage.PREROUTING)
                 .flatMap(
                         base -> base.rules().chain(base.hook().chain()).stream().limit(1))
-                .allMatch(rule -> rule.action() instanceof Action.Accept
-                        && rule.conditions().stream()
-                                .allMatch(condition -> condition instanceof RuleCondition.Link link
-                                        && !link.outgoing()
-                                        && link.matches(bridge.name())));
+                .allMatch(first -> first.action() instanceof Action.Accept
+                        && first.conditions().stream().allMatch(matchesBridge));
     }
 
     /** Whether another program's rule accepts bridged traffic before the guests' own firewalls see it. */
@@ -179,70 +193,76 @@ public final class BridgedPaths {
         return preview.netfilter(false, packets, List.of(preview.closedToGuests(packets)))
                 .evaluate(
                         new ConnectionAttempt(to.address(), to.port(), bridge.name()),
-                        new Goal(to, packet -> true),
+                        new Goal(to, _ -> true),
                         to.port())
                 .allowed()
                 .isMajority();
     }
 
     /** Hundreds of firewall bridges can be connected in the same way. */
-    private Collection<Bridge> distinct(List<Bridge> bridges) {
+    private Collection<Bridge> representatives(List<Bridge> bridges) {
         List<RuleCondition.Link> links = netfilter.linkConditions().distinct().toList();
         Map<List<Object>, Bridge> first = new LinkedHashMap<>();
-        bridges.forEach(bridge -> first.putIfAbsent(
-                List.of(
-                        bridge.parent(),
-                        bridge.isFirewallBridge(),
-                        links.stream()
-                                .filter(link -> link.matches(bridge.name()))
-                                .toList()),
-                bridge));
+        for (Bridge bridge : bridges) {
+            List<RuleCondition.Link> matching =
+                    links.stream().filter(link -> link.matches(bridge.name())).toList();
+            first.putIfAbsent(List.of(bridge.parent(), bridge.isFirewallBridge(), matching), bridge);
+        }
         return first.values();
     }
 
-    private void bridged(Bridge bridge) {
+    private void examineBridged(Bridge bridge) {
         AddressSet attached = attached(bridge.parent());
-        boolean gateway = !attached.isEmpty() && !preview.filter().isUplink(bridge.parent());
-        // The networks of the node's other interfaces are routed. Their traffic crosses only firewall bridges.
-        AddressSet elsewhere = interfaces.routedThrough(ipv6).entrySet().stream()
-                .filter(link -> !preview.filter().isUplink(link.getKey())
-                        && !(link.getKey() + ".").startsWith(bridge.parent() + "."))
-                .map(Map.Entry::getValue)
-                .reduce(AddressSet.none(ipv6), AddressSet::or)
-                .minus(attached)
-                .minus(AddressSet.LINK_LOCAL.inFamily(ipv6));
-        AddressSet hosts = (bridge.forGuests() ? AddressSet.all(ipv6).minus(elsewhere) : attached)
-                .minus(own())
-                .minus(AddressSet.of(ipv6, NO_HOSTS));
+        AddressSet hosts = possibleHosts(bridge);
         AddressSet local = AddressSet.privateNetworks(ipv6).or(attached);
-        PacketKind packets = netfilter.packets();
-        if (packets.delivery() != PacketKind.Delivery.UNICAST) {
-            boolean broadcast = packets.delivery() == PacketKind.Delivery.BROADCAST;
+        if (netfilter.packets().delivery() != PacketKind.Delivery.UNICAST) {
             if (bridge.forGuests()) {
-                sweep(
-                        bridge,
-                        address(ipv6 ? "ff02::1" : broadcast ? "255.255.255.255" : "224.0.0.251"),
-                        broadcast ? AddressSet.of(Cidr.of(address("0.0.0.0"))) : hosts.and(local),
-                        broadcast || packets.isUntracked() ? AddressSet.all(ipv6) : AddressSet.none(ipv6));
+                examineBroadcastOrMulticast(bridge, hosts.and(local));
             }
             return;
         }
         // Where the node is the gateway, traffic to other networks is routed as before.
-        AddressSet targets = gateway && !bridge.isFirewallBridge() ? hosts.and(attached) : hosts;
+        boolean isGateway = !attached.isEmpty() && !preview.filter().isUplink(bridge.parent());
+        AddressSet targets = isGateway && !bridge.isFirewallBridge() ? hosts.and(attached) : hosts;
         for (AddressSet destinations : classes(targets.minus(natAddresses()))) {
             InetAddress to = destinations.first().orElseThrow();
-            boolean essential = bridge.forGuests()
+            boolean isEssential = bridge.forGuests()
                     && (destinations.isMajority() || !destinations.and(local).isEmpty());
-            sweep(bridge, to, hosts.minus(AddressSet.of(Cidr.of(to))), essential ? local : AddressSet.none(ipv6));
+            AddressSet sources = hosts.minus(AddressSet.of(Cidr.of(to)));
+            tryAllPorts(bridge, to, sources, isEssential ? local : AddressSet.none(ipv6));
         }
+    }
+
+    private void examineBroadcastOrMulticast(Bridge bridge, AddressSet localHosts) {
+        PacketKind packets = netfilter.packets();
+        boolean isBroadcast = packets.delivery() == PacketKind.Delivery.BROADCAST;
+        String ipv4Target = isBroadcast ? "255.255.255.255" : "224.0.0.251";
+        // A DHCP client has no address yet. Guests cannot do without DHCP and neighbor discovery.
+        AddressSet sources = isBroadcast ? AddressSet.of(Cidr.of(address("0.0.0.0"))) : localHosts;
+        AddressSet needed = isBroadcast || packets.isUntracked() ? AddressSet.all(ipv6) : AddressSet.none(ipv6);
+        tryAllPorts(bridge, address(ipv6 ? "ff02::1" : ipv4Target), sources, needed);
+    }
+
+    /** Returns the addresses whose traffic may cross the bridge. */
+    private AddressSet possibleHosts(Bridge bridge) {
+        String parent = bridge.parent();
+        // The networks of the node's other interfaces are routed. Their traffic crosses only firewall bridges.
+        AddressSet routedElsewhere = interfaces.routedThrough(ipv6).entrySet().stream()
+                .filter(route -> !preview.filter().isUplink(route.getKey()))
+                .filter(route -> !(route.getKey() + ".").startsWith(parent + "."))
+                .map(Map.Entry::getValue)
+                .reduce(AddressSet.none(ipv6), AddressSet::or)
+                .minus(attached(parent))
+                .minus(AddressSet.LINK_LOCAL.inFamily(ipv6));
+        AddressSet hosts = bridge.forGuests() ? AddressSet.all(ipv6).minus(routedElsewhere) : attached(parent);
+        return hosts.minus(own()).minus(AddressSet.of(ipv6, NO_HOSTS));
     }
 
     /** A single address that a NAT rule names is routed to the node, and belongs to no bridged host. */
     private AddressSet natAddresses() {
         return netfilter.translations().stream()
                 .flatMap(nat -> nat.conditions().stream())
-                .flatMap(condition ->
-                        condition instanceof RuleCondition.Destinations some ? Stream.of(some.where()) : Stream.empty())
+                .flatMap(BridgedPaths::destinationsOf)
                 .filter(AddressSet::isSingle)
                 .reduce(AddressSet.none(ipv6), AddressSet::or);
     }
@@ -252,7 +272,7 @@ public final class BridgedPaths {
      *
      * @param needed the sources that guests cannot do without
      */
-    private void sweep(Bridge bridge, InetAddress to, AddressSet sources, AddressSet needed) {
+    private void tryAllPorts(Bridge bridge, InetAddress to, AddressSet sources, AddressSet needed) {
         for (int port = 1; port <= RuleCondition.Ports.ALL.to() && !preview.isExhausted(); port++) {
             ConnectionAttempt connection = new ConnectionAttempt(to, port, bridge.name());
             Endpoint wanted = new Endpoint(to, port);
@@ -277,126 +297,134 @@ public final class BridgedPaths {
 
     private void report(
             Bridge bridge, BaseChain base, Reachability result, AddressSet needed, RuleCondition.Ports ports) {
+        // Source NAT does not stop a broadcast or a multicast packet.
+        boolean isUnicast = netfilter.packets().delivery() == PacketKind.Delivery.UNICAST;
+        Harm translation = base.hook().stage() == Stage.POSTROUTING ? Harm.MASQUERADED : Harm.REDIRECTED;
+        for (Reachability.Decision decision : result.decisions()) {
+            boolean isDropped = decision.effect() == Effect.DROPPED;
+            if (isDropped || (decision.effect() == Effect.TRANSLATED && isUnicast)) {
+                AddressSet sources = decision.addresses();
+                String rule = decision.about(sources.first().orElseThrow());
+                Harm harm = isDropped ? Harm.DROPPED : translation;
+                boolean isCertain = !sources.minus(result.uncertain()).isEmpty();
+                boolean affectsNeededSource = !needed.isEmpty()
+                        && (sources.isMajority() || !sources.and(needed).isEmpty());
+                boolean affectsNeededTraffic = isDropped ? isEssential(ports) : bridge.inUse();
+                found.add(new Obstacle(
+                        bridge, chain(base), rule, harm, isCertain, affectsNeededSource && affectsNeededTraffic));
+            }
+        }
+    }
+
+    /** Whether the packets are for neighbor discovery, for DNS or DHCP, or for a wide range of ports. */
+    private boolean isEssential(RuleCondition.Ports ports) {
         PacketKind packets = netfilter.packets();
         boolean hasPorts =
                 packets.protocol() == PacketKind.TCP.protocol() || packets.protocol() == PacketKind.UDP.protocol();
-        boolean wide = packets.isUntracked()
-                || (hasPorts
-                        && (ports.to() - ports.from() >= MANY_PORTS
-                                || ESSENTIAL_PORTS.stream().anyMatch(ports::has)));
-        for (Reachability.Decision decision : result.decisions()) {
-            boolean dropped = decision.effect() == Effect.DROPPED;
-            // Source NAT does not stop a broadcast or a multicast packet.
-            if (dropped
-                    || (decision.effect() == Effect.TRANSLATED && packets.delivery() == PacketKind.Delivery.UNICAST)) {
-                AddressSet sources = decision.addresses();
-                found.add(new Obstacle(
-                        bridge,
-                        chain(base),
-                        decision.about(sources.first().orElseThrow()),
-                        dropped
-                                ? Harm.DROPPED
-                                : base.hook().stage() == Stage.POSTROUTING ? Harm.MASQUERADED : Harm.REDIRECTED,
-                        !sources.minus(result.uncertain()).isEmpty(),
-                        (dropped ? wide : bridge.inUse())
-                                && !needed.isEmpty()
-                                && (sources.isMajority() || !sources.and(needed).isEmpty())));
-            }
-        }
+        boolean isWide = ports.to() - ports.from() >= MANY_PORTS;
+        return packets.isUntracked()
+                || (hasPorts && (isWide || ESSENTIAL_PORTS.stream().anyMatch(ports::has)));
     }
 
     /**
      * NAT sees only the first packet of a connection. Without a conntrack zone, that is now the packet on the bridge: a
      * guest's firewall bridge, or the inner bridge of a guest that routes.
      */
-    private void routedAfter(Bridge bridge, List<Bridge> all) {
+    private void examineRouted(Bridge bridge, List<Bridge> all) {
         if (!bridge.inUse() || hasZone(bridge)) {
             return;
         }
         String parent = bridge.parent();
+        AddressSet attached = attached(parent);
+        AddressSet otherHosts = AddressSet.all(ipv6).minus(own());
         if (bridge.isFirewallBridge()) {
             // The hosts in the node's own subnet use the gateway, and reach only the node itself through it.
-            AddressSet subnet = !preview.filter().isUplink(parent)
-                    ? AddressSet.none(ipv6)
-                    : AddressSet.of(
-                            ipv6,
-                            interfaces.networks(parent).stream()
-                                    .filter(network -> interfaces.own(parent, ipv6).stream()
-                                            .limit(1)
-                                            .anyMatch(network::contains))
-                                    .toList());
-            routed(
-                    bridge,
-                    parent,
-                    attached(parent).minus(subnet),
-                    AddressSet.all(ipv6).minus(own()).minus(attached(parent)));
-            routed(bridge, parent, attached(parent), own());
-        } else if (attached(parent).isEmpty()) {
-            all.stream()
-                    .filter(other -> other.forGuests() && !other.isFirewallBridge())
-                    .map(Bridge::name)
-                    .filter(link -> !preview.filter().isUplink(link))
-                    .forEach(link -> routed(
-                            bridge,
-                            link,
-                            preview.filter()
-                                    .routedThrough(link, ipv6)
-                                    .minus(AddressSet.of(ipv6, interfaces.networks(link))),
-                            AddressSet.all(ipv6).minus(own()).minus(AddressSet.privateNetworks(ipv6))));
+            findSkippedNat(bridge, parent, attached.minus(uplinkSubnet(parent)), otherHosts.minus(attached));
+            findSkippedNat(bridge, parent, attached, own());
+        } else if (attached.isEmpty()) {
+            AddressSet internet = otherHosts.minus(AddressSet.privateNetworks(ipv6));
+            for (Bridge outer : all) {
+                if (outer.forGuests()
+                        && !outer.isFirewallBridge()
+                        && !preview.filter().isUplink(outer.name())) {
+                    findSkippedNat(bridge, outer.name(), behindRouters(outer.name()), internet);
+                }
+            }
         }
     }
 
-    private void routed(Bridge bridge, String link, AddressSet sources, AddressSet targets) {
+    /** Returns the subnet of the node's first address, if the interface has the default route. */
+    private AddressSet uplinkSubnet(String link) {
+        List<InetAddress> own = interfaces.own(link, ipv6);
+        if (!preview.filter().isUplink(link) || own.isEmpty()) {
+            return AddressSet.none(ipv6);
+        }
+        List<Cidr> subnets = interfaces.networks(link).stream()
+                .filter(network -> network.contains(own.getFirst()))
+                .toList();
+        return AddressSet.of(ipv6, subnets);
+    }
+
+    /** Returns the addresses that are routed through an interface, but are not directly attached to it. */
+    private AddressSet behindRouters(String link) {
+        return preview.filter().routedThrough(link, ipv6).minus(AddressSet.of(ipv6, interfaces.networks(link)));
+    }
+
+    /** Finds the NAT rules that translate a packet which arrives on the link, but not the same packet on the bridge. */
+    private void findSkippedNat(Bridge bridge, String link, AddressSet sources, AddressSet targets) {
         if (sources.isEmpty()) {
             return;
         }
         Netfilter nat = netfilter.only(netfilter.baseChains().stream()
                 .filter(base -> base.hook().stage() != Stage.FORWARD)
                 .toList());
+        Chain zones = new Chain(ipv6 ? "ip6tables" : "iptables", "raw PREROUTING", "prerouting", /* shared= */ false);
         for (AddressSet destinations : classes(targets.minus(AddressSet.of(ipv6, NO_HOSTS)))) {
             InetAddress to = destinations.first().orElseThrow();
+            boolean isEssential = !interfaces.isOwn(to);
             for (int port = 1; port <= RuleCondition.Ports.ALL.to() && !preview.isExhausted(); port++) {
-                int last = RuleCondition.Ports.ALL.to();
-                List<Optional<String>> rules = new ArrayList<>();
-                for (String arrival : List.of(link, bridge.name())) {
-                    ConnectionAttempt connection = new ConnectionAttempt(to, port, arrival);
-                    Matching matching = new Matching(nat, connection, FirewallPreview.CLIENT_PORT, false);
-                    // On the bridge, only destination NAT can apply instead.
-                    Goal goal = new Goal(new Endpoint(to, port), packet -> arrival.equals(link));
-                    rules.add(new RuleTraversal(nat, connection, goal, matching)
-                            .evaluate().of(sources).decisions().stream()
-                                    .filter(decision -> decision.effect() == Effect.TRANSLATED)
-                                    .map(decision -> decision.rules().getFirst().text())
-                                    .findFirst());
-                    last = Math.min(last, matching.lastPort());
+                Endpoint target = new Endpoint(to, port);
+                NatResult onLink = firstNat(nat, target, link, link, sources);
+                NatResult onBridge = firstNat(nat, target, bridge.name(), link, sources);
+                if (onLink.rule().isPresent() && onBridge.rule().isEmpty()) {
+                    found.add(new Obstacle(
+                            bridge, zones, onLink.rule().get(), Harm.NOT_TRANSLATED, /* sure= */ true, isEssential));
                 }
-                rules.getFirst()
-                        .filter(rule -> rules.getLast().isEmpty())
-                        .ifPresent(rule -> found.add(new Obstacle(
-                                bridge,
-                                new Chain(ipv6 ? "ip6tables" : "iptables", "raw PREROUTING", "prerouting", false),
-                                rule,
-                                Harm.NOT_TRANSLATED,
-                                true,
-                                !interfaces.isOwn(to))));
-                port = last;
+                port = Math.min(onLink.lastPort(), onBridge.lastPort());
             }
         }
+    }
+
+    /** The first rule that translates a packet, and the last port of the range that has the same result. */
+    private record NatResult(Optional<String> rule, int lastPort) {}
+
+    private static NatResult firstNat(
+            Netfilter nat, Endpoint target, String arrival, String routedLink, AddressSet sources) {
+        ConnectionAttempt connection = new ConnectionAttempt(target.address(), target.port(), arrival);
+        Matching matching = new Matching(nat, connection, FirewallPreview.CLIENT_PORT, false);
+        // On the bridge, only destination NAT can apply instead.
+        Goal goal = new Goal(target, _ -> arrival.equals(routedLink));
+        Reachability result =
+                new RuleTraversal(nat, connection, goal, matching).evaluate().of(sources);
+        Optional<String> rule = result.decisions().stream()
+                .filter(decision -> decision.effect() == Effect.TRANSLATED)
+                .map(decision -> decision.rules().getFirst().text())
+                .findFirst();
+        return new NatResult(rule, Math.min(RuleCondition.Ports.ALL.to(), matching.lastPort()));
     }
 
     private boolean hasZone(Bridge bridge) {
         return netfilter
                 .rules()
-                .anyMatch(rule -> rule.texts().getFirst().text().matches(".*(-j CT .*--zone|ct zone).*")
-                        && rule.conditions().stream()
-                                .anyMatch(condition ->
-                                        condition instanceof RuleCondition.Link link && link.matches(bridge.name())));
+                .filter(rule -> rule.texts().getFirst().text().matches(".*(-j CT .*--zone|ct zone).*"))
+                .flatMap(rule -> rule.conditions().stream())
+                .anyMatch(condition -> condition instanceof RuleCondition.Link link && link.matches(bridge.name()));
     }
 
     /** Divides addresses into the classes that the rules treat alike as destinations. */
     private List<AddressSet> classes(AddressSet addresses) {
         List<AddressSet> classes = addresses.isEmpty() ? List.of() : List.of(addresses);
-        for (AddressSet set : tested) {
+        for (AddressSet set : destinationsInRules) {
             if (classes.size() < MAX_DESTINATIONS
                     || set.isMajority()
                     || !set.and(AddressSet.privateNetworks(ipv6)).isEmpty()) {

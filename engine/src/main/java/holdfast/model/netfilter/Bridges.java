@@ -23,6 +23,10 @@ import tools.jackson.databind.JsonNode;
  * br_input.c, br_vlan.c). A guest can put any tag on a frame. A bridge without VLAN filtering passes it; one with
  * filtering accepts the tags allowed on the guest's port, which is all of them if the guest's configuration has no tag
  * (pve-common, PVE/Network.pm, {@code bridge_add_interface}). Physical cables and switches are not followed.
+ *
+ * <p>For example, tap100i0 is a port of vmbr0, which does not filter VLANs, and the node has an address on vmbr0.20. The
+ * guest's untagged frames reach vmbr0, and those that it tags with 20 reach vmbr0.20. If vmbr0 filtered VLANs and the port
+ * allowed only VLAN 30, they would not reach vmbr0.20.
  */
 public final class Bridges {
 
@@ -51,7 +55,7 @@ public final class Bridges {
         BitSet in(BitSet tags) {
             BitSet inside = (BitSet) allowed.clone();
             inside.and(tags);
-            own.filter(vlan -> tags.get(UNTAGGED)).ifPresent(inside::set);
+            own.filter(_ -> tags.get(UNTAGGED)).ifPresent(inside::set);
             return inside;
         }
 
@@ -95,53 +99,50 @@ public final class Bridges {
 
     /** Parses the sections {@code links} and {@code vlans} of {@code rules.pl}. */
     static Reading<Bridges> of(Sections sections) {
-        return sections.text("links").then(links -> {
-            Bridges bridges = new Bridges();
-            List<PluggedNic> plugged = new ArrayList<>();
-            for (String line : links.lines().toList()) {
-                if (!LINE.matcher(line).matches()) {
-                    return Reading.unknown("unrecognized input: %s", line);
-                }
-                String fields = line.substring(line.indexOf(' ') + 1);
-                switch (line.substring(0, line.indexOf(' '))) {
-                    case "bridge" ->
-                        RowFormat.words(Bridge.class)
-                                .parse(fields)
-                                .ifPresent(row -> bridges.bridges.put(row.name(), row.filtersVlans()));
-                    case "port" ->
-                        RowFormat.words(Attachment.class)
-                                .parse(fields)
-                                .ifPresent(row -> bridges.ports.put(row.name(), row.to()));
-                    case "peer" ->
-                        RowFormat.words(Attachment.class)
-                                .parse(fields)
-                                .ifPresent(row -> bridges.peers.put(row.name(), row.to()));
-                    case "vlan" ->
-                        RowFormat.words(Vlan.class)
-                                .parse(fields)
-                                .ifPresent(row ->
-                                        bridges.vlans.add(new Vlan(row.name(), Math.max(1, row.tag()), row.lower())));
-                    case "ovs" -> bridges.switched.add(fields);
-                    case "nic" ->
-                        RowFormat.words(PluggedNic.class).parse(fields).ifPresent(plugged::add);
-                    default -> {}
-                }
+        return sections.text("links").then(links -> new Bridges().parse(links, sections));
+    }
+
+    private Reading<Bridges> parse(String links, Sections sections) {
+        List<PluggedNic> plugged = new ArrayList<>();
+        for (String line : links.lines().toList()) {
+            if (!LINE.matcher(line).matches()) {
+                return Reading.unknown("unrecognized input: %s", line);
             }
-            if (bridges.peers.size() > MAX_VETH_PAIRS) {
-                return Reading.unknown(
-                        "too many veth pairs between bridges to analyze; remove those that are not needed, or waive the check");
+            parseLink(line, plugged);
+        }
+        if (peers.size() > MAX_VETH_PAIRS) {
+            return Reading.unknown(
+                    "too many veth pairs between bridges to analyze; remove those that are not needed, or waive the check");
+        }
+        boolean filtersVlans = bridges.containsValue(true);
+        if (filtersVlans) {
+            Reading<String> json = sections.text("vlans");
+            if (json instanceof Reading.Unknown(var why)) {
+                return new Reading.Unknown<>(why);
             }
-            if (bridges.bridges.containsValue(true)) {
-                switch (sections.text("vlans")) {
-                    case Reading.Unknown<String>(var why) -> {
-                        return new Reading.Unknown<>(why);
-                    }
-                    case Reading.Known<String>(var json) -> bridges.filter(json);
-                }
-            }
-            bridges.plug(plugged);
-            return Reading.known(bridges);
-        });
+            filter(json.orThrow());
+        }
+        plug(plugged);
+        return Reading.known(this);
+    }
+
+    private void parseLink(String line, List<PluggedNic> plugged) {
+        String fields = line.substring(line.indexOf(' ') + 1);
+        switch (line.substring(0, line.indexOf(' '))) {
+            case "bridge" -> row(Bridge.class, fields).ifPresent(row -> bridges.put(row.name(), row.filtersVlans()));
+            case "port" -> row(Attachment.class, fields).ifPresent(row -> ports.put(row.name(), row.to()));
+            case "peer" -> row(Attachment.class, fields).ifPresent(row -> peers.put(row.name(), row.to()));
+            case "vlan" ->
+                row(Vlan.class, fields)
+                        .ifPresent(row -> vlans.add(new Vlan(row.name(), Math.max(1, row.tag()), row.lower())));
+            case "ovs" -> switched.add(fields);
+            case "nic" -> row(PluggedNic.class, fields).ifPresent(plugged::add);
+            default -> {}
+        }
+    }
+
+    private static <T extends Record> Optional<T> row(Class<T> type, String fields) {
+        return RowFormat.words(type).parse(fields);
     }
 
     /**

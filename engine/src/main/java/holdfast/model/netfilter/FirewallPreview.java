@@ -109,7 +109,7 @@ public final class FirewallPreview {
     public static Reading<FirewallPreview> of(Sections sections, boolean nftables) {
         for (String name :
                 List.of("planned-iptables", "planned-ip6tables", "planned-sets", "bridges", "protocols", "finished")) {
-            if (sections.text(name) instanceof Reading.Unknown<String>(var why)) {
+            if (sections.text(name) instanceof Reading.Unknown(var why)) {
                 return new Reading.Unknown<>(why);
             }
         }

@@ -12,7 +12,7 @@ import java.util.function.Predicate;
 record Goal(Endpoint endpoint, Predicate<Packet> destination, Predicate<Packet> source) {
 
     Goal(Endpoint endpoint, Predicate<Packet> destination) {
-        this(endpoint, destination, packet -> true);
+        this(endpoint, destination, _ -> true);
     }
 
     /** The same, for packets that a rule has moved to another port. */

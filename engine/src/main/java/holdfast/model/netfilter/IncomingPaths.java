@@ -76,7 +76,7 @@ public final class IncomingPaths {
                     .kind()
                     .to(socket.address().map(interfaces::delivery).orElse(PacketKind.Delivery.UNICAST));
             for (int port : portsOf(socket, packets, ipv6)) {
-                losses.computeIfAbsent(port, key -> new ArrayList<>())
+                losses.computeIfAbsent(port, _ -> new ArrayList<>())
                         .addAll(compareAll(packets, ipv6, port, Optional.of(socket)));
             }
         }
@@ -219,7 +219,7 @@ public final class IncomingPaths {
         return compare(
                 rules(sources.isIpv6(), packets),
                 connection,
-                new Goal(new Endpoint(connection.to(), connection.port()), packet -> true),
+                new Goal(new Endpoint(connection.to(), connection.port()), _ -> true),
                 sources);
     }
 

@@ -4,13 +4,14 @@ import holdfast.base.text.Cidr;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -58,27 +59,28 @@ record Interfaces(
         List<String> unrecognized = new ArrayList<>();
         for (String text : shown.lines().toList()) {
             Matcher line = ADDRESS.matcher(text);
-            (line.matches() ? Cidr.address(line.group(2)) : Optional.<InetAddress>empty())
-                    .ifPresentOrElse(
-                            address -> addresses
-                                    .computeIfAbsent(line.group(1), name -> new ArrayList<>())
-                                    .add(address),
-                            () -> unrecognized.add("ip addr: " + text));
+            Optional<InetAddress> address = line.matches() ? Cidr.address(line.group(2)) : Optional.empty();
+            if (address.isPresent()) {
+                addresses.computeIfAbsent(line.group(1), _ -> new ArrayList<>()).add(address.get());
+            } else {
+                unrecognized.add("ip addr: " + text);
+            }
         }
         List<Route> attached = new ArrayList<>();
-        Map<String, AddressSet> ipv4 = routedThrough(false, routes, attached, unrecognized);
-        Map<String, AddressSet> ipv6 = routedThrough(true, routes6, attached, unrecognized);
-        if (addresses.values().stream().flatMap(List::stream).allMatch(InetAddress::isLoopbackAddress)) {
+        Map<String, AddressSet> ipv4 = routedThrough(/* ipv6= */ false, routes, attached, unrecognized);
+        Map<String, AddressSet> ipv6 = routedThrough(/* ipv6= */ true, routes6, attached, unrecognized);
+        List<InetAddress> external = addresses.values().stream()
+                .flatMap(List::stream)
+                .filter(address -> !address.isLoopbackAddress())
+                .toList();
+        if (external.isEmpty()) {
             unrecognized.add("ip addr lists no network address");
         }
-        for (boolean six : List.of(false, true)) {
-            if ((six ? ipv6 : ipv4).isEmpty()
-                    && addresses.values().stream()
-                            .flatMap(List::stream)
-                            .anyMatch(address -> isIpv6(address) == six && !address.isLoopbackAddress())) {
-                unrecognized.add(
-                        "ip route lists no route for the node's %s addresses".formatted(six ? "IPv6" : "IPv4"));
-            }
+        if (ipv4.isEmpty() && !external.stream().allMatch(Interfaces::isIpv6)) {
+            unrecognized.add("ip route lists no route for the node's IPv4 addresses");
+        }
+        if (ipv6.isEmpty() && external.stream().anyMatch(Interfaces::isIpv6)) {
+            unrecognized.add("ip route lists no route for the node's IPv6 addresses");
         }
         return new Interfaces(addresses, ipv4, ipv6, attached, unrecognized);
     }
@@ -86,54 +88,48 @@ record Interfaces(
     /** Policy routing is not evaluated: an address may come in by any interface that one of the tables routes it to. */
     private static Map<String, AddressSet> routedThrough(
             boolean ipv6, String text, List<Route> attached, List<String> unrecognized) {
+        String everything = ipv6 ? "::/0" : "0.0.0.0/0";
         Map<String, List<Route>> tables = new HashMap<>();
         for (String line : text.lines().toList()) {
             String first = line.strip().split(" ", 2)[0];
             Matcher table = TABLE.matcher(line);
-            List<Route> routes = Cidr.enclosing(first.equals("default") ? ipv6 ? "::/0" : "0.0.0.0/0" : first).stream()
+            List<Route> routes = Cidr.enclosing(first.equals("default") ? everything : first).stream()
                     .flatMap(network -> LINK.matcher(line).results().map(link -> new Route(network, link.group(1))))
                     .toList();
             if (routes.isEmpty()) {
                 unrecognized.add("ip route: " + line);
             }
-            tables.computeIfAbsent(table.find() ? table.group(1) : "main", key -> new ArrayList<>())
+            tables.computeIfAbsent(table.find() ? table.group(1) : "main", _ -> new ArrayList<>())
                     .addAll(routes);
             if (!line.contains(" via ") && !first.equals("default")) {
                 attached.addAll(routes);
             }
         }
-        Map<String, AddressSet> behind = new HashMap<>();
-        tables.values()
-                .forEach(routes ->
-                        behindOne(ipv6, routes).forEach((link, who) -> behind.merge(link, who, AddressSet::or)));
-        return behind;
+        Map<String, AddressSet> routed = new HashMap<>();
+        for (List<Route> table : tables.values()) {
+            routedByTable(ipv6, table).forEach((link, addresses) -> routed.merge(link, addresses, AddressSet::or));
+        }
+        return routed;
     }
 
-    private static Map<String, AddressSet> behindOne(boolean ipv6, List<Route> routes) {
-        Map<String, List<Cidr>> links = new HashMap<>();
-        Map<String, AddressSet> behind = new HashMap<>();
-        List<Route> narrowLast = routes.stream()
-                .sorted(Comparator.comparingInt(route -> route.network().prefix()))
-                .toList();
-        for (int start = 0; start < narrowLast.size(); ) {
-            // Routes with the same prefix length overlap only if they are for the same network; each of those counts.
-            int prefix = narrowLast.get(start).network().prefix();
-            links.clear();
-            List<Cidr> all = new ArrayList<>();
-            int end = start;
-            for (; end < narrowLast.size() && narrowLast.get(end).network().prefix() == prefix; end++) {
-                Route route = narrowLast.get(end);
-                links.computeIfAbsent(route.link(), name -> new ArrayList<>()).add(route.network());
-                all.add(route.network());
-            }
-            AddressSet taken = AddressSet.of(ipv6, all);
-            behind.replaceAll((link, who) -> who.minus(taken));
-            links.forEach((link, networks) -> behind.merge(link, AddressSet.of(ipv6, networks), AddressSet::or));
-            start = end;
+    /** The longest prefix wins. If several routes are for the same network, each of them counts. */
+    private static Map<String, AddressSet> routedByTable(boolean ipv6, List<Route> table) {
+        Map<Integer, List<Route>> byPrefix = table.stream()
+                .collect(Collectors.groupingBy(route -> route.network().prefix(), TreeMap::new, Collectors.toList()));
+        Map<String, AddressSet> routed = new HashMap<>();
+        for (List<Route> routes : byPrefix.values()) {
+            AddressSet overridden = destinations(ipv6, routes);
+            routed.replaceAll((_, addresses) -> addresses.minus(overridden));
+            Map<String, List<Route>> byLink = routes.stream().collect(Collectors.groupingBy(Route::link));
+            byLink.forEach((link, ofLink) -> routed.merge(link, destinations(ipv6, ofLink), AddressSet::or));
         }
-        behind.remove("lo");
-        behind.values().removeIf(AddressSet::isEmpty);
-        return behind;
+        routed.remove("lo");
+        routed.values().removeIf(AddressSet::isEmpty);
+        return routed;
+    }
+
+    private static AddressSet destinations(boolean ipv6, List<Route> routes) {
+        return AddressSet.of(ipv6, routes.stream().map(Route::network).toList());
     }
 
     Map<String, AddressSet> routedThrough(boolean wantsIpv6) {
@@ -157,15 +153,12 @@ record Interfaces(
         }
         byte[] bytes = to.getAddress();
         int value = bytes.length == 4 ? ByteBuffer.wrap(bytes).getInt() : 0;
-        return value == -1
-                        || attached.stream()
-                                .map(Route::network)
-                                .anyMatch(network -> network.isIpv4()
-                                        && network.prefix() < 31
-                                        && network.contains(to)
-                                        && (~value << network.prefix()) == 0)
-                ? PacketKind.Delivery.BROADCAST
-                : PacketKind.Delivery.UNICAST;
+        boolean isLimitedBroadcast = value == -1;
+        boolean isLastOfSubnet = attached.stream()
+                .map(Route::network)
+                .filter(network -> network.isIpv4() && network.prefix() < 31 && network.contains(to))
+                .anyMatch(network -> (~value << network.prefix()) == 0);
+        return isLimitedBroadcast || isLastOfSubnet ? PacketKind.Delivery.BROADCAST : PacketKind.Delivery.UNICAST;
     }
 
     boolean isOwn(InetAddress address) {

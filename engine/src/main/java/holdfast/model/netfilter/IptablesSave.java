@@ -100,7 +100,7 @@ final class IptablesSave {
                 if (!chains.containsKey(name)) {
                     unrecognized.add("iptables-save: " + line);
                 }
-                chains.computeIfAbsent(name, undeclared -> new ArrayList<>())
+                chains.computeIfAbsent(name, _ -> new ArrayList<>())
                         .add(rule(table, line, words.subList(2, words.size())));
             } else if (!(line.isBlank() || line.startsWith("# ") || line.equals("COMMIT"))) {
                 unrecognized.add("iptables-save: " + line);

@@ -62,7 +62,7 @@ public final class KernelRules {
 
     /** Whether other hosts can reach this node over IPv6; unknown counts as yes. */
     public boolean hasIpv6() {
-        return !(sections.text("addresses") instanceof Reading.Known<String>(var addresses))
+        return !(sections.text("addresses") instanceof Reading.Known(var addresses))
                 || GLOBAL_IPV6.matcher(addresses).find();
     }
 

@@ -65,7 +65,7 @@ record LoginAccess(Optional<List<Cidr>> networks, List<String> ports) {
     }
 
     Reachability restrict(ListeningSocket socket, Reachability reachability) {
-        return networks.filter(known -> socket.program().equals("sshd")
+        return networks.filter(_ -> socket.program().equals("sshd")
                         && (ports.isEmpty() || ports.contains(Integer.toString(socket.port()))))
                 .map(known -> AddressSet.of(reachability.allowed().isIpv6(), known))
                 .map(allowed -> reachability.refusing(allowed, allowed, "sshd's AllowUsers"))

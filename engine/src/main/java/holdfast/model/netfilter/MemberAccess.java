@@ -23,16 +23,16 @@ public record MemberAccess(PacketFilter filter, List<InetAddress> members) {
     }
 
     public static Reading<MemberAccess> of(PacketFilter filter, Membership membership) {
-        return membership
-                .members()
-                .map(known -> new MemberAccess(
-                        filter,
-                        membership.memberAddresses().values().stream()
-                                .flatMap(List::stream)
-                                .sorted()
-                                .flatMap(address -> Cidr.address(address).stream())
-                                .distinct()
-                                .toList()));
+        return membership.members().map(_ -> new MemberAccess(filter, addresses(membership)));
+    }
+
+    private static List<InetAddress> addresses(Membership membership) {
+        return membership.memberAddresses().values().stream()
+                .flatMap(List::stream)
+                .sorted()
+                .flatMap(address -> Cidr.address(address).stream())
+                .distinct()
+                .toList();
     }
 
     /** The services of the other members; empty if this node has no source NAT. */
@@ -62,19 +62,13 @@ public record MemberAccess(PacketFilter filter, List<InetAddress> members) {
                         .isPresent())
                 .toList();
         Goal goal = goal(service);
-        return filter.fromAllLinks(
-                service.isIpv6(),
-                link -> PacketFilter.evaluate(
-                        netfilter,
-                        link,
-                        translations.isEmpty()
-                                ? List.of()
-                                : PacketFilter.entries(
-                                                netfilter.routing().interfaces().own(link, service.isIpv6()),
-                                                translations)
-                                        .toList(),
-                        Optional.empty(),
-                        (to, port) -> goal));
+        return filter.fromAllLinks(service.isIpv6(), link -> {
+            List<InetAddress> own = netfilter.routing().interfaces().own(link, service.isIpv6());
+            List<InetAddress> entries = translations.isEmpty()
+                    ? List.of()
+                    : PacketFilter.entries(own, translations).toList();
+            return PacketFilter.evaluate(netfilter, link, entries, Optional.empty(), (_, _) -> goal);
+        });
     }
 
     private Goal goal(Endpoint service) {

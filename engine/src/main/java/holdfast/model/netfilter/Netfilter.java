@@ -67,7 +67,7 @@ record Netfilter(
                     translations.add(new Translation(rule.conditions(), Action.Translate.unknown(ipv6)));
                 }
             }
-            for (Rule rule : rules.reachable(stage -> true)) {
+            for (Rule rule : rules.reachable(_ -> true)) {
                 for (RuleCondition condition : rule.conditions()) {
                     if (condition instanceof RuleCondition.Destinations tested) {
                         destinations.add(tested.where());
@@ -99,7 +99,7 @@ record Netfilter(
             for (InetAddress address : addresses) {
                 List<AddressSet> holding =
                         tested.stream().filter(set -> set.contains(address)).toList();
-                equivalents.put(address, first.computeIfAbsent(holding, key -> address));
+                equivalents.put(address, first.computeIfAbsent(holding, _ -> address));
             }
         }
         return Map.copyOf(equivalents);
@@ -144,7 +144,7 @@ record Netfilter(
         return baseChains.stream()
                 .map(BaseChain::rules)
                 .filter(seen::add)
-                .flatMap(rules -> rules.reachable(stage -> true).stream());
+                .flatMap(rules -> rules.reachable(_ -> true).stream());
     }
 
     /** Returns the addresses that reach the goal as ordinary clients with this source port. */

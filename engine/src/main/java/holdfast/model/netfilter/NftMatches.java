@@ -65,8 +65,8 @@ record NftMatches(boolean ipv6, PacketKind packets, NftTable table) {
                 .forEach(one -> implied.add(one.path("protocol").asString("")));
         body.findValues("ct")
                 .forEach(one -> implied.add(one.path("key").asString("").split(" ", -1)[0]));
-        body.findValues("exthdr").forEach(one -> implied.add("ip6"));
-        body.findValues("tcp option").forEach(one -> implied.add("tcp"));
+        body.findValues("exthdr").forEach(_ -> implied.add("ip6"));
+        body.findValues("tcp option").forEach(_ -> implied.add("tcp"));
         return implied.stream()
                 .anyMatch(protocol -> protocol.equals(ipv6 ? "ip" : "ip6")
                         || protocol.equals("arp")

@@ -81,9 +81,8 @@ final class NftStatements {
             } else if (kind.matches("set|map|meter")) {
                 conditions.addAll(limits(body.path("stmt")));
                 // The key implies a protocol.
-                if (!KEY.matcher(
-                                body.path(kind.equals("meter") ? "key" : "elem").toString())
-                        .find()) {
+                JsonNode key = body.path(kind.equals("meter") ? "key" : "elem");
+                if (!KEY.matcher(key.toString()).find()) {
                     conditions.add(UNRECOGNIZED);
                 }
             } else if (kind.equals("xt") && body.path("type").asString("").equals("match")) {
@@ -93,21 +92,23 @@ final class NftStatements {
             } else if (kind.equals("tproxy")) {
                 return new Rule(text, conditions, divert(body, only(from(i + 1))));
             } else if (!HARMLESS.contains(kind)) {
-                Action action = action(kind, body);
-                Rule rest = from(i + 1);
-                if (rest.action() instanceof Action.Nothing) {
-                    return new Rule(text, conditions, action);
-                }
-                // After a map, the rule only continues for some of its entries.
-                Rule then = action instanceof Action.Block ? new Rule(text, List.of(UNRECOGNIZED), only(rest)) : rest;
-                return new Rule(text, conditions, new Action.Block(List.of(unconditional(action), then), false));
+                return new Rule(text, conditions, followedBy(action(kind, body), from(i + 1)));
             }
         }
         return unconditional(new Action.Nothing());
     }
 
+    private Action followedBy(Action action, Rule rest) {
+        if (rest.action() instanceof Action.Nothing) {
+            return action;
+        }
+        // After a map, the rule only continues for some of its entries.
+        Rule then = action instanceof Action.Block ? new Rule(text, List.of(UNRECOGNIZED), only(rest)) : rest;
+        return new Action.Block(List.of(unconditional(action), then), /* firstMatch= */ false);
+    }
+
     private static Action only(Rule rule) {
-        return new Action.Block(List.of(rule), false);
+        return new Action.Block(List.of(rule), /* firstMatch= */ false);
     }
 
     private Rule unconditional(Action action) {
@@ -149,19 +150,17 @@ final class NftStatements {
 
     /** A map as one rule for each entry. The catch-all entry {@code *} comes last. */
     private Optional<Action> lookup(JsonNode map, Function<JsonNode, Action> action) {
-        return matches.table()
-                .elements(map.path("data"))
-                .filter(pairs -> pairs.stream().allMatch(pair -> pair.isArray() && pair.size() == 2))
-                .map(pairs -> new Action.Block(
-                        Rule.mergeAdjacent(pairs.stream()
-                                .sorted(Comparator.comparing(
-                                        pair -> NftMatches.isCatchAll(NftTable.value(pair.path(0)))))
-                                .map(pair -> new Rule(
-                                        text,
-                                        matches.element(map.path("key"), NftTable.value(pair.path(0))),
-                                        action.apply(pair.path(1))))
-                                .toList()),
-                        true));
+        Optional<List<JsonNode>> pairs = matches.table().elements(map.path("data"));
+        if (pairs.isEmpty() || !pairs.get().stream().allMatch(pair -> pair.isArray() && pair.size() == 2)) {
+            return Optional.empty();
+        }
+        Function<JsonNode, JsonNode> key = pair -> NftTable.value(pair.path(0));
+        List<Rule> rules = pairs.get().stream()
+                .sorted(Comparator.comparing(pair -> NftMatches.isCatchAll(key.apply(pair))))
+                .map(pair ->
+                        new Rule(text, matches.element(map.path("key"), key.apply(pair)), action.apply(pair.path(1))))
+                .toList();
+        return Optional.of(new Action.Block(Rule.mergeAdjacent(rules), /* firstMatch= */ true));
     }
 
     /** A match on several fields at once, as one rule for each element of the set. */
@@ -180,7 +179,7 @@ final class NftStatements {
             rules.add(new Rule(text, List.of(RuleCondition.usually(false)), member));
         }
         rules.add(unconditional(not ? rest : new Action.Nothing()));
-        return new Action.Block(rules, true);
+        return new Action.Block(rules, /* firstMatch= */ true);
     }
 
     private RuleCondition limit(String kind, JsonNode body) {
@@ -240,20 +239,22 @@ final class NftStatements {
                         inner.clear() | reset, (inner.flip() & ~reset) ^ flip, inner.copy() & ~reset, 0));
     }
 
+    /** A map that is not known may have no entry for the packet, so its effect is unknown. */
     private Action translate(JsonNode address, JsonNode port, boolean redirect) {
-        Optional<Action> mapped = address.has("map")
-                ? lookup(
-                        address.path("map"),
-                        to -> to.has("concat")
-                                ? target(
-                                        to.path("concat").path(0),
-                                        to.path("concat").path(1),
-                                        redirect)
-                                : target(to, port, redirect))
-                : port.has("map") ? lookup(port.path("map"), to -> target(address, to, redirect)) : Optional.empty();
-        // A map that is not known may have no entry for the packet.
-        return mapped.orElseGet(
-                () -> address.has("map") || port.has("map") ? new Action.Unknown() : target(address, port, redirect));
+        if (address.has("map")) {
+            return lookup(address.path("map"), to -> mappedTarget(to, port, redirect))
+                    .orElse(new Action.Unknown());
+        }
+        if (port.has("map")) {
+            return lookup(port.path("map"), to -> target(address, to, redirect)).orElse(new Action.Unknown());
+        }
+        return target(address, port, redirect);
+    }
+
+    /** The entry of a map is an address, or an address with a port. */
+    private Action mappedTarget(JsonNode entry, JsonNode port, boolean redirect) {
+        JsonNode pair = entry.path("concat");
+        return entry.has("concat") ? target(pair.path(0), pair.path(1), redirect) : target(entry, port, redirect);
     }
 
     private Action target(JsonNode address, JsonNode port, boolean redirect) {

@@ -52,12 +52,12 @@ public final class PacketFilter {
 
     /** Returns a copy with a new budget. */
     PacketFilter withNewBudget() {
-        return new PacketFilter(netfilters, sockets, proxies, logins, unrecognized, false);
+        return new PacketFilter(netfilters, sockets, proxies, logins, unrecognized, /* outsideLargeSets= */ false);
     }
 
     /** The same for clients that are in none of the sets that were too large to transfer. */
     public PacketFilter outsideLargeSets() {
-        return new PacketFilter(netfilters, sockets, proxies, logins, unrecognized, true);
+        return new PacketFilter(netfilters, sockets, proxies, logins, unrecognized, /* outsideLargeSets= */ true);
     }
 
     /** An upper bound for the share of all addresses that is in those sets; 0 if there are none. */
@@ -88,18 +88,21 @@ public final class PacketFilter {
                 socket,
                 proxies.restrict(socket, new Reachability(clients, AddressSet.none(network.isIpv6()), List.of())));
         AddressSet refused = clients.minus(served.possible());
-        Advice advice = socket.program().equals("sshd")
-                ? Advice.onNode(
-                                "if that client needs access, add USER@%s to AllowUsers, and reload sshd"
-                                        .formatted(network.shortest()),
-                                "sshd -t && systemctl reload ssh")
-                        .loading(Service.SSHD.reload())
-                : ProxyAccess.reload(
-                        "if that client needs access, add %s to ALLOW_FROM in /etc/default/pveproxy (with POLICY=deny, also remove it from DENY_FROM), and load the file"
-                                .formatted(network.shortest()));
+        Advice advice = admissionAdvice(socket, network);
         return served.rule(refused)
                 .or(() -> served.cause(served.uncertain()))
                 .map(list -> new RefusedClient(list, !refused.isEmpty(), advice));
+    }
+
+    private static Advice admissionAdvice(ListeningSocket socket, Cidr network) {
+        if (socket.program().equals("sshd")) {
+            String step = "if that client needs access, add USER@%s to AllowUsers, and reload sshd"
+                    .formatted(network.shortest());
+            return Advice.onNode(step, "sshd -t && systemctl reload ssh").loading(Service.SSHD.reload());
+        }
+        return ProxyAccess.reload(
+                "if that client needs access, add %s to ALLOW_FROM in /etc/default/pveproxy (with POLICY=deny, also remove it from DENY_FROM), and load the file"
+                        .formatted(network.shortest()));
     }
 
     /** The sockets that other hosts can address directly. */
@@ -177,16 +180,12 @@ public final class PacketFilter {
     /** Returns the addresses whose connections to this port are forwarded to another host. */
     public Reachability forwarded(Transport transport, int port, boolean ipv6) {
         Netfilter netfilter = netfilter(ipv6, transport);
-        return fromAllLinks(
-                        ipv6,
-                        link -> evaluate(
-                                netfilter,
-                                link,
-                                interfaces.own(link, ipv6),
-                                Optional.of(port),
-                                (to, any) -> new Goal(
-                                        new Endpoint(elsewhere(link, ipv6).orElse(to), port), Packet::isForwarded)))
-                .getOrDefault(port, Reachability.none(ipv6));
+        SortedMap<Integer, Reachability> byPort = fromAllLinks(ipv6, link -> {
+            BiFunction<InetAddress, Integer, Goal> goals =
+                    (to, _) -> new Goal(new Endpoint(elsewhere(link, ipv6).orElse(to), port), Packet::isForwarded);
+            return evaluate(netfilter, link, interfaces.own(link, ipv6), Optional.of(port), goals);
+        });
+        return byPort.getOrDefault(port, Reachability.none(ipv6));
     }
 
     /** An address that is not the node's, for a translation with an unknown target. */
@@ -197,21 +196,15 @@ public final class PacketFilter {
     private SortedMap<Integer, Reachability> fromLink(
             ListeningSocket socket, boolean ipv6, String link, Optional<Integer> port) {
         Netfilter netfilter = netfilter(ipv6, socket.transport());
-        // A device without routes of its own is a VRF, and its member interfaces are not known.
-        if (!socket.acceptsFamily(ipv6)
-                || socket.link()
-                        .filter(only -> !only.equals(link) && (socket.isLocal() || links().contains(only)))
-                        .isPresent()) {
+        if (!socket.acceptsFamily(ipv6) || isBoundToOtherLink(socket, link)) {
             return new TreeMap<>();
         }
         List<InetAddress> own = interfaces.own(link, ipv6);
         // Without a routable address, a neighbor can still use the link-local one.
         List<InetAddress> bound =
                 socket.address().map(List::of).orElse(own.isEmpty() ? interfaces.addresses(link, ipv6) : own);
-        List<Netfilter.Translation> translations = netfilter.translationsTo(set -> bound.stream()
-                        .anyMatch(set::contains)
-                || (socket.address().isEmpty()
-                        && set.first().filter(InetAddress::isLoopbackAddress).isPresent()));
+        List<Netfilter.Translation> translations =
+                netfilter.translationsTo(addresses -> leadsToSocket(addresses, socket, bound));
         Stream<InetAddress> direct = socket.isLocal() ? Stream.empty() : bound.stream();
         List<InetAddress> targets = Stream.concat(
                         direct, translations.isEmpty() ? Stream.empty() : entries(own, translations))
@@ -225,21 +218,35 @@ public final class PacketFilter {
                 port.or(() -> redirected ? Optional.empty() : Optional.of(socket.port())),
                 (to, requested) ->
                         goal(socket, bound.contains(to) ? to : bound.getFirst(), new Endpoint(to, requested)));
-        results.replaceAll((key, reachability) -> logins.restrict(socket, proxies.restrict(socket, reachability)));
+        results.replaceAll((_, reachability) -> logins.restrict(socket, proxies.restrict(socket, reachability)));
         return results;
+    }
+
+    /** A device without routes of its own is a VRF, and its member interfaces are not known. */
+    private boolean isBoundToOtherLink(ListeningSocket socket, String link) {
+        return socket.link()
+                .filter(bound -> !bound.equals(link) && (socket.isLocal() || links().contains(bound)))
+                .isPresent();
+    }
+
+    /** A socket without an address of its own also receives what NAT sends to the loopback interface. */
+    private static boolean leadsToSocket(AddressSet natTargets, ListeningSocket socket, List<InetAddress> bound) {
+        boolean isLoopback =
+                natTargets.first().filter(InetAddress::isLoopbackAddress).isPresent();
+        return bound.stream().anyMatch(natTargets::contains)
+                || (socket.address().isEmpty() && isLoopback);
     }
 
     /** The addresses that a client may connect to: a NAT rule can also name one that is only routed to the node. */
     static Stream<InetAddress> entries(List<InetAddress> own, List<Netfilter.Translation> translations) {
-        return Stream.concat(
-                own.stream(),
-                translations.stream()
-                        .flatMap(nat -> nat.conditions().stream())
-                        .flatMap(condition -> condition instanceof RuleCondition.Destinations(var where, var original)
-                                        && own.stream().noneMatch(where::contains)
-                                ? where.first().stream()
-                                : Stream.empty())
-                        .filter(address -> !address.isLoopbackAddress() && !address.isAnyLocalAddress()));
+        Stream<InetAddress> routed = translations.stream()
+                .flatMap(nat -> nat.conditions().stream())
+                .flatMap(condition ->
+                        condition instanceof RuleCondition.Destinations some ? Stream.of(some.where()) : Stream.empty())
+                .filter(destinations -> own.stream().noneMatch(destinations::contains))
+                .flatMap(destinations -> destinations.first().stream())
+                .filter(address -> !address.isLoopbackAddress() && !address.isAnyLocalAddress());
+        return Stream.concat(own.stream(), routed);
     }
 
     static Goal goal(ListeningSocket socket, InetAddress address, Endpoint requested) {

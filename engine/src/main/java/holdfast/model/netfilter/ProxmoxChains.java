@@ -72,21 +72,16 @@ public record ProxmoxChains(
         Function<Search, Stream<String>> bypass =
                 search -> search.bypass(ports -> MANAGEMENT.stream().anyMatch(ports::has));
         Function<Search, Stream<String>> open =
-                search -> search.open(withoutPolicy(rules(search.ruleset(), HOST)), true);
-        return new ProxmoxChains(
-                rules(any, "filter INPUT").stream().anyMatch(leadsTo(HOOK)),
-                all(rulesets, false, bypass),
-                all(rulesets, false, search -> search.bypass(ports -> true)),
-                rules(any, HOOK).stream().anyMatch(leadsTo(HOST)),
-                all(rulesets, false, open),
-                host.isEmpty() ? Optional.empty() : policy(host.getLast()),
-                Stream.of(
-                                any.unrecognized().stream(),
-                                all(rulesets, true, bypass).stream().limit(1),
-                                all(rulesets, true, open).stream().limit(1))
-                        .flatMap(Function.identity())
-                        .toList());
-    }
+                search -> search.open(withoutPolicy(rules(search.ruleset(), HOST)));
+        boolean hooked = rules(any, "filter INPUT").stream().anyMatch(leadsTo(HOOK));
+boolean hostChain = rules(any, HOOK).stream().anyMatch(leadsTo(HOST));
+List<String> acceptedFirst = certain(rulesets, search -> search.bypass(_ -> true));
+Optional<InputPolicy> policy = host.isEmpty() ? Optional.empty() : policy(host.getLast());
+List<String> unrecognized = new ArrayList<>(any.unrecognized());
+firstPossible(rulesets, bypass).ifPresent(unrecognized::add);
+firstPossible(rulesets, open).ifPresent(unrecognized::add);
+return new ProxmoxChains(hooked, certain(rulesets, bypass), acceptedFirst, hostChain, certain(rulesets, open), policy, unrecognized);
+}
 
     /** The host's rules are in the chain host-in, the datacenter's in cluster-in. */
     static ProxmoxChains ofNftables(String json) {
@@ -98,28 +93,18 @@ public record ProxmoxChains(
                 .filter(hook -> hook.chain().equals(NFT + "input"))
                 .toList();
         Function<Search, Stream<String>> open = search -> Stream.concat(
-                search.open(rules(search.ruleset(), NFT + "host-in"), true),
-                search.open(withoutPolicy(rules(search.ruleset(), NFT + "cluster-in")), true));
-        return new ProxmoxChains(
-                !hooks.isEmpty(),
-                List.of(),
-                List.of(),
-                !hooks.isEmpty()
-                        && !rules(rulesets.getFirst(), NFT + "cluster-in").isEmpty(),
-                all(rulesets, false, open),
-                rules(rulesets.getFirst(), NFT + "cluster-in").reversed().stream()
-                        .findFirst()
-                        .filter(last -> last.conditions().isEmpty()
-                                && rules(rulesets.getFirst(), NFT + "input").stream()
-                                        .anyMatch(leadsTo(NFT + "cluster-in")))
-                        .flatMap(ProxmoxChains::nftPolicy),
-                Stream.of(
-                                rulesets.getFirst().unrecognized().stream(),
-                                hooks.stream().filter(hook -> !hook.sure()).map(hook -> "the flags of " + hook.chain()),
-                                all(rulesets, true, open).stream().limit(1))
-                        .flatMap(Function.identity())
-                        .toList());
-    }
+                search.open(rules(search.ruleset(), NFT + "host-in")),
+                search.open(withoutPolicy(rules(search.ruleset(), NFT + "cluster-in"))));
+        Ruleset any = rulesets.getFirst();
+List<Rule> clusterRules = rules(any, NFT + "cluster-in");
+boolean hooked = !hooks.isEmpty();
+boolean reachesClusterRules = rules(any, NFT + "input").stream().anyMatch(leadsTo(NFT + "cluster-in"));
+Optional<InputPolicy> policy = clusterRules.reversed().stream().findFirst().filter(last -> last.conditions().isEmpty() && reachesClusterRules).flatMap(ProxmoxChains::nftPolicy);
+List<String> unrecognized = new ArrayList<>(any.unrecognized());
+hooks.stream().filter(hook -> !hook.sure()).forEach(hook -> unrecognized.add("the flags of " + hook.chain()));
+firstPossible(rulesets, open).ifPresent(unrecognized::add);
+return new ProxmoxChains(hooked, List.of(), List.of(), hooked && !clusterRules.isEmpty(), certain(rulesets, open), policy, unrecognized);
+}
 
     /**
      * A search for accepting rules.
@@ -158,7 +143,9 @@ public record ProxmoxChains(
             return found.stream().distinct();
         }
 
-        Stream<String> open(List<Rule> rules, boolean followGroups) {
+        Stream<String> open(List<Rule> rules) { return open(rules, /* followGroups= */ true); }
+
+private Stream<String> open(List<Rule> rules, boolean followGroups) {
             List<String> found = new ArrayList<>();
             for (Rule rule : rules) {
                 Optional<String> text = matchingAnyAddress(
@@ -174,9 +161,8 @@ public record ProxmoxChains(
                 } else if (endsChain(rule)) {
                     break;
                 } else if (followGroups
-                        && (target(rule).startsWith("filter GROUP-")
-                                || target(rule).startsWith(NFT + "group-"))) {
-                    open(rules(ruleset, target(rule)), false).forEach(found::add);
+                        && leadsToGroup(rule)) {
+                    open(rules(ruleset, target(rule)), /* followGroups= */ false).forEach(found::add);
                 }
             }
             return found.stream();
@@ -202,11 +188,11 @@ public record ProxmoxChains(
                 case RuleCondition.LargeSet set -> set.not() && set.share() < 0.5;
                 case RuleCondition.State(var states) -> states.contains(Packet.Tracking.NEW);
                 case RuleCondition.Local(var not) -> !not;
-                case RuleCondition.Adjustable(var usual, var widens) -> matches(usual, relevant);
+                case RuleCondition.Adjustable(var usual, _) -> matches(usual, relevant);
                 // A client chooses its source port, but not port 0.
                 case RuleCondition.Port(var side, var ports, var not)
                 when side == RuleCondition.Side.SOURCE -> not || ports.stream().anyMatch(range -> range.to() > 0);
-                case RuleCondition.Port(var side, var ports, var not) ->
+                case RuleCondition.Port(_, var ports, var not) ->
                     !not && ports.stream().anyMatch(relevant);
                 case RuleCondition.Unrecognized() -> suspicious;
                 default -> false;
@@ -229,7 +215,7 @@ public record ProxmoxChains(
         return switch (last.action()) {
             case Action.Accept() -> Optional.of(InputPolicy.ACCEPT);
             case Action.Drop() -> Optional.of(InputPolicy.DROP);
-            default -> Optional.of(InputPolicy.REJECT).filter(policy -> REJECTS.contains(target(last)));
+            default -> Optional.of(InputPolicy.REJECT).filter(_ -> REJECTS.contains(target(last)));
         };
     }
 
@@ -244,9 +230,8 @@ public record ProxmoxChains(
 
     /** What a jump means if it leads to one of the chains that carry out the action of a user's rule. */
     static Optional<Reachability.Effect> meaning(String chain) {
-        return chain.equals(ACCEPT_MARK)
-                ? Optional.of(Reachability.Effect.RETURNED)
-                : REJECTS.contains(chain) ? Optional.of(Reachability.Effect.DROPPED) : Optional.empty();
+        if (chain.equals(ACCEPT_MARK)) { return Optional.of(Reachability.Effect.RETURNED); }
+return REJECTS.contains(chain) ? Optional.of(Reachability.Effect.DROPPED) : Optional.empty();
     }
 
     /** Whether a rule only carries out what a rule of a security group has decided. */
@@ -278,11 +263,15 @@ public record ProxmoxChains(
         return rule -> target(rule).equals(chain);
     }
 
-    private static List<String> all(
-            List<Ruleset> rulesets, boolean suspicious, Function<Search, Stream<String>> search) {
-        return rulesets.stream()
-                .flatMap(ruleset -> search.apply(new Search(ruleset, suspicious)))
-                .distinct()
-                .toList();
-    }
+private static boolean leadsToGroup(Rule rule) { return target(rule).startsWith("filter GROUP-") || target(rule).startsWith(NFT + "group-"); }
+
+/** Returns the rules that a search finds among those that are understood. */
+private static List<String> certain(List<Ruleset> rulesets, Function<Search, Stream<String>> search) {
+return rulesets.stream().map(ruleset -> new Search(ruleset, /* suspicious= */ false)).flatMap(search).distinct().toList();
+}
+
+/** Returns the first rule that a search finds if unrecognized input accepts everything. */
+private static Optional<String> firstPossible(List<Ruleset> rulesets, Function<Search, Stream<String>> search) {
+return rulesets.stream().map(ruleset -> new Search(ruleset, /* suspicious= */ true)).flatMap(search).findFirst();
+}
 }

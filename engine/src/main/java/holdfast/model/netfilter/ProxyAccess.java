@@ -45,9 +45,7 @@ public record ProxyAccess(Networks allowed, Networks denied, String policy, bool
                 String[] ends = item.strip().split(" ?- ?", -1);
                 Optional<List<Cidr>> read = ends.length == 2
                         ? Cidr.range(ends[0], ends[1])
-                        : Cidr.parse(ends[0])
-                                .filter(network -> ends.length == 1)
-                                .map(List::of);
+                        : Cidr.parse(ends[0]).filter(_ -> ends.length == 1).map(List::of);
                 read.ifPresent(networks::addAll);
                 complete &= read.isPresent() || item.isEmpty();
             }
@@ -63,29 +61,26 @@ public record ProxyAccess(Networks allowed, Networks denied, String policy, bool
     public static boolean isRestrictive(List<String> settings) {
         return Stream.of(false, true)
                 .anyMatch(ipv6 ->
-                        !of(settings).callers(ipv6, false).complement(true).isEmpty());
+                        !of(settings).certainlyAdmitted(ipv6).complement(true).isEmpty());
     }
 
     public static boolean deniesAll(List<String> settings) {
         return Stream.of(false, true)
-                .allMatch(ipv6 -> of(settings).callers(ipv6, true).isEmpty());
+                .allMatch(ipv6 -> of(settings).possiblyAdmitted(ipv6).isEmpty());
     }
 
     /** Whether these lines of the file admit every address of a network. */
     public static boolean admits(List<String> settings, Cidr network) {
         return AddressSet.of(network)
-                .minus(of(settings).callers(network.isIpv6(), false))
+                .minus(of(settings).certainlyAdmitted(network.isIpv6()))
                 .isEmpty();
     }
 
     private static ProxyAccess of(List<String> settings) {
-        return parse(
-                String.join(
-                        "\n",
-                        settings.stream()
-                                .filter(line -> line.matches(".*(?:_FROM|POLICY)=.*"))
-                                .toList()),
-                "");
+        List<String> relevant = settings.stream()
+                .filter(line -> line.matches(".*(?:_FROM|POLICY)=.*"))
+                .toList();
+        return parse(String.join("\n", relevant), "");
     }
 
     static ProxyAccess parse(String lines, String states) {
@@ -114,8 +109,8 @@ public record ProxyAccess(Networks allowed, Networks denied, String policy, bool
             return reachability;
         }
         return states.contains("stale " + program)
-                ? reachability.refusing(callers(ipv6, false), AddressSet.all(ipv6), STALE_LIST.toString())
-                : reachability.refusing(callers(ipv6, false), callers(ipv6, true), "/etc/default/pveproxy");
+                ? reachability.refusing(certainlyAdmitted(ipv6), AddressSet.all(ipv6), STALE_LIST.toString())
+                : reachability.refusing(certainlyAdmitted(ipv6), possiblyAdmitted(ipv6), "/etc/default/pveproxy");
     }
 
     /** Returns a step that ends with loading the access list. */
@@ -140,7 +135,15 @@ public record ProxyAccess(Networks allowed, Networks denied, String policy, bool
         return states.stream().anyMatch(state -> state.startsWith("unreadable "));
     }
 
-    private AddressSet callers(boolean ipv6, boolean upperBound) {
+    private AddressSet certainlyAdmitted(boolean ipv6) {
+        return admitted(ipv6, /* upperBound= */ false);
+    }
+
+    private AddressSet possiblyAdmitted(boolean ipv6) {
+        return admitted(ipv6, /* upperBound= */ true);
+    }
+
+    private AddressSet admitted(boolean ipv6, boolean upperBound) {
         if (!literal) {
             return AddressSet.none(ipv6).complement(upperBound);
         }

@@ -33,13 +33,13 @@ record RuleSections(Sections sections) {
         List<String> required = new ArrayList<>(List.of(ADDRESSES, IPV4_ROUTES, IPV6_ROUTES, SOCKETS));
         RULESETS.stream().filter(name -> sections.section(name).isPresent()).forEach(required::add);
         for (String name : required) {
-            if (sections.text(name) instanceof Reading.Unknown<String>(var why)) {
+            if (sections.text(name) instanceof Reading.Unknown(var why)) {
                 return new Reading.Unknown<>(why);
             }
         }
         try {
             return Reading.known(parse());
-        } catch (JacksonException e) {
+        } catch (JacksonException _) {
             return Reading.unknown("nft printed invalid JSON");
         }
     }

@@ -9,11 +9,23 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
  * Sends one packet from all source addresses at once through the rules. For an unrecognized rule, every possible
  * outcome is followed, and an address is uncertain only if its outcomes differ.
+ *
+ * <p>For example, INPUT has the policy DROP and these rules:
+ *
+ * <pre>
+ * -A INPUT -s 10.0.0.0/24 -j ACCEPT
+ * -A INPUT -s 10.0.0.0/16 -m unrecognized -j ACCEPT
+ * </pre>
+ *
+ * The first rule accepts 10.0.0.0/24, and the other addresses continue. The second rule may or may not match the rest of
+ * 10.0.0.0/16, so those addresses are accepted and also continue to the policy. They are then in both {@code reached} and
+ * {@code missed}. The result allows 10.0.0.0/24, and is uncertain for the rest of 10.0.0.0/16.
  */
 final class RuleTraversal {
 
@@ -21,6 +33,8 @@ final class RuleTraversal {
     private static final int DEPTH = 96;
 
     private static final int DECISIONS = 10_000;
+
+    private static final Set<String> VERDICTS = Set.of("accept", "drop", "reject", "jump do-reject");
 
     /** Applying a rule takes about as long as testing this many. */
     private static final int MATCH_COST = 5;
@@ -35,8 +49,8 @@ final class RuleTraversal {
      * @param returned the packets that have left this chain early
      */
     private record Frame(Ruleset rules, Stage stage, PacketGroups accepted, PacketGroups returned, int depth) {
-        Frame nested(PacketGroups back) {
-            return new Frame(rules, stage, accepted, back, depth + 1);
+        Frame nested(PacketGroups returned) {
+            return new Frame(rules, stage, accepted, returned, depth + 1);
         }
     }
 
@@ -112,7 +126,7 @@ final class RuleTraversal {
             return;
         }
         if (allowed == Fit.PERHAPS) {
-            decided(text(setting), addresses, Effect.PERHAPS);
+            addDecision(text(setting), addresses, Effect.PERHAPS);
         }
         if (allowed != Fit.YES) {
             drop(text(setting), addresses);
@@ -146,15 +160,9 @@ final class RuleTraversal {
         PacketGroups accepted = new PacketGroups();
         PacketGroups entering = new PacketGroups();
         packets.forEach((packet, addresses) -> {
-            // A connection is translated once in each direction, and only if it is tracked.
-            boolean skips = hook.nat()
-                    && (packet.tracking() == Tracking.UNTRACKED
-                            || (hook.stage() == Stage.PREROUTING
-                                    ? packet.nat() != Packet.Nat.NONE
-                                    : packet.source().isPresent()));
-            (skips ? accepted : entering).add(packet, addresses);
+            (skipsNat(hook, packet) ? accepted : entering).add(packet, addresses);
             if (!hook.sure()) {
-                decided(text("whether the chain " + hook.chain() + " is active"), addresses, Effect.PERHAPS);
+                addDecision(text("whether the chain " + hook.chain() + " is active"), addresses, Effect.PERHAPS);
                 accepted.add(packet, addresses);
             }
         });
@@ -166,40 +174,48 @@ final class RuleTraversal {
         return accepted;
     }
 
+    /** A connection is translated once in each direction, and only if it is tracked. */
+    private static boolean skipsNat(Hook hook, Packet packet) {
+        boolean isTranslated = hook.stage() == Stage.PREROUTING
+                ? packet.nat() != Packet.Nat.NONE
+                : packet.source().isPresent();
+        return hook.nat() && (packet.tracking() == Tracking.UNTRACKED || isTranslated);
+    }
+
     /** Returns the packets that reach the end of the chain or return from it. */
     private PacketGroups chain(String name, PacketGroups arriving, Frame caller) {
-        PacketGroups back = new PacketGroups();
-        back.add(run(caller.rules().chain(name), name, false, arriving, caller.nested(back)));
-        return back;
+        PacketGroups returned = new PacketGroups();
+        returned.add(run(caller.rules().chain(name), name, /* firstMatch= */ false, arriving, caller.nested(returned)));
+        return returned;
     }
 
     private PacketGroups run(List<Rule> rules, String chain, boolean firstMatch, PacketGroups arriving, Frame frame) {
         PacketGroups done = new PacketGroups();
-        PacketGroups here = arriving;
+        PacketGroups remaining = arriving;
         for (Rule rule : rules) {
-            if (here.isEmpty() || !netfilter.spend(here.size())) {
+            if (remaining.isEmpty() || !netfilter.spend(remaining.size())) {
                 break;
             }
             if ((!firstMatch && rule.action() instanceof Action.Nothing)
-                    || !here.anyMatch(
+                    || !remaining.anyMatch(
                             (packet, all) -> matching.match(rule, packet, all).fit() != Fit.NO)) {
                 continue;
             }
             netfilter.spend(MATCH_COST);
             PacketGroups next = new PacketGroups();
-            here.forEach((packet, all) -> {
+            remaining.forEach((packet, all) -> {
                 Matching.Match match = matching.match(rule, packet, all);
                 if (match.fit() == Fit.PERHAPS) {
-                    decided(rule.texts(), match.who(), Effect.PERHAPS);
+                    addDecision(rule.texts(), match.who(), Effect.PERHAPS);
                 }
                 next.add(packet, match.fit() == Fit.YES ? all.minus(match.who()) : all);
                 if (match.fit() != Fit.NO) {
                     apply(located(rule, chain), rule.action(), packet, match.who(), frame, firstMatch ? done : next);
                 }
             });
-            here = next;
+            remaining = next;
         }
-        done.add(here);
+        done.add(remaining);
         return done;
     }
 
@@ -218,14 +234,14 @@ final class RuleTraversal {
         Action known = frame.depth() > DEPTH || frame.rules().isUnknown(action) ? new Action.Unknown() : action;
         switch (known) {
             case Action.Accept() -> {
-                decided(rule, addresses, Effect.ACCEPTED);
+                addDecision(rule, addresses, Effect.ACCEPTED);
                 frame.accepted().add(packet, addresses);
             }
             case Action.Drop() -> drop(rule, addresses);
             case Action.Jump(String chain) -> onward.add(enter(rule, chain, packet, addresses, frame));
             case Action.Goto(String chain) -> frame.returned().add(enter(rule, chain, packet, addresses, frame));
             case Action.Return() -> {
-                decided(rule, addresses, Effect.RETURNED);
+                addDecision(rule, addresses, Effect.RETURNED);
                 frame.returned().add(packet, addresses);
             }
             case Action.Block(List<Rule> rules, boolean firstMatch) ->
@@ -244,12 +260,12 @@ final class RuleTraversal {
     }
 
     private PacketGroups enter(List<Rule.Text> rule, String chain, Packet packet, AddressSet addresses, Frame frame) {
-        ProxmoxChains.meaning(chain).ifPresent(effect -> decided(rule, addresses, effect));
+        ProxmoxChains.meaning(chain).ifPresent(effect -> addDecision(rule, addresses, effect));
         return chain(chain, PacketGroups.of(packet, addresses), frame);
     }
 
     private void unknown(List<Rule.Text> rule, Packet packet, AddressSet addresses, Frame frame, PacketGroups onward) {
-        decided(rule, addresses, Effect.PERHAPS);
+        addDecision(rule, addresses, Effect.PERHAPS);
         drop(rule, addresses);
         Packet marked = packet.marked(Action.Mark.UNKNOWN);
         List<Packet> outcomes = new ArrayList<>(List.of(marked, marked.tracked(Tracking.UNTRACKED)));
@@ -265,16 +281,8 @@ final class RuleTraversal {
 
     /** The kernel picks one address or port of a range: the goal's if it is in the range, or another. */
     private List<Packet> translated(List<Rule.Text> rule, Action.Translate nat, Packet packet, AddressSet addresses) {
-        decided(rule, addresses, Effect.TRANSLATED);
-        InetAddress wanted = goal.endpoint().address();
-        Optional<InetAddress> address = nat.redirect()
-                ? interfaces.addresses(connection.arrival(), ipv6).stream().findFirst()
-                : nat.addresses().isEmpty()
-                        ? Optional.of(packet.to().address())
-                        : Stream.concat(Stream.of(wanted), interfaces.own(connection.arrival(), ipv6).stream())
-                                .filter(nat.addresses().get()::contains)
-                                .findFirst()
-                                .or(nat.addresses().get()::first);
+        addDecision(rule, addresses, Effect.TRANSLATED);
+        Optional<InetAddress> address = translatedAddress(nat, packet);
         int port = nat.ports()
                 .map(range ->
                         range.has(goal.endpoint().port()) ? goal.endpoint().port() : range.from())
@@ -282,12 +290,30 @@ final class RuleTraversal {
         if (address.isEmpty()
                 || nat.addresses().filter(range -> !range.isSingle()).isPresent()
                 || nat.ports().filter(range -> range.from() != range.to()).isPresent()) {
-            decided(rule, addresses, Effect.PERHAPS);
+            addDecision(rule, addresses, Effect.PERHAPS);
             missed = missed.or(addresses);
         }
         return address.stream()
                 .map(to -> packet.translated(new Endpoint(to, port), nat.ports().isPresent()))
                 .toList();
+    }
+
+    private Optional<InetAddress> translatedAddress(Action.Translate nat, Packet packet) {
+        if (nat.redirect()) {
+            return arrivalAddress();
+        }
+        if (nat.addresses().isEmpty()) {
+            return Optional.of(packet.to().address());
+        }
+        AddressSet range = nat.addresses().get();
+        Stream<InetAddress> preferred = Stream.concat(
+                Stream.of(goal.endpoint().address()), interfaces.own(connection.arrival(), ipv6).stream());
+        return preferred.filter(range::contains).findFirst().or(range::first);
+    }
+
+    /** The primary address of the interface that the packet arrives on. */
+    private Optional<InetAddress> arrivalAddress() {
+        return interfaces.addresses(connection.arrival(), ipv6).stream().findFirst();
     }
 
     private void divert(
@@ -297,18 +323,15 @@ final class RuleTraversal {
             AddressSet addresses,
             Frame frame,
             PacketGroups onward) {
-        Endpoint socket = new Endpoint(
-                divert.address()
-                        .or(() -> interfaces.addresses(connection.arrival(), ipv6).stream()
-                                .findFirst())
-                        .orElse(packet.to().address()),
-                divert.port() == 0 ? packet.to().port() : divert.port());
+        InetAddress address =
+                divert.address().or(this::arrivalAddress).orElse(packet.to().address());
+        Endpoint socket = new Endpoint(address, divert.port() == 0 ? packet.to().port() : divert.port());
         Fit listens = netfilter.routing().isTransparent(netfilter.packets(), socket);
         if (listens == Fit.PERHAPS) {
-            decided(rule, addresses, Effect.PERHAPS);
+            addDecision(rule, addresses, Effect.PERHAPS);
         }
         if (listens != Fit.NO) {
-            decided(rule, addresses, Effect.TRANSLATED);
+            addDecision(rule, addresses, Effect.TRANSLATED);
             apply(rule, divert.then(), packet.diverted(socket), addresses, frame, onward);
         }
         if (listens != Fit.YES) {
@@ -318,27 +341,16 @@ final class RuleTraversal {
 
     private void masquerade(
             List<Rule.Text> rule, Action.Masquerade nat, Packet packet, AddressSet addresses, Frame frame) {
-        decided(rule, addresses, Effect.TRANSLATED);
-        frame.accepted()
-                .add(
-                        nat.address()
-                                .or(() -> interfaces.source(
-                                        packet.exit(), packet.to().address()))
-                                .map(packet::from)
-                                .orElse(packet),
-                        addresses);
+        addDecision(rule, addresses, Effect.TRANSLATED);
+        Optional<InetAddress> source = nat.address()
+                .or(() -> interfaces.source(packet.exit(), packet.to().address()));
+        frame.accepted().add(source.map(packet::from).orElse(packet), addresses);
     }
 
     /** nft lists a rule without its chain, so a verdict alone would not identify it. */
     private static List<Rule.Text> located(Rule rule, String chain) {
         String text = rule.texts().getFirst().text();
-        return !chain.isEmpty()
-                        && (text.equals("accept")
-                                || text.equals("drop")
-                                || text.equals("reject")
-                                || text.equals("jump do-reject"))
-                ? text(text + " in the chain " + chain)
-                : rule.texts();
+        return !chain.isEmpty() && VERDICTS.contains(text) ? text(text + " in the chain " + chain) : rule.texts();
     }
 
     private static List<Rule.Text> text(String text) {
@@ -346,11 +358,11 @@ final class RuleTraversal {
     }
 
     private void drop(List<Rule.Text> rule, AddressSet addresses) {
-        decided(rule, addresses, Effect.DROPPED);
+        addDecision(rule, addresses, Effect.DROPPED);
         missed = missed.or(addresses);
     }
 
-    private void decided(List<Rule.Text> rule, AddressSet addresses, Effect effect) {
+    private void addDecision(List<Rule.Text> rule, AddressSet addresses, Effect effect) {
         if (!addresses.isEmpty() && decisions.size() < DECISIONS) {
             decisions.add(new Reachability.Decision(rule, addresses, effect));
         }

@@ -164,7 +164,7 @@ public record TcpWrappers(List<String> rules, List<String> programs) {
         // A network with host bits matches no address.
         return Cidr.enclosing(word)
                 .filter(network -> network.prefix() > 0)
-                .map(network -> Cidr.parse(word).stream().toList());
+                .map(_ -> Cidr.parse(word).stream().toList());
     }
 
     private static Optional<Integer> prefixOf(String mask) {
