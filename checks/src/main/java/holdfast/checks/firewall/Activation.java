@@ -13,7 +13,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -56,7 +55,7 @@ record Activation(Enabled.Facts facts, RequiredAccess access) {
 
     /** As {@link #activated}, for a firewall that filters already. */
     Remedy.Steps reloaded(List<Change> edits) throws FirewallRefusal {
-        return activated(edits, new Traffic(List.of(), false, false, List.of(), new TreeMap<>()));
+        return activated(edits, Traffic.none());
     }
 
     /** Completes the edits with the steps that validate, load and reverse them. */
@@ -64,34 +63,41 @@ record Activation(Enabled.Facts facts, RequiredAccess access) {
         refuseRejectedFiles();
         refuseInvalidLines(edits);
         List<Change> changes = new ArrayList<>(edits);
-        List<Change> starts = new ArrayList<>();
-        services(starts);
-        boolean unloaded = starts.isEmpty() && facts.isClusterEnabled() && !facts.isHostDisabled() && !loaded();
+        List<Change> starts = serviceStarts();
+        boolean needsReload = starts.isEmpty() && facts.isClusterEnabled() && !facts.isHostDisabled() && !loaded();
         if (!changes.isEmpty()) {
             changes.add(COMPILES);
-            if (!facts.usesNftables() && !unloaded) {
+            if (!facts.usesNftables() && !needsReload) {
                 changes.add(RELOAD_NOW);
             }
         }
-        rescue(changes);
-        changes.addAll(unloaded ? List.of(reload()) : starts);
+        addRescue(changes);
+        changes.addAll(needsReload ? List.of(reload()) : starts);
         if (changes.isEmpty()) {
+            String unit = facts.usesNftables() ? "proxmox-firewall" : "pve-firewall";
             throw new FirewallRefusal(
                     "the configuration meets the policy and the services are running, but the rules loaded in the kernel do not match",
-                    "find out why the rules are not loaded: journalctl -u %s -n 50"
-                            .formatted(facts.usesNftables() ? "proxmox-firewall" : "pve-firewall"));
+                    "find out why the rules are not loaded: journalctl -u %s -n 50".formatted(unit));
         }
         changes.add(LOADED);
         boolean hooked = facts.ipv4().matches(ProxmoxChains::hooked);
-        if (!facts.usesNftables() && !hooked && !unloaded && !traffic.settings().isEmpty()) {
+        if (!facts.usesNftables()
+                && !hooked
+                && !needsReload
+                && !traffic.settings().isEmpty()) {
             // Added first so that it is undone last, after the daemon has stopped.
             changes.addFirst(KernelSettings.restored(
                     traffic,
                     EnableFirewall.nodeName(access.membership()),
-                    access.ownAddress().filter(own -> access.membership().clustered())));
+                    access.ownAddress().filter(_ -> access.membership().clustered())));
         }
         Remedy.Steps steps =
                 Remedy.steps(changes.toArray(Change[]::new)).guarded().settlingWithin(SETTLE);
+        return requiringMembers(steps, changes);
+    }
+
+    /** An edit of cluster.fw affects all members. It can proceed without an offline one only if that keeps its access. */
+    private Remedy.Steps requiringMembers(Remedy.Steps steps, List<Change> changes) {
         List<Edit> clusterEdits = new ArrayList<>();
         for (Change change : changes) {
             if (change instanceof Change.EditFile file && file.path().equals(EnableFirewall.CLUSTER_FILE)) {
@@ -109,9 +115,7 @@ record Activation(Enabled.Facts facts, RequiredAccess access) {
     /** Whether an edit only admits clients, or removes holdfast's own lines. {@link OutdatedLines} keeps those of members. */
     private static boolean onlyChangesClients(Edit edit) {
         return switch (edit) {
-            case FirewallEdit.AddManagement added -> true;
-            case FirewallEdit.AddRules added -> true;
-            case FirewallEdit.RemoveManagement removed -> true;
+            case FirewallEdit.AddManagement _, FirewallEdit.AddRules _, FirewallEdit.RemoveManagement _ -> true;
             case FirewallEdit.DisableRules disabled ->
                 disabled.rules().stream().allMatch(rule -> Mark.of(rule).isPresent());
             default -> false;
@@ -157,14 +161,14 @@ record Activation(Enabled.Facts facts, RequiredAccess access) {
                     case FirewallEdit.SetOption option ->
                         option.kind().file.equals(line.file())
                                 && line.text().toLowerCase(Locale.ROOT).startsWith(option.key());
-                    case FirewallEdit.AddManagement added -> line.why().contains("'" + FirewallEdit.MANAGEMENT + "'");
+                    case FirewallEdit.AddManagement _ -> line.why().contains("'" + FirewallEdit.MANAGEMENT + "'");
                     case FirewallEdit.AddAlias alias -> line.why().contains(alias.name());
                     default -> false;
                 };
     }
 
     /** If the rules break quorum, the files in /etc/pve cannot be restored. The rules must then be unloaded instead. */
-    private void rescue(List<Change> changes) {
+    private void addRescue(List<Change> changes) {
         String active = Stream.of(
                         facts.pveFirewall().equals("active") ? "pve-firewall.service" : "",
                         facts.proxmoxFirewall().equals("active") ? "proxmox-firewall.service" : "")
@@ -178,40 +182,37 @@ record Activation(Enabled.Facts facts, RequiredAccess access) {
         }
     }
 
-    private void services(List<Change> changes) throws FirewallRefusal {
-        start(changes, "pve-firewall", facts.pveFirewall());
-        if (facts.usesNftables()) {
-            start(changes, "proxmox-firewall", facts.proxmoxFirewall());
+    private List<Change> serviceStarts() throws FirewallRefusal {
+        List<Change> starts = new ArrayList<>();
+        if (!facts.pveFirewall().equals("active")) {
+            starts.add(start("pve-firewall"));
         }
+        if (facts.usesNftables() && !facts.proxmoxFirewall().equals("active")) {
+            starts.add(start("proxmox-firewall"));
+        }
+        return starts;
     }
 
-    private void start(List<Change> changes, String unit, String active) throws FirewallRefusal {
-        if (active.equals("active")) {
-            return;
-        }
-        String file = access.environment().unitFiles().getOrDefault(unit, "");
-        if (file.isEmpty()) {
+    private Change start(String unit) throws FirewallRefusal {
+        String unitFile = access.environment().unitFiles().getOrDefault(unit, "");
+        if (unitFile.isEmpty()) {
             throw new FirewallRefusal(
                     "the service %s does not exist on this node".formatted(unit), "apt install " + unit);
         }
-        boolean masked = file.startsWith("masked");
-        String runtime = file.endsWith("-runtime") ? " --runtime" : "";
-        String undo = masked
-                ? "systemctl disable --now %1$s; systemctl mask%2$s %1$s".formatted(unit, runtime)
-                : file.startsWith("enabled") ? "systemctl stop " + unit : "systemctl disable --now " + unit;
+        String command = "systemctl enable --now " + unit;
+        String undo = unitFile.startsWith("enabled") ? "systemctl stop " + unit : "systemctl disable --now " + unit;
+        if (unitFile.startsWith("masked")) {
+            String runtime = unitFile.endsWith("-runtime") ? " --runtime" : "";
+            command = "systemctl unmask%s %s && ".formatted(runtime, unit) + command;
+            undo = "systemctl disable --now %1$s; systemctl mask%2$s %1$s".formatted(unit, runtime);
+        }
         if (unit.equals("proxmox-firewall") && loaded()) {
             // The daemon had died and left its rules, which a regular stop would remove. It first loads the restored
             // files.
             undo = "sleep 8; systemctl kill -s KILL %s; %s".formatted(unit, undo);
         }
-        changes.add(new Change.Run(
-                        (masked ? "systemctl unmask%s %s && ".formatted(runtime, unit) : "") + "systemctl enable --now "
-                                + unit,
-                        "start %s and enable it at boot".formatted(unit),
-                        undo,
-                        List.of(),
-                        Duration.ofSeconds(60))
-                .declaring(Effect.unit(unit)));
+        String purpose = "start %s and enable it at boot".formatted(unit);
+        return new Change.Run(command, purpose, undo, List.of(), Duration.ofSeconds(60)).declaring(Effect.unit(unit));
     }
 
     boolean loaded() {
@@ -224,22 +225,28 @@ record Activation(Enabled.Facts facts, RequiredAccess access) {
 
     /** For a service that runs but has not loaded its rules. A rollback starts each unit that an undo names and that was running, unless it had to stop the unit for lack of quorum. */
     private Change reload() {
-        return facts.usesNftables()
-                ? new Change.Run(
-                                "nft list chain inet proxmox-firewall cluster-in 2>&1 | grep -qE 'accept|drop|reject' || systemctl restart proxmox-firewall",
-                                "restart proxmox-firewall to load its rules",
-                                "systemctl reset-failed proxmox-firewall",
-                                List.of(),
-                                Duration.ofSeconds(60))
-                        .manual("systemctl restart proxmox-firewall")
-                : new Change.Run(
-                                """
+        return facts.usesNftables() ? restartProxmoxFirewall() : reloadPveFirewall();
+    }
+
+    private static Change restartProxmoxFirewall() {
+        return new Change.Run(
+                        "nft list chain inet proxmox-firewall cluster-in 2>&1 | grep -qE 'accept|drop|reject' || systemctl restart proxmox-firewall",
+                        "restart proxmox-firewall to load its rules",
+                        "systemctl reset-failed proxmox-firewall",
+                        List.of(),
+                        Duration.ofSeconds(60))
+                .manual("systemctl restart proxmox-firewall");
+    }
+
+    private static Change reloadPveFirewall() {
+        return new Change.Run(
+                        """
                         loaded() { "$1" -t filter | grep -qx -e '-A PVEFW-INPUT -j PVEFW-HOST-IN'; }
                         { loaded iptables-save && loaded ip6tables-save; } || systemctl reload-or-restart pve-firewall""",
-                                "reload pve-firewall to load its rules",
-                                "systemctl reset-failed pve-firewall",
-                                List.of(),
-                                Duration.ofSeconds(60))
-                        .manual("systemctl reload-or-restart pve-firewall");
+                        "reload pve-firewall to load its rules",
+                        "systemctl reset-failed pve-firewall",
+                        List.of(),
+                        Duration.ofSeconds(60))
+                .manual("systemctl reload-or-restart pve-firewall");
     }
 }

@@ -8,7 +8,6 @@ import static holdfast.audit.check.Verdict.unknown;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
-import holdfast.audit.check.FaultMessage;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Cidr;
@@ -22,13 +21,13 @@ import holdfast.model.netfilter.Transport;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyKeys;
 import holdfast.model.proxmox.MemberAddresses;
+import holdfast.model.proxmox.Membership;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Checks that the firewall admits the required clients, including one that was added after it was enabled. */
 @CheckInfo(
@@ -41,7 +40,11 @@ import java.util.stream.Stream;
         references = {"Proxmox VE Administration Guide, Firewall, Standard IP set management"})
 public final class AdminNetworks implements Check.OfNode<AdminNetworks.Facts> {
 
-    private static final String NO_PING = "blocked-ping";
+    /** A fix without an offline member must still be verifiable on the others. */
+    private enum Phase {
+        SCAN,
+        AFTER_FIX
+    }
 
     record Facts(Enabled.Facts firewall, Reading<PacketFilter> filter, TcpWrappers wrappers) {}
 
@@ -55,52 +58,49 @@ public final class AdminNetworks implements Check.OfNode<AdminNetworks.Facts> {
 
     @Override
     public Verdict evaluate(Facts facts, Policy policy) {
-        Verdict verdict = evaluateFirewall(facts, policy, /* isAfterFix= */ false);
+        Verdict verdict = evaluateFirewall(facts, policy, Phase.SCAN);
         if (!(verdict instanceof Verdict.Pass || verdict instanceof Verdict.Fail)) {
             return verdict;
         }
-        return ServiceLists.evaluate(
-                        RequiredAccess.of(facts.firewall(), policy).orThrow(),
-                        facts.filter().orThrow(),
-                        facts.wrappers())
+        RequiredAccess access = RequiredAccess.of(facts.firewall(), policy).orThrow();
+        return ServiceLists.evaluate(access, facts.filter().orThrow(), facts.wrappers())
                 .map(lists -> verdict instanceof Verdict.Fail ? FaultId.withFurther(verdict, lists) : lists)
                 .orElse(verdict);
     }
 
     @Override
     public Verdict evaluateFixed(Facts facts, Policy policy) {
-        return evaluateFirewall(facts, policy, /* isAfterFix= */ true);
+        return evaluateFirewall(facts, policy, Phase.AFTER_FIX);
     }
 
-    private static Verdict evaluateFirewall(Facts facts, Policy policy, boolean isAfterFix) {
-        if (!policy.get(PolicyKeys.FIREWALL_ENABLED)
-                || (policy.get(PolicyKeys.FIREWALL_ADMIN_NETWORKS).isEmpty()
-                        && policy.loginExceptions().sources().isEmpty()
-                        && policy.get(PolicyKeys.FIREWALL_PRIVATE_SERVICES).isEmpty()
-                        && !lacksMarkedLines(facts.firewall(), policy)
-                        && facts.firewall()
-                                .environment()
-                                .matches(known -> known.clusterNetworks().isEmpty()))) {
+    private static Verdict evaluateFirewall(Facts facts, Policy policy, Phase phase) {
+        Enabled.Facts firewall = facts.firewall();
+        if (!policy.get(PolicyKeys.FIREWALL_ENABLED) || !hasRequiredClients(firewall, policy)) {
             return notConfigured("the policy lists no firewall.admin_networks, or does not require the firewall");
         }
-        Enabled.Facts firewall = facts.firewall();
         if (firewall.rejection().isPresent()) {
-            return unknown(
-                    "%s: %s",
-                    firewall.usesNftables()
-                            ? "proxmox-firewall rejects its configuration"
-                            : "pve-firewall cannot load its rules",
-                    firewall.rejection().get());
+            String problem = firewall.usesNftables()
+                    ? "proxmox-firewall rejects its configuration"
+                    : "pve-firewall cannot load its rules";
+            return unknown("%s: %s", problem, firewall.rejection().get());
         }
-        Reading<Verdict> verdict = facts.filter()
-                .then(filter -> RequiredAccess.of(firewall, policy)
-                        .then(access -> access.membership()
-                                .members()
-                                .map(members -> evaluate(firewall, filter, access, isAfterFix))));
-        return switch (verdict) {
-            case Reading.Known<Verdict>(var known) -> known;
-            case Reading.Unknown<Verdict>(var why) -> unknown("the firewall's state could not be read: %s", why);
-        };
+        Reading<RequiredAccess> access = RequiredAccess.of(firewall, policy);
+        Reading<?> members = firewall.membership().then(Membership::members);
+        for (Reading<?> required : List.of(facts.filter(), access, members)) {
+            if (required instanceof Reading.Unknown(var why)) {
+                return unknown("the firewall's state could not be read: %s", why);
+            }
+        }
+        return evaluate(firewall, facts.filter().orThrow(), access.orThrow(), phase);
+    }
+
+    private static boolean hasRequiredClients(Enabled.Facts firewall, Policy policy) {
+        boolean listsClients = !policy.get(PolicyKeys.FIREWALL_ADMIN_NETWORKS).isEmpty()
+                || !policy.loginExceptions().sources().isEmpty()
+                || !policy.get(PolicyKeys.FIREWALL_PRIVATE_SERVICES).isEmpty();
+        boolean hasNoClusterNetwork =
+                firewall.environment().matches(known -> known.clusterNetworks().isEmpty());
+        return listsClients || lacksMarkedLines(firewall, policy) || !hasNoClusterNetwork;
     }
 
     /** A new member needs its lines even if the policy lists nothing. */
@@ -108,108 +108,102 @@ public final class AdminNetworks implements Check.OfNode<AdminNetworks.Facts> {
         return RequiredAccess.of(firewall, policy).matches(access -> {
             try {
                 return !missingLines(firewall, access).isEmpty();
-            } catch (FirewallRefusal refusal) {
+            } catch (FirewallRefusal _) {
                 return true;
             }
         });
     }
 
-    private static List<FaultMessage> missingLines(Enabled.Facts firewall, RequiredAccess access)
+    private static List<BlockedClient> missingLines(Enabled.Facts firewall, RequiredAccess access)
             throws FirewallRefusal {
         if (!firewall.isClusterEnabled() || firewall.isHostDisabled()) {
             return List.of();
         }
-        MissingLines missing = new MissingLines(access, access.reach(firewall.configured()));
-        List<FaultMessage> faults = new ArrayList<>(missing.faults());
-        for (Cidr source : missing.withoutPing()) {
-            faults.add(new FaultMessage(FaultId.of(NO_PING, source.shortest()), "ping from " + source.shortest()));
-        }
-        return faults;
+        return new MissingLines(access, access.reach(firewall.configured())).faults();
     }
 
-    private static Verdict evaluate(
-            Enabled.Facts firewall, PacketFilter filter, RequiredAccess access, boolean isAfterFix) {
+    private static Verdict evaluate(Enabled.Facts firewall, PacketFilter filter, RequiredAccess access, Phase phase) {
         List<Integer> ports = access.environment().sshPorts();
         if (ports.isEmpty()) {
             return unknown("no listening SSH server was found");
         }
         Admission admission = new Admission(firewall, access.reach(firewall.configured()), filter, ports);
-        List<Cidr> admins = access.policy().get(PolicyKeys.FIREWALL_ADMIN_NETWORKS);
-        List<Cidr> shared =
-                access.membership().clustered() ? access.environment().clusterNetworks() : List.of();
-        MemberAddresses others =
-                firewall.members().without(access.ownAddress().stream().toList());
-        Optional<String> unread = firewall.members().unread();
-        List<FaultMessage> faults = new ArrayList<>();
-        admins.stream()
-                .filter(admission::blocksPartOf)
-                .forEach(network ->
-                        faults.add(fault("blocked-network", network, "%s, which firewall.admin_networks lists")));
-        access.openings().stream()
-                .filter(opening ->
-                        access.isSsh(opening) ? admission.blocksPartOf(opening.source()) : admission.blocks(opening))
-                .forEach(opening -> faults.add(new FaultMessage(
-                        FaultId.of("blocked-service", opening), opening + ", which the policy approves")));
-        shared.stream()
-                .filter(network -> others.within(List.of(network)).stream().anyMatch(admission::blocksPartOf)
-                        || (unread.isPresent() && admission.blocksAllOf(network)))
-                .forEach(network -> faults.add(
-                        fault("blocked-members", network, "the members in %s, which breaks migration or replication")));
-        try {
-            // The fix of another fault adds these too, so they do not change its fingerprint.
-            faults.addAll(faults.isEmpty() ? missingLines(firewall, access) : List.of());
-        } catch (FirewallRefusal refusal) {
-            return unknown(
-                    "holdfast's lines in the firewall could not be compared: %s",
-                    refusal.refused().why());
+        List<BlockedClient> faults = blockedClients(admission, access, firewall.members());
+        if (faults.isEmpty()) {
+            try {
+                // The fix of another fault adds these too, so they do not change its fingerprint.
+                faults = missingLines(firewall, access);
+            } catch (FirewallRefusal refusal) {
+                return unknown(
+                        "holdfast's lines in the firewall could not be compared: %s",
+                        refusal.refused().why());
+            }
         }
         if (!faults.isEmpty()) {
-            Verdict.Fail failure = FaultId.addTo(
-                            fail(
-                                    "the firewall blocks %s",
-                                    faults.stream().map(FaultMessage::text).collect(Collectors.joining("; "))),
-                            faults.stream().map(FaultMessage::id))
-                    .expected("a rule, or an entry in the IP set 'management'")
-                    .actual("none for "
-                            + Plural.list(
-                                    faults.stream()
-                                            .map(fault -> fault.id().value())
-                                            .toList(),
-                                    5))
-                    .remedy(EnableFirewall.remedy(firewall, access.policy()));
-            boolean onlyLacksPing =
-                    faults.stream().allMatch(fault -> fault.id().key().equals(NO_PING));
-            return onlyLacksPing ? failure.severity(Severity.LOW) : failure;
+            return failure(faults).remedy(EnableFirewall.remedy(firewall, access.policy()));
         }
-        // A fix without an offline member must still be verifiable on the others.
-        if (!isAfterFix && unread.isPresent() && shared.stream().anyMatch(admission::blocksPartOf)) {
+        Optional<String> unreadMembers = firewall.members().unread();
+        if (phase == Phase.SCAN
+                && unreadMembers.isPresent()
+                && clusterNetworks(access).stream().anyMatch(admission::blocksPartOf)) {
             return unknown(
                     "the firewall allows only a part of %s, and the addresses of %s there could not be read: scan all members while they are reachable",
-                    Cidr.list(shared), unread.get());
+                    Cidr.list(clusterNetworks(access)), unreadMembers.get());
         }
-        return !filter.unrecognized().isEmpty()
-                ? Verdict.unrecognized(filter.unrecognized())
-                : pass("the Proxmox VE firewall blocks no required network or service")
-                        .evidence(
-                                "networks",
-                                Stream.of(
-                                                admins,
-                                                access.openings().stream()
-                                                        .map(Opening::source)
-                                                        .toList(),
-                                                shared)
-                                        .flatMap(List::stream)
-                                        .map(Cidr::shortest)
-                                        .distinct()
-                                        .toList(),
-                                "/etc/pve/firewall/cluster.fw; iptables-save; nft list ruleset");
+        return filter.unrecognized().isEmpty() ? passed(access) : Verdict.unrecognized(filter.unrecognized());
     }
 
-    private static FaultMessage fault(String key, Cidr network, String text) {
-        return new FaultMessage(
-                FaultId.of(key, network.shortest()), "SSH from " + text.replace("%s", network.shortest()));
+    private static List<BlockedClient> blockedClients(
+            Admission admission, RequiredAccess access, MemberAddresses members) {
+        List<BlockedClient> faults = new ArrayList<>();
+        for (Cidr network : access.adminNetworks()) {
+            if (admission.blocksPartOf(network)) {
+                faults.add(new BlockedClient.AdminNetwork(network));
+            }
+        }
+        for (Opening opening : access.openings()) {
+            if (access.isSsh(opening) ? admission.blocksPartOf(opening.source()) : admission.blocks(opening)) {
+                faults.add(new BlockedClient.ApprovedService(opening));
+            }
+        }
+        MemberAddresses otherMembers =
+                members.without(access.ownAddress().stream().toList());
+        for (Cidr network : clusterNetworks(access)) {
+            boolean blocksKnownMember =
+                    otherMembers.within(List.of(network)).stream().anyMatch(admission::blocksPartOf);
+            if (blocksKnownMember || (members.unread().isPresent() && admission.blocksAllOf(network))) {
+                faults.add(new BlockedClient.ClusterNetwork(network));
+            }
+        }
+        return faults;
     }
 
+    /** The migration and replication networks. A standalone node does not use them. */
+    private static List<Cidr> clusterNetworks(RequiredAccess access) {
+        return access.membership().clustered() ? access.environment().clusterNetworks() : List.of();
+    }
+
+    private static Verdict.Fail failure(List<BlockedClient> faults) {
+        String texts = faults.stream().map(BlockedClient::text).collect(Collectors.joining("; "));
+        List<FaultId> ids = faults.stream().map(BlockedClient::id).toList();
+        List<String> clients = ids.stream().map(FaultId::value).toList();
+        Verdict.Fail failure = FaultId.addTo(fail("the firewall blocks %s", texts), ids.stream())
+                .expected("a rule, or an entry in the IP set 'management'")
+                .actual("none for " + Plural.list(clients, 5));
+        boolean onlyLacksPing = faults.stream().allMatch(BlockedClient.Ping.class::isInstance);
+        return onlyLacksPing ? failure.severity(Severity.LOW) : failure;
+    }
+
+    private static Verdict passed(RequiredAccess access) {
+        List<Cidr> networks = new ArrayList<>(access.adminNetworks());
+        access.openings().forEach(opening -> networks.add(opening.source()));
+        networks.addAll(clusterNetworks(access));
+        List<String> names = networks.stream().map(Cidr::shortest).distinct().toList();
+        return pass("the Proxmox VE firewall blocks no required network or service")
+                .evidence("networks", names, "/etc/pve/firewall/cluster.fw; iptables-save; nft list ruleset");
+    }
+
+    /** Determines which clients both the firewall's files and the kernel block. The ports are those of sshd. */
     private record Admission(Enabled.Facts firewall, ReachModel configured, PacketFilter filter, List<Integer> ports) {
 
         boolean blocksPartOf(Cidr network) {
@@ -218,17 +212,20 @@ public final class AdminNetworks implements Check.OfNode<AdminNetworks.Facts> {
 
         /** Without a listening socket, only the files can be evaluated. */
         boolean blocks(Opening opening) {
-            return firewall.isClusterEnabled()
-                    && !firewall.isHostDisabled()
+            boolean isEnabled = firewall.isClusterEnabled() && !firewall.isHostDisabled();
+            return isEnabled
                     && !(configured.decide(opening) instanceof ReachModel.Decision.Allowed)
-                    && filter.sockets().stream()
-                            .filter(socket -> opening.equals(
-                                    new Opening(socket.transport().word(), socket.port(), opening.source())))
-                            .flatMap(socket ->
-                                    filter.callers(socket, opening.source().isIpv6()).stream())
-                            .noneMatch(callers -> AddressSet.of(opening.source())
-                                    .minus(callers.allowed())
-                                    .isEmpty());
+                    && !isAllowedInKernel(opening);
+        }
+
+        private boolean isAllowedInKernel(Opening opening) {
+            Cidr source = opening.source();
+            return filter.sockets().stream()
+                    .filter(socket ->
+                            opening.equals(new Opening(socket.transport().word(), socket.port(), source)))
+                    .flatMap(socket -> filter.callers(socket, source.isIpv6()).stream())
+                    .anyMatch(callers ->
+                            AddressSet.of(source).minus(callers.allowed()).isEmpty());
         }
 
         boolean blocksAllOf(Cidr network) {

@@ -231,7 +231,7 @@ final class EnableFirewall {
     }
 
     private Traffic traffic() throws FirewallRefusal {
-        if (facts.traffic() instanceof Reading.Unknown<Traffic>(var why)) {
+        if (facts.traffic() instanceof Reading.Unknown(var why)) {
             throw new FirewallRefusal(
                     "the established connections could not be listed: " + why,
                     "check that this works on the node: ss -tn state established");

@@ -309,7 +309,7 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
     }
 
     private static Verdict withIgnored(Verdict result, Facts facts) {
-        if (facts.ignored() instanceof Reading.Unknown<List<IgnoredLine>>(var why)) {
+        if (facts.ignored() instanceof Reading.Unknown(var why)) {
             return result instanceof Verdict.Pass
                     ? unknown(
                             "the firewall is enabled, but the parser of its files could not be queried: %s; check that 'pve-firewall compile' works on the node",
@@ -366,8 +366,8 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
     /** A pass requires complete output: if /etc/pve hangs, all of its files are affected. */
     private static Optional<Verdict> unknownMembers(Facts facts) {
         return switch (facts.membership().then(Membership::members)) {
-            case Reading.Known<Membership.Members>(var members) -> Optional.empty();
-            case Reading.Unknown<Membership.Members>(var why) ->
+            case Reading.Known(_) -> Optional.empty();
+            case Reading.Unknown(var why) ->
                 Optional.of(unknown("the firewall is enabled, but the cluster membership could not be read: %s", why));
         };
     }
@@ -399,8 +399,8 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
 
     private static String describe(Reading<ProxmoxChains> reading) {
         return switch (reading) {
-            case Reading.Unknown<ProxmoxChains>(var why) -> why;
-            case Reading.Known<ProxmoxChains>(var kernel) ->
+            case Reading.Unknown(var why) -> why;
+            case Reading.Known(var kernel) ->
                 "INPUT jumps to PVEFW-INPUT: %s, PVEFW-HOST-IN is reached: %s, input policy: %s"
                         .formatted(
                                 kernel.hooked() ? "yes" : "no",
@@ -417,7 +417,7 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
         facts.host().map(Enabled::fileId).ifPresent(ids::add);
         List<Reading<ProxmoxChains>> families = facts.kernel();
         for (int i = 0; i < families.size(); i++) {
-            if (families.get(i) instanceof Reading.Known<ProxmoxChains>(var kernel)) {
+            if (families.get(i) instanceof Reading.Known(var kernel)) {
                 ids.add(FaultId.of(
                         "kernel",
                         i,

@@ -21,7 +21,9 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Finds the services that unapproved addresses reach, or may reach. */
 final class ExposedPorts {
@@ -44,7 +46,25 @@ final class ExposedPorts {
      *
      * @param direct whether it runs on this node
      */
-    private record Service(Transport transport, int port, String owner, boolean direct, boolean loopback) {}
+    private record Service(Transport transport, int port, String owner, boolean direct, boolean loopback) {
+        static Service of(ListeningSocket socket) {
+            return new Service(
+                    socket.transport(),
+                    socket.port(),
+                    Clean.line(socket.program(), 20),
+                    /* direct= */ true,
+                    socket.isLocal());
+        }
+
+        static Service ofMember(Endpoint member) {
+            return new Service(
+                    Transport.TCP,
+                    member.port(),
+                    "member " + member.host(),
+                    /* direct= */ false,
+                    /* loopback= */ false);
+        }
+    }
 
     private final PacketFilter filter;
     private final PacketFilter outsideLargeSets;
@@ -87,8 +107,7 @@ final class ExposedPorts {
         for (ListeningSocket socket : filter.allSockets()) {
             if (!publicPorts.contains(socket.port())
                     && examines(policy, socket.transport().word(), socket.port())) {
-                Service service = new Service(
-                        socket.transport(), socket.port(), Clean.line(socket.program(), 20), true, socket.isLocal());
+                Service service = Service.of(socket);
                 for (boolean ipv6 : List.of(false, true)) {
                     examine(service, ipv6, rules -> rules.callersByPort(socket, ipv6));
                 }
@@ -97,7 +116,7 @@ final class ExposedPorts {
         for (Endpoint member : members.services()) {
             if (!publicPorts.contains(member.port())) {
                 examine(
-                        new Service(Transport.TCP, member.port(), "member " + member.host(), false, false),
+                        Service.ofMember(member),
                         member.isIpv6(),
                         rules -> new MemberAccess(rules, members.members()).forwarded(member));
             }
@@ -117,12 +136,12 @@ final class ExposedPorts {
 
     /** The kernel drops a packet from outside that has one of the node's own addresses as its source. */
     static AddressSet withoutOwn(AddressSet sources, PacketFilter filter) {
-        return sources.minus(AddressSet.of(
-                sources.isIpv6(),
-                filter.links().stream()
-                        .flatMap(link -> filter.addresses(link, sources.isIpv6()).stream())
-                        .map(Cidr::of)
-                        .toList()));
+        boolean ipv6 = sources.isIpv6();
+        List<Cidr> own = filter.links().stream()
+                .flatMap(link -> filter.addresses(link, ipv6).stream())
+                .map(Cidr::of)
+                .toList();
+        return sources.minus(AddressSet.of(ipv6, own));
     }
 
     /** Returns the open ports, in an order that does not depend on the order of the sockets. */
@@ -148,80 +167,122 @@ final class ExposedPorts {
                 .toList();
     }
 
+    /**
+     * One route to a service.
+     *
+     * @param through the port that a NAT rule redirects to the service; empty if it is reached directly
+     * @param accepted the sources that are no finding on this route
+     */
+    private record Route(Service service, Optional<Integer> through, AddressSet accepted) {
+        boolean isDirect() {
+            return through.isEmpty();
+        }
+
+        /** Returns the unapproved sources that certainly get through. */
+        OpenPort certainlyOpen(Reachability access) {
+            AddressSet sources = access.allowed().minus(accepted);
+            return openTo(
+                    sources, isDirect() ? access.rule(sources) : sources.first().flatMap(access::translation));
+        }
+
+        OpenPort openTo(AddressSet sources, Optional<String> rule) {
+            return new OpenPort(
+                    service.transport(),
+                    service.port(),
+                    service.owner(),
+                    through,
+                    sources,
+                    isLargeShare(sources),
+                    rule);
+        }
+    }
+
     private void examine(
             Service service, boolean ipv6, Function<PacketFilter, SortedMap<Integer, Reachability>> query) {
         SortedMap<Integer, Reachability> accessByPort = query.apply(filter);
-        boolean isStrict =
-                hasAdminNetworks || isPrivate(policy, service.transport().word(), service.port());
-        boolean isForManagement = isStrict
-                && !hasAdminNetworks
-                && service.transport() == Transport.TCP
-                && (ReachModel.managed(service.port(), false) || sshPorts.contains(service.port()));
-        AddressSet named = AddressSet.of(ipv6, approved)
-                .or(AddressSet.of(ipv6, isForManagement ? management : List.of()))
-                .or(AddressSet.of(
-                        ipv6,
-                        openings.stream()
-                                .filter(opening ->
-                                        opening.isFor(service.transport().word(), service.port()))
-                                .map(Opening::source)
-                                .toList()));
-        AddressSet intended = service.port() == DNS ? named.or(internalNetworks(ipv6)) : named;
+        AddressSet listed = approvedSources(service, ipv6);
+        AddressSet intended = service.port() == DNS ? listed.or(internalNetworks(ipv6)) : listed;
         AddressSet unchosen = AddressSet.of(ipv6, neighbors).minus(intended).minus(AddressSet.of(ipv6, management));
         AddressSet trusted = intended.or(AddressSet.of(ipv6, neighbors));
-        for (Reachability access : accessByPort.values()) {
-            admitted.add(access.allowed());
-            internalDns |= !access.allowed().and(intended).minus(named).isEmpty();
-        }
-        Optional<Reachability> direct =
-                Optional.ofNullable(accessByPort.get(service.port())).filter(access -> service.direct());
+        // A redirect is no further finding for a source that also reaches the service's own port.
+        Reachability direct = service.direct() ? accessByPort.get(service.port()) : null;
+        AddressSet trustedOrDirect = direct == null ? trusted : trusted.or(direct.allowed());
+
         accessByPort.forEach((port, access) -> {
-            Optional<Integer> through = Optional.of(port).filter(other -> other != service.port() || !service.direct());
-            AddressSet covered = through.isEmpty()
-                    ? trusted
-                    : direct.map(Reachability::allowed).map(trusted::or).orElse(trusted);
-            Function<Reachability, OpenPort> certain = known -> {
-                AddressSet sources = known.allowed().minus(covered);
-                return found(
-                        service,
-                        through,
-                        sources,
-                        through.isEmpty()
-                                ? known.rule(sources)
-                                : sources.first().flatMap(known::translation));
-            };
-            OpenPort sure = certain.apply(access);
-            if ((through.isEmpty() && !service.loopback()) || !access.allowed().isEmpty()) {
-                evidence.add("%s %d%s over %s: %s"
-                        .formatted(
-                                service.transport().word(),
-                                service.port(),
-                                through.map(other -> " through port " + other).orElse(""),
-                                ipv6 ? "IPv6" : "IPv4",
-                                describe(access.allowed())));
-            }
-            AddressSet possible = access.possible().minus(covered);
-            AddressSet fromNeighbors = withoutOwn(access.allowed().and(unchosen), filter);
-            if (counts(sure.untrusted(), 0, isStrict)) {
-                open.add(sure);
-            } else if (through.isEmpty() && isMostOfASubnet(fromNeighbors) && !counts(possible, 0, isStrict)) {
-                open.add(found(service, through, fromNeighbors, access.rule(fromNeighbors)));
-            } else if (counts(possible, 0, isStrict)) {
-                // The members of large sets are not known, but their number limits their effect.
-                double listed = filter.largeSetShare(ipv6) * (ipv6 ? 8 : 1);
-                Reachability unlisted =
-                        listed == 0 ? access : query.apply(outsideLargeSets).getOrDefault(port, access);
-                if (share(unlisted.allowed().minus(covered)) - listed > largeShare(ipv6)) {
-                    open.add(certain.apply(unlisted));
-                } else if (isStrict || counts(unlisted.possible().minus(covered), listed, false)) {
-                    uncertain.add(found(
-                            service,
-                            through,
-                            possible,
-                            access.cause(access.uncertain().minus(covered))));
-                }
-            }
+            admitted.add(access.allowed());
+            internalDns |= !access.allowed().and(intended).minus(listed).isEmpty();
+            Route route = service.direct() && port == service.port()
+                    ? new Route(service, Optional.empty(), trusted)
+                    : new Route(service, Optional.of(port), trustedOrDirect);
+            addEvidence(route, access.allowed());
+            classify(
+                    route, access, unchosen, () -> query.apply(outsideLargeSets).getOrDefault(port, access));
         });
+    }
+
+    /** Whether the policy lists all clients of a service. Otherwise only a large part of the internet is a finding. */
+    private boolean isStrict(Service service) {
+        return hasAdminNetworks || isPrivate(policy, service.transport().word(), service.port());
+    }
+
+    private AddressSet approvedSources(Service service, boolean ipv6) {
+        List<Cidr> sources = new ArrayList<>(approved);
+        boolean isManagementPort = service.transport() == Transport.TCP
+                && (ReachModel.managed(service.port(), /* nftables= */ false) || sshPorts.contains(service.port()));
+        if (isManagementPort && isStrict(service) && !hasAdminNetworks) {
+            sources.addAll(management);
+        }
+        openings.stream()
+                .filter(opening -> opening.isFor(service.transport().word(), service.port()))
+                .forEach(opening -> sources.add(opening.source()));
+        return AddressSet.of(ipv6, sources);
+    }
+
+    private void addEvidence(Route route, AddressSet allowed) {
+        Service service = route.service();
+        if ((route.isDirect() && !service.loopback()) || !allowed.isEmpty()) {
+            String through =
+                    route.through().map(port -> " through port " + port).orElse("");
+            String family = allowed.isIpv6() ? "IPv6" : "IPv4";
+            evidence.add("%s %d%s over %s: %s"
+                    .formatted(service.transport().word(), service.port(), through, family, describe(allowed)));
+        }
+    }
+
+    /**
+     * Adds a route to the open or the uncertain ports, unless only accepted sources can use it.
+     *
+     * @param unchosen the hosts in the node's public subnet that neither the policy nor the firewall lists
+     * @param withoutLargeSets the result for the sources that are in none of the large IP sets
+     */
+    private void classify(
+            Route route, Reachability access, AddressSet unchosen, Supplier<Reachability> withoutLargeSets) {
+        OpenPort certain = route.certainlyOpen(access);
+        AddressSet fromNeighbors = withoutOwn(access.allowed().and(unchosen), filter);
+        if (isFinding(route.service(), certain.untrusted())) {
+            open.add(certain);
+        } else if (isFinding(route.service(), access.possible().minus(route.accepted()))) {
+            classifyUncertain(route, access, withoutLargeSets);
+        } else if (route.isDirect() && isMostOfASubnet(fromNeighbors)) {
+            open.add(route.openTo(fromNeighbors, access.rule(fromNeighbors)));
+        }
+    }
+
+    /** The members of large IP sets are not known, but their number limits their effect. */
+    private void classifyUncertain(Route route, Reachability access, Supplier<Reachability> withoutLargeSets) {
+        AddressSet accepted = route.accepted();
+        boolean ipv6 = accepted.isIpv6();
+        // The IPv6 internet is an eighth of all IPv6 addresses.
+        double shareInSets = filter.largeSetShare(ipv6) * (ipv6 ? 8 : 1);
+        Reachability outsideSets = shareInSets == 0 ? access : withoutLargeSets.get();
+        double leastShare = share(outsideSets.allowed().minus(accepted)) - shareInSets;
+        double greatestShare = share(outsideSets.possible().minus(accepted)) + shareInSets;
+        if (leastShare > largeShare(ipv6)) {
+            open.add(route.certainlyOpen(outsideSets));
+        } else if (isStrict(route.service()) || greatestShare > largeShare(ipv6)) {
+            Optional<String> cause = access.cause(access.uncertain().minus(accepted));
+            uncertain.add(route.openTo(access.possible().minus(accepted), cause));
+        }
     }
 
     /** A rule for single hosts of a subnet is the administrator's choice. */
@@ -231,14 +292,17 @@ final class ExposedPorts {
 
     /** The networks of guests, which use the node as their resolver: private or on a bridge of Proxmox VE, and not on the uplink. */
     private AddressSet internalNetworks(boolean ipv6) {
-        return AddressSet.of(
-                ipv6,
-                filter.links().stream()
-                        .filter(link -> !filter.isUplink(link))
-                        .flatMap(link -> filter.networks(link).stream()
-                                .filter(network -> network.isPrivate() || link.startsWith("vmbr") || servesDhcp(link)))
-                        .filter(network -> !isLargeShare(AddressSet.of(network)))
-                        .toList());
+        List<Cidr> networks = filter.links().stream()
+                .filter(link -> !filter.isUplink(link))
+                .flatMap(this::guestNetworks)
+                .filter(network -> !isLargeShare(AddressSet.of(network)))
+                .toList();
+        return AddressSet.of(ipv6, networks);
+    }
+
+    private Stream<Cidr> guestNetworks(String link) {
+        return filter.networks(link).stream()
+                .filter(network -> network.isPrivate() || link.startsWith("vmbr") || servesDhcp(link));
     }
 
     private boolean servesDhcp(String link) {
@@ -259,22 +323,11 @@ final class ExposedPorts {
                         .anyMatch(sources -> sources.isIpv6() == network.isIpv6() && sources.share(network) > 0.5);
     }
 
-    private static OpenPort found(
-            Service service, Optional<Integer> through, AddressSet sources, Optional<String> rule) {
-        return new OpenPort(
-                service.transport(), service.port(), service.owner(), through, sources, isLargeShare(sources), rule);
-    }
-
-    /**
-     * Whether these addresses are a finding under the policy.
-     *
-     * @param more a share of the internet that is added to these addresses
-     * @param isStrict whether the policy lists all clients of the port
-     */
-    private boolean counts(AddressSet untrusted, double more, boolean isStrict) {
-        return isStrict
+    /** Whether it is a finding under the policy that these unapproved addresses reach a service. */
+    private boolean isFinding(Service service, AddressSet untrusted) {
+        return isStrict(service)
                 ? !untrusted.isEmpty() && !withoutOwn(untrusted, filter).isEmpty()
-                : share(untrusted) + more > largeShare(untrusted.isIpv6());
+                : isLargeShare(untrusted);
     }
 
     static boolean isLargeShare(AddressSet sources) {

@@ -152,7 +152,7 @@ record FirewallFile(
 
         private static <T> void add(Map<String, List<T>> to, Line line, Function<Line, Optional<T>> read) {
             read.apply(line)
-                    .ifPresent(item -> to.computeIfAbsent(line.name(), key -> new ArrayList<>())
+                    .ifPresent(item -> to.computeIfAbsent(line.name(), _ -> new ArrayList<>())
                             .add(item));
         }
 
@@ -182,15 +182,14 @@ record FirewallFile(
 
         private Optional<Entry> entry(Line line) {
             Matcher entry = ENTRY.matcher(COMMENT.matcher(line.text()).replaceFirst(""));
-            return entry.matches()
-                    ? Optional.of(new Entry(
-                            line.number(),
-                            line.text().strip(),
-                            entry.group(1) != null,
-                            named(entry.group(2))
-                                    .or(() -> Cidr.enclosing(entry.group(2)))
-                                    .filter(network -> network.prefix() > 0)))
-                    : Optional.empty();
+            if (!entry.matches()) {
+                return Optional.empty();
+            }
+            boolean isExcluded = entry.group(1) != null;
+            Optional<Cidr> network = named(entry.group(2))
+                    .or(() -> Cidr.enclosing(entry.group(2)))
+                    .filter(parsed -> parsed.prefix() > 0);
+            return Optional.of(new Entry(line.number(), line.text().strip(), isExcluded, network));
         }
 
         private Optional<Cidr> named(String text) {
@@ -227,10 +226,7 @@ record FirewallFile(
                     parameters.put("iface", iface.group(1));
                     rest = rest.substring(iface.end());
                 } else if (!type.equals("group") && parameter.find()) {
-                    String name = parameter.group(1) != null
-                            ? "proto"
-                            : parameter.group(2) != null ? parameter.group(2) : parameter.group(3);
-                    parameters.put(name, parameter.group(4));
+                    parameters.put(parameterName(parameter), parameter.group(4));
                     rest = rest.substring(parameter.end());
                 } else {
                     return Optional.empty();
@@ -246,6 +242,13 @@ record FirewallFile(
                     parameters,
                     missing(parameters.get("source")) || missing(parameters.get("dest")),
                     Optional.of(line.name()).filter(name -> !name.isEmpty())));
+        }
+
+        private static String parameterName(Matcher parameter) {
+            if (parameter.group(1) != null) {
+                return "proto";
+            }
+            return parameter.group(2) != null ? parameter.group(2) : parameter.group(3);
         }
 
         /**
@@ -275,17 +278,23 @@ record FirewallFile(
         };
     }
 
-    FirewallFile withRules(List<String> lines, boolean first) {
+    FirewallFile withFirstRules(List<String> lines) {
+        return withRulesAt(0, lines);
+    }
+
+    FirewallFile withLastRules(List<String> lines) {
+        return withRulesAt(rules.size(), lines);
+    }
+
+    private FirewallFile withRulesAt(int index, List<String> lines) {
         List<Rule> all = new ArrayList<>(rules);
-        all.addAll(
-                first ? 0 : all.size(),
-                parse(kind, "[RULES]\n" + String.join("\n", lines)).rules());
+        all.addAll(index, parse(kind, "[RULES]\n" + String.join("\n", lines)).rules());
         return new FirewallFile(kind, options, ignored, aliases, sets, all, groups);
     }
 
     FirewallFile without(Predicate<Rule> removed) {
         Map<String, List<Rule>> kept = new HashMap<>(groups);
-        kept.replaceAll((name, inner) -> inner.stream().filter(removed.negate()).toList());
+        kept.replaceAll((_, inner) -> inner.stream().filter(removed.negate()).toList());
         return new FirewallFile(
                 kind,
                 options,
@@ -314,13 +323,15 @@ record FirewallFile(
         return set.stream()
                 .filter(Entry::excluded)
                 .filter(entry -> entry.network().filter(network::overlaps).isPresent())
-                .filter(entry -> set.stream()
-                        .filter(other -> !other.excluded())
-                        .flatMap(other -> other.network().stream())
-                        .noneMatch(other -> other.covers(network)
-                                && other.prefix()
-                                        > entry.network().orElseThrow().prefix()))
+                .filter(entry -> !isIncludedAgain(set, network, entry.network().orElseThrow()))
                 .findFirst();
+    }
+
+    private static boolean isIncludedAgain(List<Entry> set, Cidr network, Cidr excluded) {
+        return set.stream()
+                .filter(entry -> !entry.excluded())
+                .flatMap(entry -> entry.network().stream())
+                .anyMatch(included -> included.covers(network) && included.prefix() > excluded.prefix());
     }
 
     /** Returns the network of an alias such as {@code admins} or {@code dc/admins}. */

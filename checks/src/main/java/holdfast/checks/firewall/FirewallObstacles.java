@@ -22,8 +22,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Collects the reasons against a fix, so that one refusal lists them all and one round of edits resolves them. */
 final class FirewallObstacles {
@@ -179,18 +177,9 @@ final class FirewallObstacles {
             advice.add(PolicyEntry.addAll(PolicyKeys.FIREWALL_PUBLIC_PORTS, ports)
                     .step("list the public ports in the policy"));
         }
-        Map<String, List<String>> commands = Stream.concat(
-                        all(reason -> reason.sharedRules).stream()
-                                .map(rule -> Map.entry("one member", create("/cluster", rule))),
-                        all(reason -> reason.rules).stream()
-                                .map(rule -> Map.entry(
-                                        node.equals(LOCAL_NODE) ? "each affected node" : "one member",
-                                        command(node, rule))))
-                .collect(Collectors.groupingBy(
-                        Map.Entry::getKey,
-                        LinkedHashMap::new,
-                        Collectors.mapping(Map.Entry::getValue, Collectors.toList())));
-        commands.forEach((where, lines) -> advice.add(Advice.block("add these rules, as root on " + where, lines)));
+
+        commandsByPlace()
+                .forEach((where, lines) -> advice.add(Advice.block("add these rules, as root on " + where, lines)));
         advice.addAll(all(reason -> reason.steps));
         String order = advice.isEmpty() ? "" : "then ";
         all(reason -> reason.lastSteps).forEach(step -> advice.add(order + step));
@@ -208,6 +197,19 @@ final class FirewallObstacles {
                 all(reason -> List.of(reason.why)), Advice.listOf(advice), Optional.empty(), Optional.empty());
     }
 
+    /** Returns the commands that add the proposed rules, by where they must run. */
+    private Map<String, List<String>> commandsByPlace() {
+        Map<String, List<String>> commands = new LinkedHashMap<>();
+        for (String rule : all(reason -> reason.sharedRules)) {
+            commands.computeIfAbsent("one member", _ -> new ArrayList<>()).add(create("/cluster", rule));
+        }
+        String place = node.equals(LOCAL_NODE) ? "each affected node" : "one member";
+        for (String rule : all(reason -> reason.rules)) {
+            commands.computeIfAbsent(place, _ -> new ArrayList<>()).add(command(node, rule));
+        }
+        return commands;
+    }
+
     private <T> List<T> all(Function<Reason, List<T>> part) {
         return reasons.stream()
                 .sorted(Comparator.comparing(reason -> reason.harm))
@@ -218,22 +220,25 @@ final class FirewallObstacles {
 
     /** Ports with the same sources share an entry. */
     private static List<PolicyEntry> entries(List<Opening> openings) {
-        Map<Map.Entry<String, List<Cidr>>, Set<Integer>> ports = new LinkedHashMap<>();
-        for (Opening one : openings) {
-            List<Cidr> sources = Cidr.widest(openings.stream()
-                    .filter(other -> other.isFor(one.protocol(), one.first()))
-                    .map(Opening::source)
-                    .toList());
-            List<Cidr> from =
-                    sources.stream().sorted(Comparator.comparing(Cidr::text)).toList();
-            ports.computeIfAbsent(Map.entry(one.protocol(), from), key -> new TreeSet<>())
-                    .add(one.first());
+        record Clients(String protocol, List<Cidr> sources) {}
+        Map<Clients, Set<Integer>> portsByClients = new LinkedHashMap<>();
+        for (Opening opening : openings) {
+            Clients clients = new Clients(opening.protocol(), sourcesOfPort(opening, openings));
+            portsByClients.computeIfAbsent(clients, _ -> new TreeSet<>()).add(opening.first());
         }
-        return ports.entrySet().stream()
-                .map(entry -> KeptAccess.service(
-                        entry.getKey().getKey(),
-                        entry.getValue().contains(0) ? List.of() : entry.getValue(),
-                        entry.getKey().getValue()))
+        List<PolicyEntry> entries = new ArrayList<>();
+        portsByClients.forEach((clients, ports) -> entries.add(
+                KeptAccess.service(clients.protocol(), ports.contains(0) ? List.of() : ports, clients.sources())));
+        return entries;
+    }
+
+    private static List<Cidr> sourcesOfPort(Opening port, List<Opening> openings) {
+        List<Cidr> sources = openings.stream()
+                .filter(other -> other.isFor(port.protocol(), port.first()))
+                .map(Opening::source)
+                .toList();
+        return Cidr.widest(sources).stream()
+                .sorted(Comparator.comparing(Cidr::text))
                 .toList();
     }
 
@@ -244,16 +249,15 @@ final class FirewallObstacles {
 
     private static String create(String owner, String text) {
         Rule rule = FirewallFile.parse(Kind.HOST, "[RULES]\n" + text).rules().getFirst();
-        return Stream.of("iface", "source", "dest", "proto", "sport", "dport")
-                .flatMap(name ->
-                        rule.parameter(name).map(value -> " --%s %s".formatted(name, Shell.word(value))).stream())
-                .collect(Collectors.joining(
-                        "",
-                        "pvesh create %s --type in --action %s --enable 1%s"
-                                .formatted(
-                                        Shell.word(owner + "/firewall/rules"),
-                                        rule.action(),
-                                        rule.macro().map(" --macro "::concat).orElse("")),
-                        text.endsWith(Opening.MARK) ? " --comment " + Shell.word(Opening.MARK.substring(2)) : ""));
+        StringBuilder command = new StringBuilder("pvesh create %s --type in --action %s --enable 1"
+                .formatted(Shell.word(owner + "/firewall/rules"), rule.action()));
+        rule.macro().ifPresent(macro -> command.append(" --macro ").append(macro));
+        for (String name : List.of("iface", "source", "dest", "proto", "sport", "dport")) {
+            rule.parameter(name).ifPresent(value -> command.append(" --%s %s".formatted(name, Shell.word(value))));
+        }
+        if (text.endsWith(Opening.MARK)) {
+            command.append(" --comment ").append(Shell.word(Opening.MARK.substring(2)));
+        }
+        return command.toString();
     }
 }

@@ -36,7 +36,7 @@ record ForeignRules(RequiredAccess access, FirewallObstacles obstacles) {
     void refuse(Enabled.Facts facts) throws FirewallRefusal {
         List<String> bypass = new ArrayList<>();
         for (Reading<ProxmoxChains> reading : facts.kernel()) {
-            if (!facts.usesNftables() && reading instanceof Reading.Unknown<ProxmoxChains>(var why)) {
+            if (!facts.usesNftables() && reading instanceof Reading.Unknown(var why)) {
                 throw new FirewallRefusal(
                         "the kernel's firewall rules could not be read: " + why, "show the error: iptables-save");
             }
@@ -46,10 +46,8 @@ record ForeignRules(RequiredAccess access, FirewallObstacles obstacles) {
             }
         }
         if (!facts.isClusterEnabled() || facts.isHostDisabled()) {
-            for (Rule rule : access.reach(facts.configured())
-                    .activeRules()
-                    .filter(ForeignRules::acceptsAll)
-                    .toList()) {
+            Stream<Rule> configured = access.reach(facts.configured()).activeRules();
+            for (Rule rule : configured.filter(ForeignRules::acceptsAll).toList()) {
                 refuseOpen(rule.where());
             }
         }
@@ -66,7 +64,7 @@ record ForeignRules(RequiredAccess access, FirewallObstacles obstacles) {
         return access.essentialClients();
     }
 
-    private List<String> ports() {
+    private List<String> adminPorts() {
         return Stream.concat(access.environment().sshPorts().stream(), Stream.of(8006))
                 .map(Object::toString)
                 .toList();
@@ -86,11 +84,10 @@ record ForeignRules(RequiredAccess access, FirewallObstacles obstacles) {
                         + rule);
         for (Cidr client : clients()) {
             // Members and storage use more ports than can be listed.
+            String ports =
+                    access.administrators().contains(client) ? " -p tcp -dport " + String.join(",", adminPorts()) : "";
             reason.allowing(
-                    "IN ACCEPT -source " + client.shortest()
-                            + (access.administrators().contains(client)
-                                    ? " -p tcp -dport " + String.join(",", ports())
-                                    : ""),
+                    "IN ACCEPT -source " + client.shortest() + ports,
                     access.membership().clustered());
         }
         access.openings().forEach(opening -> reason.allowing(opening.markedRule()));
@@ -107,38 +104,53 @@ record ForeignRules(RequiredAccess access, FirewallObstacles obstacles) {
         }
         FirewallObstacles.Reason reason =
                 obstacles.add(Harm.EXPOSURE, why + ": " + String.join(", ", new LinkedHashSet<>(rules)));
-        Set<String> ports = new LinkedHashSet<>(ports());
-        rules.forEach(rule -> PORTS.matcher(rule)
-                .results()
-                .filter(match -> match.group(1).equals("tcp"))
-                .forEach(match -> ports.addAll(List.of(match.group(2).split(",")))));
-        if (ports.size() > ports().size() || !rules.stream().allMatch(PORTS.asPredicate())) {
+        Set<String> ports = new LinkedHashSet<>(adminPorts());
+        rules.forEach(rule -> ports.addAll(tcpPorts(rule)));
+        boolean opensOtherPorts =
+                ports.size() > adminPorts().size() || !rules.stream().allMatch(PORTS.asPredicate());
+        if (opensOtherPorts) {
             reason.advising(VPN_FIRST);
         }
-        Map<Cidr, String> clients = new LinkedHashMap<>();
-        access.openings().stream()
-                .filter(opening -> opening.protocol().equals("tcp") && ports.contains(opening.ports()))
-                .forEach(opening -> clients.merge(opening.source(), opening.ports(), (one, more) -> one + "," + more));
-        clients().forEach(client -> clients.put(client, String.join(",", ports)));
+        Map<Cidr, String> portsByClient = portsByClient(ports);
         if (access.administrators().isEmpty()) {
-            reason.advising(
-                    PolicyEntry.add(PolicyKeys.FIREWALL_ADMIN_NETWORKS, PolicyEntry.Placeholder.NETWORK)
-                            .step(
-                                    "to get the steps that keep the administrators' access from the next scan, list their networks in the policy"));
+            String step =
+                    "to get the steps that keep the administrators' access from the next scan, list their networks in the policy";
+            reason.advising(PolicyEntry.add(PolicyKeys.FIREWALL_ADMIN_NETWORKS, PolicyEntry.Placeholder.NETWORK)
+                    .step(step));
         } else if (rules.stream().allMatch(rule -> rule.matches("-A ufw6?-user-.*"))) {
-            reason.removing(ufw(clients, rules), "delete a rule that remains by its number: ufw status numbered");
+            reason.removing(ufw(portsByClient, rules), "delete a rule that remains by its number: ufw status numbered");
         } else {
             reason.removing(
-                    "in the program that adds these rules, first allow TCP "
-                            + clients.entrySet().stream()
-                                    .map(client -> "%s from %s"
-                                            .formatted(
-                                                    client.getValue(),
-                                                    client.getKey().shortest()))
-                                    .collect(Collectors.joining(" and ")),
+                    "in the program that adds these rules, first allow TCP " + describe(portsByClient),
                     "then remove these rules there, or limit them to those sources");
         }
         return Optional.of(reason);
+    }
+
+    private static List<String> tcpPorts(String rule) {
+        return PORTS.matcher(rule)
+                .results()
+                .filter(match -> match.group(1).equals("tcp"))
+                .flatMap(match -> Stream.of(match.group(2).split(",")))
+                .toList();
+    }
+
+    /** A required client keeps all of these ports, and another source those that the policy approves for it. */
+    private Map<Cidr, String> portsByClient(Set<String> ports) throws FirewallRefusal {
+        Map<Cidr, String> portsByClient = new LinkedHashMap<>();
+        for (Opening opening : access.openings()) {
+            if (opening.protocol().equals("tcp") && ports.contains(opening.ports())) {
+                portsByClient.merge(opening.source(), opening.ports(), (one, more) -> one + "," + more);
+            }
+        }
+        clients().forEach(client -> portsByClient.put(client, String.join(",", ports)));
+        return portsByClient;
+    }
+
+    private static String describe(Map<Cidr, String> portsByClient) {
+        List<String> parts = new ArrayList<>();
+        portsByClient.forEach((client, ports) -> parts.add("%s from %s".formatted(ports, client.shortest())));
+        return String.join(" and ", parts);
     }
 
     /** One chain of commands, so that nothing is deleted if a rule could not be added. */
@@ -148,12 +160,7 @@ record ForeignRules(RequiredAccess access, FirewallObstacles obstacles) {
                         .formatted(client.getKey().shortest(), client.getValue()));
         List<String> wide = rules.stream()
                 .filter(rule -> !rule.matches(".* -[sdi] .*"))
-                .flatMap(rule -> Stream.concat(
-                                PROFILE.matcher(rule)
-                                        .results()
-                                        .map(match -> Shell.word(match.group(1).replace("%20", " "))),
-                                PORTS.matcher(rule).results().map(match -> match.group(2) + "/" + match.group(1)))
-                        .limit(1))
+                .flatMap(rule -> ufwName(rule).stream())
                 .toList();
         // A rule without a protocol looks like two rules in the kernel. Deleting a rule that does not exist is no
         // error.
@@ -164,5 +171,14 @@ record ForeignRules(RequiredAccess access, FirewallObstacles obstacles) {
         return Advice.block(
                 "on %s, allow the required clients, and only then delete the wide rules".formatted(access.node()),
                 List.of(Stream.concat(allow, delete).distinct().collect(Collectors.joining(" &&\n"))));
+    }
+
+    /** Returns the name of a rule in ufw: its application profile, or else its ports, as in {@code 22/tcp}. */
+    private static Optional<String> ufwName(String rule) {
+        Stream<String> profile = PROFILE.matcher(rule)
+                .results()
+                .map(match -> Shell.word(match.group(1).replace("%20", " ")));
+        Stream<String> ports = PORTS.matcher(rule).results().map(match -> match.group(2) + "/" + match.group(1));
+        return Stream.concat(profile, ports).findFirst();
     }
 }

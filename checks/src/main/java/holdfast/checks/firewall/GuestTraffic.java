@@ -19,6 +19,7 @@ import holdfast.remote.probe.Sections;
 import holdfast.remote.remedy.Change;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -51,45 +52,61 @@ record GuestTraffic(RequiredAccess access, FirewallPreview preview, TrafficFindi
         refuse(obstacles.stream().filter(Obstacle::essential).toList());
         bridges.stream()
                 .filter(bridge -> BridgedPaths.losesForwardedPorts(preview, bridge))
-                .map(bridge -> bridge.isFirewallBridge()
-                        ? "connections from guests with firewall=1 on %s to forwarded ports may end; to keep them, exempt their bridges from NAT: iptables -t nat -I PREROUTING -i fwbr+ -j ACCEPT"
-                                .formatted(access.node())
-                        : "connections from a guest on %s of %s to its own forwarded ports may end; to keep them, enable hairpin mode on its bridge port: bridge link set dev PORT hairpin on"
-                                .formatted(bridge.name(), access.node()))
+                .map(this::describeLostForwarding)
                 .distinct()
                 .forEach(findings::ends);
-        obstacles.stream()
+        Map<List<Object>, List<Obstacle>> byEffect = obstacles.stream()
                 .collect(Collectors.groupingBy(
-                        one -> List.of(one.harm(), one.sure()), LinkedHashMap::new, Collectors.toList()))
-                .values()
-                .forEach(this::name);
+                        one -> List.of(one.harm(), one.sure()), LinkedHashMap::new, Collectors.toList()));
+        byEffect.values().forEach(this::report);
         if (access.nftables()) {
-            access.reach(InputPolicy.DROP)
-                    .blocking("forward")
-                    .forEach(rule -> findings.ends(
-                            "traffic that %s routes and that %s blocks".formatted(access.node(), rule.where())));
-            if (!sections.required("vnet-firewalls").isEmpty()) {
-                findings.ends("traffic that the firewalls of these VNets do not allow: "
-                        + sections.required("vnet-firewalls"));
-            }
+            reportForwardRules(sections);
         }
         if (startsGuests) {
-            ownFirewalls(bridges.stream().filter(Bridge::isFirewallBridge).toList());
-            if (sections.required("forwards").equals("yes")
-                    && !"1".equals(access.host().options().get("nf_conntrack_allow_invalid"))) {
-                String text =
-                        "guest connections that pass %s in only one direction (asymmetric routing) may end; to keep them, set nf_conntrack_allow_invalid: 1 in its host.fw"
-                                .formatted(access.node());
-                if (sections.required("bridges").lines().anyMatch(line -> line.endsWith(" used"))) {
-                    findings.note(text);
-                } else {
-                    findings.caveat(text);
-                }
-            }
+            reportGuestFirewalls(
+                    bridges.stream().filter(Bridge::isFirewallBridge).toList());
+            noteAsymmetricRouting(sections);
         }
     }
 
-    private void ownFirewalls(List<Bridge> bridges) {
+    private String describeLostForwarding(Bridge bridge) {
+        if (bridge.isFirewallBridge()) {
+            return "connections from guests with firewall=1 on %s to forwarded ports may end; to keep them, exempt their bridges from NAT: iptables -t nat -I PREROUTING -i fwbr+ -j ACCEPT"
+                    .formatted(access.node());
+        }
+        return "connections from a guest on %s of %s to its own forwarded ports may end; to keep them, enable hairpin mode on its bridge port: bridge link set dev PORT hairpin on"
+                .formatted(bridge.name(), access.node());
+    }
+
+    /** Only the nftables back end has FORWARD rules and firewalls for VNets. */
+    private void reportForwardRules(Sections sections) {
+        for (FirewallFile.Rule rule :
+                access.reach(InputPolicy.DROP).blocking("forward").toList()) {
+            findings.ends("traffic that %s routes and that %s blocks".formatted(access.node(), rule.where()));
+        }
+        String vnets = sections.required("vnet-firewalls");
+        if (!vnets.isEmpty()) {
+            findings.ends("traffic that the firewalls of these VNets do not allow: " + vnets);
+        }
+    }
+
+    private void noteAsymmetricRouting(Sections sections) {
+        boolean allowsInvalid = "1".equals(access.host().options().get("nf_conntrack_allow_invalid"));
+        if (!sections.required("forwards").equals("yes") || allowsInvalid) {
+            return;
+        }
+        String text =
+                "guest connections that pass %s in only one direction (asymmetric routing) may end; to keep them, set nf_conntrack_allow_invalid: 1 in its host.fw"
+                        .formatted(access.node());
+        boolean hasGuests = sections.required("bridges").lines().anyMatch(line -> line.endsWith(" used"));
+        if (hasGuests) {
+            findings.note(text);
+        } else {
+            findings.caveat(text);
+        }
+    }
+
+    private void reportGuestFirewalls(List<Bridge> bridges) {
         if (!bridges.isEmpty()
                 && bridges.stream()
                         .limit(20)
@@ -118,32 +135,28 @@ record GuestTraffic(RequiredAccess access, FirewallPreview preview, TrafficFindi
         return new Bridge(row.name(), row.parent(), row.use() != BridgeUse.OTHER, row.use() == BridgeUse.USED);
     }
 
-    private void name(List<Obstacle> same) {
+    /** Reports obstacles that have the same effect in one line. */
+    private void report(List<Obstacle> same) {
         Obstacle first = same.getFirst();
+        String qualifier = first.sure() && first.harm() != Harm.MASQUERADED ? "" : " may end";
+        String effect = first.harm() == Harm.NOT_TRANSLATED ? "makes it skip" : "subjects it to";
         findings.ends("bridged traffic on %s of %s%s, because bridge netfilter %s %s"
-                .formatted(
-                        bridges(same),
-                        access.node(),
-                        first.sure() && first.harm() != Harm.MASQUERADED ? "" : " may end",
-                        first.harm() == Harm.NOT_TRANSLATED ? "makes it skip" : "subjects it to",
-                        rules(same, 20)));
+                .formatted(bridges(same), access.node(), qualifier, effect, rules(same, 20)));
     }
 
-    private void refuse(List<Obstacle> all) {
-        if (!all.isEmpty()) {
-            findings.refuse(
-                    all.stream()
-                            .collect(Collectors.groupingBy(Obstacle::harm, TreeMap::new, Collectors.toList()))
-                            .values()
-                            .stream()
-                            .map(GuestTraffic::consequence)
-                            .collect(Collectors.joining(
-                                    ", and ",
-                                    "the firewall turns on bridge netfilter on %s, so ".formatted(access.node()),
-                                    "")),
-                    Stream.concat(all.stream().map(this::advice), all.stream().flatMap(GuestTraffic::alternative))
-                            .toList());
+    private void refuse(List<Obstacle> obstacles) {
+        if (obstacles.isEmpty()) {
+            return;
         }
+        Map<Harm, List<Obstacle>> byHarm =
+                obstacles.stream().collect(Collectors.groupingBy(Obstacle::harm, TreeMap::new, Collectors.toList()));
+        String consequences =
+                byHarm.values().stream().map(GuestTraffic::consequence).collect(Collectors.joining(", and "));
+        Stream<String> steps = obstacles.stream().map(this::advice);
+        Stream<String> alternatives = obstacles.stream().flatMap(GuestTraffic::alternative);
+        findings.refuse(
+                "the firewall turns on bridge netfilter on %s, so %s".formatted(access.node(), consequences),
+                Stream.concat(steps, alternatives).toList());
     }
 
     private static String consequence(List<Obstacle> same) {
@@ -154,82 +167,101 @@ record GuestTraffic(RequiredAccess access, FirewallPreview preview, TrafficFindi
             case MASQUERADED -> "get another source address from";
             case NOT_TRANSLATED -> "need a conntrack zone to reach";
         };
-        return "the traffic of guests%s on %s %s %s %s"
-                .formatted(
-                        harm == Harm.NOT_TRANSLATED ? " behind NAT" : "",
-                        bridges(same),
-                        same.stream().anyMatch(Obstacle::sure) ? "would" : "may",
-                        effect,
-                        rules(same, 3));
+        String guests = harm == Harm.NOT_TRANSLATED ? "guests behind NAT" : "guests";
+        String verb = same.stream().anyMatch(Obstacle::sure) ? "would" : "may";
+        return "the traffic of %s on %s %s %s %s".formatted(guests, bridges(same), verb, effect, rules(same, 3));
     }
 
     private String advice(Obstacle obstacle) {
-        Chain chain = obstacle.chain();
-        Bridge bridge = obstacle.bridge();
-        boolean nft = chain.tool().equals("nft");
-        String link = bridge.isFirewallBridge() ? "fwbr" + (nft ? "*" : "+") : bridge.name();
-        if (nft && chain.stage().equals("postrouting")) {
+        boolean isNft = isNft(obstacle);
+        if (isNft && obstacle.chain().stage().equals("postrouting")) {
             return "on %s, limit this rule to the routed source networks and to their outgoing interface (saddr, oifname): %s"
                     .formatted(access.node(), obstacle.rule());
         }
-        // On an internal network, the rule must still apply to the traffic that the node routes.
-        String subnet = obstacle.harm() != Harm.REDIRECTED
-                        || bridge.isFirewallBridge()
-                        || preview.filter().isUplink(link)
-                ? ""
-                : preview.filter().networks(link).stream()
-                        .filter(network -> network.isIpv6() == chain.tool().startsWith("ip6") && !network.isLinkLocal())
-                        .map(Cidr::shortest)
-                        .collect(Collectors.joining(","));
-        if (obstacle.harm() == Harm.REDIRECTED
-                && !nft
-                && subnet.isEmpty()
-                && !preview.filter().isGateway(bridge.parent())) {
+        String subnets = exemptedSubnets(obstacle);
+        boolean isIptablesRedirect = obstacle.harm() == Harm.REDIRECTED && !isNft;
+        if (isIptablesRedirect
+                && subnets.isEmpty()
+                && !preview.filter().isGateway(obstacle.bridge().parent())) {
+            String replacement = obstacle.rule().replaceFirst(" -j ", " -m addrtype --dst-type LOCAL -j ");
             return "on %s, replace that rule, also where it is configured, with one for the node's own addresses: %s"
-                    .formatted(
-                            access.node(), obstacle.rule().replaceFirst(" -j ", " -m addrtype --dst-type LOCAL -j "));
+                    .formatted(access.node(), replacement);
         }
-        String insert = chain.tool() + " "
-                + Stream.of(("-t " + chain.name().replace(" ", " -I "))
-                                .replace("-t filter ", "")
-                                .split(" "))
-                        .map(Shell::word)
-                        .collect(Collectors.joining(" "));
-        String command;
+        String persistence = isNft
+                ? "add the rule where that table is configured"
+                : "add it as a post-up line to /etc/network/interfaces";
+        return "run this on %s, and %s: %s".formatted(access.node(), persistence, exemptionCommand(obstacle, subnets));
+    }
+
+    private static boolean isNft(Obstacle obstacle) {
+        return obstacle.chain().tool().equals("nft");
+    }
+
+    /**
+     * Returns the destinations to exempt from a redirect; empty for all. On an internal network, the rule must still apply
+     * to the traffic that the node routes.
+     */
+    private String exemptedSubnets(Obstacle obstacle) {
+        Bridge bridge = obstacle.bridge();
+        if (obstacle.harm() != Harm.REDIRECTED
+                || bridge.isFirewallBridge()
+                || preview.filter().isUplink(bridge.name())) {
+            return "";
+        }
+        boolean ipv6 = obstacle.chain().tool().startsWith("ip6");
+        return preview.filter().networks(bridge.name()).stream()
+                .filter(network -> network.isIpv6() == ipv6 && !network.isLinkLocal())
+                .map(Cidr::shortest)
+                .collect(Collectors.joining(","));
+    }
+
+    /** Returns the command that inserts a rule which keeps the bridged traffic away from the obstacle. */
+    private static String exemptionCommand(Obstacle obstacle, String subnets) {
+        Chain chain = obstacle.chain();
+        Bridge bridge = obstacle.bridge();
+        String wildcard = isNft(obstacle) ? "*" : "+";
+        String link = bridge.isFirewallBridge() ? "fwbr" + wildcard : bridge.name();
         if (obstacle.harm() == Harm.NOT_TRANSLATED) {
-            command = "%s -i %s -j CT --zone %d".formatted(insert, Shell.word(link), bridge.isFirewallBridge() ? 1 : 2);
-        } else if (nft) {
-            String match = chain.stage().equals("forward")
-                    ? "iifname \"%1$s\" oifname \"%1$s\""
-                    : "iifname \"%s\"" + (subnet.isEmpty() ? "" : " ip daddr { " + subnet + " }")
-                            + " fib daddr type != local";
-            command = "nft " + Shell.quote("insert rule %s %s accept".formatted(chain.name(), match.formatted(link)));
-        } else {
-            // Before routing, it is not known yet whether a packet is bridged.
-            command = insert
-                    + (chain.stage().equals("prerouting")
-                            ? " -i %s%s -m addrtype ! --dst-type LOCAL -j ACCEPT"
-                                    .formatted(Shell.word(link), subnet.isEmpty() ? "" : " -d " + subnet)
-                            : " -m physdev --physdev-is-bridged -j ACCEPT");
+            int zone = bridge.isFirewallBridge() ? 1 : 2;
+            return "%s -i %s -j CT --zone %d".formatted(iptablesInsert(chain), Shell.word(link), zone);
         }
-        return "run this on %s, and %s: %s"
-                .formatted(
-                        access.node(),
-                        nft
-                                ? "add the rule where that table is configured"
-                                : "add it as a post-up line to /etc/network/interfaces",
-                        command);
+        if (isNft(obstacle)) {
+            return nftExemption(chain, link, subnets);
+        }
+        if (!chain.stage().equals("prerouting")) {
+            return iptablesInsert(chain) + " -m physdev --physdev-is-bridged -j ACCEPT";
+        }
+        // Before routing, it is not known yet whether a packet is bridged.
+        String destination = subnets.isEmpty() ? "" : " -d " + subnets;
+        return iptablesInsert(chain)
+                + " -i %s%s -m addrtype ! --dst-type LOCAL -j ACCEPT".formatted(Shell.word(link), destination);
+    }
+
+    private static String nftExemption(Chain chain, String link, String subnets) {
+        String destination = subnets.isEmpty() ? "" : " ip daddr { " + subnets + " }";
+        String match = chain.stage().equals("forward")
+                ? "iifname \"%1$s\" oifname \"%1$s\"".formatted(link)
+                : "iifname \"%s\"%s fib daddr type != local".formatted(link, destination);
+        return "nft " + Shell.quote("insert rule %s %s accept".formatted(chain.name(), match));
+    }
+
+    /** Returns the start of a command, such as {@code iptables -t nat -I PREROUTING}. */
+    private static String iptablesInsert(Chain chain) {
+        String options = ("-t " + chain.name().replace(" ", " -I ")).replace("-t filter ", "");
+        return chain.tool() + " "
+                + Stream.of(options.split(" ")).map(Shell::word).collect(Collectors.joining(" "));
     }
 
     /** pve-firewall appends its jump, so no rule can accept a packet between the guests' firewalls and the policy. */
     private static Stream<String> alternative(Obstacle obstacle) {
-        return !obstacle.chain().shared()
-                ? Stream.empty()
-                : Stream.of(
-                        "a rule that accepts bridged traffic also bypasses the guests' own firewalls; to use those, "
-                                + (obstacle.isPolicy()
-                                        ? "set the forward policy of the other program to ACCEPT instead"
-                                        : "limit the rule of the other program instead"));
+        if (!obstacle.chain().shared()) {
+            return Stream.empty();
+        }
+        String step = obstacle.isPolicy()
+                ? "set the forward policy of the other program to ACCEPT instead"
+                : "limit the rule of the other program instead";
+        return Stream.of(
+                "a rule that accepts bridged traffic also bypasses the guests' own firewalls; to use those, " + step);
     }
 
     private static String bridges(List<Obstacle> obstacles) {
@@ -242,13 +274,12 @@ record GuestTraffic(RequiredAccess access, FirewallPreview preview, TrafficFindi
     }
 
     private static String rules(List<Obstacle> obstacles, int shown) {
-        return Plural.list(
-                obstacles.stream()
-                        .map(one -> one.isPolicy()
-                                ? "%s (%s)".formatted(one.rule(), one.chain().tool())
-                                : "'" + Clean.line(one.rule(), 200) + "'")
-                        .distinct()
-                        .toList(),
-                shown);
+        return Plural.list(obstacles.stream().map(GuestTraffic::rule).distinct().toList(), shown);
+    }
+
+    private static String rule(Obstacle obstacle) {
+        return obstacle.isPolicy()
+                ? "%s (%s)".formatted(obstacle.rule(), obstacle.chain().tool())
+                : "'" + Clean.line(obstacle.rule(), 200) + "'";
     }
 }

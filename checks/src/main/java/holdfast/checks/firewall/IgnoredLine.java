@@ -76,29 +76,31 @@ record IgnoredLine(String file, int number, String text, String why, boolean blo
                 || sections.section("other-parser").isPresent()) {
             return Reading.known(List.of());
         }
-        return sections.text(SECTION).then(text -> {
-            List<String> rows = List.of(text.strip().split("\n", -1));
-            if (!rows.getFirst().matches("\\d+")) {
-                return Reading.unknown("its output is not recognized");
+        return sections.text(SECTION).then(text -> parseRows(text, cluster, host));
+    }
+
+    private static Reading<List<IgnoredLine>> parseRows(String text, Optional<String> cluster, Optional<String> host) {
+        List<String> rows = List.of(text.strip().split("\n", -1));
+        if (!rows.getFirst().matches("\\d+")) {
+            return Reading.unknown("its output is not recognized");
+        }
+        List<IgnoredLine> found = new ArrayList<>();
+        String[] clusterLines = cluster.orElse("").split("\n", -1);
+        String[] hostLines = host.orElse("").split("\n", -1);
+        for (String printed : rows.subList(1, rows.size())) {
+            Matcher guest = OF_GUEST.matcher(printed);
+            Matcher row = ROW.matcher(printed);
+            String[] lines = printed.startsWith(Kind.HOST.file) ? hostLines : clusterLines;
+            if (guest.matches()) {
+                IgnoredLine line = of(guest, guest.group("text"));
+                found.add(guest.group("blocked") == null ? line : line.inBlockedSet());
+            } else if (row.matches() && Integer.parseInt(row.group("number")) <= lines.length) {
+                found.add(of(row, lines[Integer.parseInt(row.group("number")) - 1]));
+            } else {
+                return Reading.unknown("its output is not recognized: %s", Clean.line(printed, 100));
             }
-            List<IgnoredLine> found = new ArrayList<>();
-            String[] clusterLines = cluster.orElse("").split("\n", -1);
-            String[] hostLines = host.orElse("").split("\n", -1);
-            for (String printed : rows.subList(1, rows.size())) {
-                Matcher guest = OF_GUEST.matcher(printed);
-                Matcher row = ROW.matcher(printed);
-                String[] lines = printed.startsWith(Kind.HOST.file) ? hostLines : clusterLines;
-                if (guest.matches()) {
-                    IgnoredLine line = of(guest, guest.group("text"));
-                    found.add(guest.group("blocked") == null ? line : line.inBlockedSet());
-                } else if (row.matches() && Integer.parseInt(row.group("number")) <= lines.length) {
-                    found.add(of(row, lines[Integer.parseInt(row.group("number")) - 1]));
-                } else {
-                    return Reading.unknown("its output is not recognized: %s", Clean.line(printed, 100));
-                }
-            }
-            return Reading.known(found);
-        });
+        }
+        return Reading.known(found);
     }
 
     private static IgnoredLine of(Matcher row, String written) {
@@ -152,17 +154,16 @@ record IgnoredLine(String file, int number, String text, String why, boolean blo
     static Stream<IgnoredLine> withoutGroup(FirewallFile cluster, FirewallFile host) {
         return Stream.concat(cluster.rules().stream(), host.rules().stream())
                 .filter(rule -> rule.type().equals("group") && !cluster.groups().containsKey(rule.action()))
-                .map(rule -> {
-                    String name = rule.action().toLowerCase(Locale.ROOT);
-                    return new IgnoredLine(
-                            rule.file(),
-                            rule.line(),
-                            withoutComment(rule.text()),
-                            "no such security group"
-                                    + (cluster.groups().containsKey(name) ? "; write its name in lower case" : ""),
-                            cluster.groups().getOrDefault(name, List.of()).stream()
-                                    .anyMatch(inner -> inner.action().matches("DROP|REJECT")));
-                });
+                .map(rule -> withoutGroup(rule, cluster));
+    }
+
+    private static IgnoredLine withoutGroup(FirewallFile.Rule rule, FirewallFile cluster) {
+        String name = rule.action().toLowerCase(Locale.ROOT);
+        String hint = cluster.groups().containsKey(name) ? "; write its name in lower case" : "";
+        boolean blocks = cluster.groups().getOrDefault(name, List.of()).stream()
+                .anyMatch(inner -> inner.action().matches("DROP|REJECT"));
+        return new IgnoredLine(
+                rule.file(), rule.line(), withoutComment(rule.text()), "no such security group" + hint, blocks);
     }
 
     private static String withoutComment(String line) {

@@ -2,12 +2,14 @@ package holdfast.checks.firewall;
 
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
+import holdfast.checks.firewall.NetworkEnvironment.Listener;
 import holdfast.model.netfilter.AddressSet;
 import holdfast.remote.probe.FieldFlag;
 import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.RowFormat;
 import holdfast.remote.probe.ScriptFile;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -31,6 +33,15 @@ record KnownClient(
     /** The ports for which the query can find clients, apart from those that the NFS configuration sets. */
     static final Set<Integer> PORTS = Set.of(25, 53, 111, 123, 161, 445, 514, 873, 2049, 4949, 5666, 10_050);
 
+    /** Parses the output of {@link #QUERY}. */
+    static List<KnownClient> parse(List<String> lines) throws FirewallRefusal {
+        List<KnownClient> clients = new ArrayList<>();
+        for (String line : lines) {
+            clients.add(parse(line));
+        }
+        return clients;
+    }
+
     static KnownClient parse(String line) throws FirewallRefusal {
         KnownClient row = RowFormat.words(KnownClient.class)
                 .parse(line)
@@ -43,6 +54,10 @@ record KnownClient(
     /** Whether it needs the RPC services next to NFS: a mount with version 3, or a storage that runs showmount. */
     boolean needsRpc() {
         return Set.of("rmtab", "storage", "showmount").contains(origin);
+    }
+
+    boolean isFor(Listener service) {
+        return protocol.equals(service.protocol()) && port == service.port();
     }
 
     /** Empty for a pattern, and for a large part of the internet, which only the operator may open a port to. */

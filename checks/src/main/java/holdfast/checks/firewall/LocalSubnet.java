@@ -7,6 +7,7 @@ import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEntry;
 import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.Reading;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
 import java.util.ArrayList;
@@ -86,14 +87,16 @@ public final class LocalSubnet {
                         .toList());
     }
 
+    /** Returns the networks of the node's addresses, the one of its main address first. */
     static Stream<Cidr> detected(Enabled.Facts facts) {
-        return facts.environment().stream()
-                .flatMap(environment -> Stream.concat(
-                                facts.membership().stream()
-                                        .flatMap(membership ->
-                                                RequiredAccess.ownAddress(membership, environment).stream()),
-                                environment.ownAddresses().stream())
-                        .flatMap(address -> environment.localNetwork(address).stream()))
+        if (!(facts.environment() instanceof Reading.Known(var environment))) {
+            return Stream.empty();
+        }
+        Optional<Cidr> mainAddress = facts.membership()
+                .toOptional()
+                .flatMap(membership -> RequiredAccess.ownAddress(membership, environment));
+        return Stream.concat(mainAddress.stream(), environment.ownAddresses().stream())
+                .flatMap(address -> environment.localNetwork(address).stream())
                 .distinct();
     }
 
@@ -146,10 +149,10 @@ public final class LocalSubnet {
     }
 
     boolean canBeRestricted() {
-        return !access.membership().clustered() && !isNamed();
+        return !access.membership().clustered() && !isAliasUsed();
     }
 
-    private boolean isNamed() {
+    private boolean isAliasUsed() {
         return Stream.of(facts.clusterText(), facts.hostText())
                 .flatMap(Optional::stream)
                 .anyMatch(NAMED.asPredicate());
@@ -160,72 +163,82 @@ public final class LocalSubnet {
         if (canBeRestricted()) {
             return new FirewallEdit.AddAlias(ALIAS, own);
         }
-        boolean exists = access.cluster().aliases().containsKey(ALIAS);
+        String why = "Proxmox VE lets the public subnet %s reach SSH and the API, and %s"
+                .formatted(subnet.shortest(), whyNotRestricted());
+        throw new FirewallRefusal(why, manualSteps().toArray(CharSequence[]::new));
+    }
+
+    private boolean hasAlias() {
+        return access.cluster().aliases().containsKey(ALIAS);
+    }
+
+    private String whyNotRestricted() {
+        if (hasAlias()) {
+            return "the alias local_network is already set";
+        }
+        return isAliasUsed()
+                ? "a rule uses the alias local_network"
+                : "holdfast restricts that only on a standalone node";
+    }
+
+    private List<CharSequence> manualSteps() throws FirewallRefusal {
+        List<Cidr> members = access.memberList();
         List<CharSequence> advice = new ArrayList<>();
+        String approval = "if you trust every host in %s, add it to the policy, and skip the other steps"
+                .formatted(subnet.shortest());
         advice.add(PolicyEntry.add(PolicyKeys.FIREWALL_ADMIN_NETWORKS, subnet.shortest())
-                .step("if you trust every host in %s, add it to the policy, and skip the other steps"
-                        .formatted(subnet.shortest())));
-        Set<Cidr> required = new LinkedHashSet<>(
-                access.membership().clustered() ? access.memberAddresses().keySet() : Set.of());
+                .step(approval));
+        if (!access.cluster().sets().containsKey(FirewallEdit.MANAGEMENT)) {
+            advice.add("create the IP set: pvesh create /cluster/firewall/ipset --name management");
+        }
+        for (Cidr network : missingEntries(members)) {
+            advice.add("keep its access: pvesh create /cluster/firewall/ipset/management --cidr " + network.shortest());
+        }
+        if (isAliasUsed()) {
+            advice.add("review the rules that use the alias: grep -rnwi local_network /etc/pve --include='*.fw'");
+        }
         // All members give the same advice.
-        Cidr remaining = required.stream().min(Comparator.comparing(Cidr::text)).orElse(own);
-        required.addAll(access.policy().get(PolicyKeys.FIREWALL_ADMIN_NETWORKS));
+        Cidr address = members.stream().min(Comparator.comparing(Cidr::text)).orElse(own);
+        String call = hasAlias()
+                ? "set /cluster/firewall/aliases/" + ALIAS
+                : "create /cluster/firewall/aliases --name " + ALIAS;
+        advice.add("then restrict the alias: pvesh %s --cidr %s".formatted(call, address.shortest()));
+        advice.add("before a node joins the cluster, add its addresses to the IP set 'management'");
+        return advice;
+    }
+
+    /** Returns the required clients that have no entry in the IP set 'management'. */
+    private Set<Cidr> missingEntries(List<Cidr> members) {
+        Set<Cidr> required = new LinkedHashSet<>(members);
+        required.addAll(access.adminNetworks());
         required.addAll(access.environment().clusterNetworks());
         access.environment()
                 .client()
                 .filter(client -> required.stream().noneMatch(network -> network.covers(client)))
                 .ifPresent(required::add);
-        if (!access.cluster().sets().containsKey(FirewallEdit.MANAGEMENT)) {
-            advice.add("create the IP set: pvesh create /cluster/firewall/ipset --name management");
-        }
-        access.cluster()
-                .sets()
-                .getOrDefault(FirewallEdit.MANAGEMENT, List.of())
-                .forEach(entry -> entry.network().ifPresent(required::remove));
-        required.forEach(network -> advice.add(
-                "keep its access: pvesh create /cluster/firewall/ipset/management --cidr " + network.shortest()));
-        if (isNamed()) {
-            advice.add("review the rules that use the alias: grep -rnwi local_network /etc/pve --include='*.fw'");
-        }
-        advice.add("%srestrict the alias: pvesh %s --cidr %s"
-                .formatted(
-                        advice.isEmpty() ? "" : "then ",
-                        exists
-                                ? "set /cluster/firewall/aliases/" + ALIAS
-                                : "create /cluster/firewall/aliases --name " + ALIAS,
-                        remaining.shortest()));
-        advice.add("before a node joins the cluster, add its addresses to the IP set 'management'");
-        throw new FirewallRefusal(
-                "Proxmox VE lets the public subnet %s reach SSH and the API, and %s"
-                        .formatted(
-                                subnet.shortest(),
-                                exists
-                                        ? "the alias local_network is already set"
-                                        : isNamed()
-                                                ? "a rule uses the alias local_network"
-                                                : "holdfast restricts that only on a standalone node"),
-                advice.toArray(CharSequence[]::new));
+        access.management().forEach(entry -> entry.network().ifPresent(required::remove));
+        return required;
     }
 
     /** Adds the effects of {@link #restriction} to a plan. */
     Remedy.Steps described(Remedy.Steps steps) {
-        Remedy.Steps result = steps.given(Change.Precondition.unused(
-                        OTHER_USERS,
-                        "the alias local_network would be reduced to the node's own address, and these files use it",
-                        "replace it there with %s, or add that subnet to firewall.admin_networks"
-                                .formatted(subnet.shortest())))
-                .given(Change.Precondition.ends(
-                        "the default access of the public subnet %s to SSH, the API and the consoles of %s"
-                                .formatted(subnet.shortest(), access.node()),
-                        ""))
+        String network = subnet.shortest();
+        Change.Precondition aliasIsUnused = Change.Precondition.unused(
+                OTHER_USERS,
+                "the alias local_network would be reduced to the node's own address, and these files use it",
+                "replace it there with %s, or add that subnet to firewall.admin_networks".formatted(network));
+        String incoming = "the default access of the public subnet %s to SSH, the API and the consoles of %s"
+                .formatted(network, access.node());
+        Remedy.Steps result = steps.given(aliasIsUnused)
+                .given(Change.Precondition.ends(incoming, ""))
                 .noting(
                         "the alias local_network becomes %s: before you create or join a cluster, add every member's addresses to the IP set 'management'",
                         own.shortest());
-        return access.cluster().options().getOrDefault("policy_out", "ACCEPT").equalsIgnoreCase("ACCEPT")
-                ? result
-                : result.given(Change.Precondition.ends(
-                        "SSH and API connections from %s to %s that no OUT rule allows"
-                                .formatted(access.node(), subnet.shortest()),
-                        ""));
+        if (access.cluster().options().getOrDefault("policy_out", "ACCEPT").equalsIgnoreCase("ACCEPT")) {
+            return result;
+        }
+        String outgoing =
+                "SSH and API connections from %s to %s that no OUT rule allows".formatted(access.node(), network);
+        return result.given(Change.Precondition.ends(outgoing, ""));
     }
 }

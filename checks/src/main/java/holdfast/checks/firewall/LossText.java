@@ -11,10 +11,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Describes who loses which services. Services that the same hosts lose share a line. */
+/**
+ * Describes which hosts lose which services. Services that the same hosts lose share a line, such as "tcp 80, tcp 443 on
+ * pve1: only from 10.0.0.0/24".
+ */
 final class LossText {
 
     private static final int MAX_NETWORKS = 40;
@@ -24,9 +28,9 @@ final class LossText {
      *
      * @param where the node's addresses, if the result differs between them
      */
-    private record Line(String where, String who) {
+    private record Line(String where, String hosts) {
         String about(Set<String> names, String place) {
-            return "%s%s%s: %s".formatted(Plural.list(names, 100), place, where, who);
+            return "%s%s%s: %s".formatted(Plural.list(names, 100), place, where, hosts);
         }
     }
 
@@ -40,82 +44,93 @@ final class LossText {
 
     /** Adds a service with its results for the node's addresses. */
     void add(String service, List<Loss> losses) {
-        if (merged(losses).stream()
-                .allMatch(all -> losses.stream()
-                        .filter(one -> one.ends().isIpv6() == all.ends().isIpv6())
-                        .allMatch(one ->
-                                one.ends().or(one.kept()).and(all.mayEnd()).isEmpty()))) {
+        if (byFamily(losses).stream().noneMatch(merged -> differsByAddress(merged, losses))) {
             add(service, "", losses);
             return;
         }
-        losses.stream()
+        Map<List<AddressSet>, List<Loss>> byResult = losses.stream()
                 .collect(Collectors.groupingBy(
-                        loss -> List.of(loss.ends(), loss.mayEnd()), LinkedHashMap::new, Collectors.toList()))
-                .values()
-                .forEach(same -> add(
-                        service,
-                        " at "
-                                + Plural.list(
-                                        same.stream()
-                                                .map(loss -> Cidr.of(loss.to()).shortest())
-                                                .distinct()
-                                                .toList(),
-                                        MAX_NETWORKS),
-                        same));
+                        loss -> List.of(loss.ends(), loss.mayEnd()), LinkedHashMap::new, Collectors.toList()));
+        for (List<Loss> same : byResult.values()) {
+            List<String> addresses = same.stream()
+                    .map(loss -> Cidr.of(loss.to()).shortest())
+                    .distinct()
+                    .toList();
+            add(service, " at " + Plural.list(addresses, MAX_NETWORKS), same);
+        }
+    }
+
+    /** Whether the merged result is uncertain for a source whose result is certain at one of the node's addresses. */
+    private static boolean differsByAddress(Loss merged, List<Loss> losses) {
+        return losses.stream()
+                .filter(loss -> loss.ends().isIpv6() == merged.ends().isIpv6())
+                .map(loss -> loss.ends().or(loss.kept()))
+                .anyMatch(certain -> !certain.and(merged.mayEnd()).isEmpty());
     }
 
     private void add(String service, String where, List<Loss> losses) {
-        List<Loss> families = merged(losses);
-        for (boolean sure : List.of(true, false)) {
-            String who = who(
-                    families,
-                    sure,
-                    losses.stream().map(loss -> Cidr.of(loss.to())).toList());
-            if (!who.isEmpty()) {
-                services.computeIfAbsent(new Line(where, who), line -> new LinkedHashSet<>())
+        List<Loss> families = byFamily(losses);
+        List<Cidr> own = losses.stream().map(loss -> Cidr.of(loss.to())).toList();
+        for (String hosts : List.of(describeBlocked(families, own), describePossiblyBlocked(families, own))) {
+            if (!hosts.isEmpty()) {
+                services.computeIfAbsent(new Line(where, hosts), _ -> new LinkedHashSet<>())
                         .add(service);
             }
         }
     }
 
-    private static List<Loss> merged(List<Loss> losses) {
+    /** Merges the results into one for each address family. */
+    private static List<Loss> byFamily(List<Loss> losses) {
         return Stream.of(false, true)
                 .flatMap(ipv6 -> losses.stream().filter(loss -> loss.ends().isIpv6() == ipv6).reduce(Loss::or).stream())
                 .toList();
     }
 
     /** Lists the hosts that keep a service if most lose it, and otherwise those that lose it. */
-    private String who(List<Loss> families, boolean sure, List<Cidr> own) {
-        Function<Loss, AddressSet> affected = sure ? Loss::ends : Loss::mayEnd;
-        Function<Loss, AddressSet> others = loss -> loss.kept().or(loss.lost()).minus(affected.apply(loss));
+    private String describeBlocked(List<Loss> families, List<Cidr> own) {
+        Function<Loss, AddressSet> others = otherThan(Loss::ends);
+        if (!isShorterToListOthers(families, Loss::ends)) {
+            String blocked = networks(families.stream().map(Loss::ends), own);
+            return blocked.isEmpty() ? "" : "no longer from " + blocked;
+        }
+        String kept = networks(families.stream().map(others), own);
+        if (kept.isEmpty()) {
+            return "closed";
+        }
+        // A family that stays open to most hosts can still lose some.
+        Stream<Loss> mostlyOpen =
+                families.stream().filter(loss -> others.apply(loss).isMajority());
+        String exceptions = networks(mostlyOpen.map(Loss::ends), own);
+        boolean hasIpv6 = own.stream().anyMatch(address -> address.isIpv6() && !address.isLinkLocal());
+        boolean closesIpv6 = families.stream()
+                .filter(loss -> loss.ends().isIpv6())
+                .anyMatch(loss -> !loss.ends().isEmpty() && others.apply(loss).isEmpty());
+        return "only from " + kept + (exceptions.isEmpty() ? "" : ", but not from " + exceptions)
+                + (hasIpv6 && closesIpv6 ? ", and not over IPv6" : "");
+    }
+
+    private String describePossiblyBlocked(List<Loss> families, List<Cidr> own) {
+        if (!isShorterToListOthers(families, Loss::mayEnd)) {
+            String affected = networks(families.stream().map(Loss::mayEnd), own);
+            return affected.isEmpty() ? "" : "may end for " + affected;
+        }
+        String others = networks(families.stream().map(otherThan(Loss::mayEnd)), own);
+        return others.isEmpty() ? "may end" : "may end, except for " + others;
+    }
+
+    /** Selects the sources that had access, apart from the affected ones. */
+    private static Function<Loss, AddressSet> otherThan(Function<Loss, AddressSet> affected) {
+        return loss -> loss.kept().or(loss.lost()).minus(affected.apply(loss));
+    }
+
+    private static boolean isShorterToListOthers(List<Loss> families, Function<Loss, AddressSet> affected) {
+        Function<Loss, AddressSet> others = otherThan(affected);
         // A network without one host consists of many small networks.
         boolean isScattered = count(families, affected) > 6
                 && count(families, others) * 3 < count(families, affected)
                 && families.stream().map(others).anyMatch(set -> !set.isEmpty())
                 && families.stream().map(others).noneMatch(AddressSet::isMajority);
-        if (!isScattered && families.stream().map(affected).noneMatch(AddressSet::isMajority)) {
-            String hosts = networks(families.stream().map(affected), own);
-            return hosts.isEmpty() ? "" : (sure ? "no longer from " : "may end for ") + hosts;
-        }
-        String kept = networks(families.stream().map(others), own);
-        boolean losesIpv6 = own.stream().anyMatch(address -> address.isIpv6() && !address.isLinkLocal())
-                && families.stream()
-                        .anyMatch(loss -> loss.ends().isIpv6()
-                                && !loss.ends().isEmpty()
-                                && others.apply(loss).isEmpty());
-        if (!sure) {
-            return kept.isEmpty() ? "may end" : "may end, except for " + kept;
-        }
-        // A family that stays open to most hosts can still lose some.
-        String few = networks(
-                families.stream()
-                        .filter(loss -> others.apply(loss).isMajority())
-                        .map(affected),
-                own);
-        return kept.isEmpty()
-                ? "closed"
-                : "only from " + kept + (few.isEmpty() ? "" : ", but not from " + few)
-                        + (losesIpv6 ? ", and not over IPv6" : "");
+        return isScattered || families.stream().map(affected).anyMatch(AddressSet::isMajority);
     }
 
     private static int count(List<Loss> families, Function<Loss, AddressSet> part) {
@@ -125,27 +140,30 @@ final class LossText {
     }
 
     private String networks(Stream<AddressSet> sets, List<Cidr> own) {
-        return Plural.list(
-                sets.flatMap(set -> set.isMajority()
-                                ? Stream.of(set.isIpv6() ? "IPv6 hosts" : "IPv4 hosts")
-                                : names(set, own))
-                        .distinct()
-                        .toList(),
-                MAX_NETWORKS);
+        List<String> names = sets.flatMap(set -> names(set, own)).distinct().toList();
+        return Plural.list(names, MAX_NETWORKS);
+    }
+
+    private Stream<String> names(AddressSet set, List<Cidr> own) {
+        if (set.isMajority()) {
+            return Stream.of(set.isIpv6() ? "IPv6 hosts" : "IPv4 hosts");
+        }
+        AddressSet cluster = AddressSet.of(set.isIpv6(), members);
+        boolean hasAllMembers =
+                cluster.minus(set).minus(AddressSet.of(set.isIpv6(), own)).isEmpty();
+        Predicate<Cidr> isOfMembers = network ->
+                hasAllMembers && AddressSet.of(network).minus(cluster).isEmpty();
+        return set.networks(10_000).stream()
+                .flatMap(LossText::splitPair)
+                .filter(network -> !own.contains(network))
+                .map(network -> isOfMembers.test(network) ? "the members" : network.shortest());
     }
 
     /** Adjacent addresses form a small network that no administrator has configured. */
-    private Stream<String> names(AddressSet set, List<Cidr> own) {
-        AddressSet cluster = AddressSet.of(set.isIpv6(), members);
-        boolean hasAll =
-                cluster.minus(set).minus(AddressSet.of(set.isIpv6(), own)).isEmpty();
-        return set.networks(10_000).stream()
-                .flatMap(network -> network.prefix() == 31 && network.isIpv4()
-                        ? network.boundaries().stream().filter(network::covers)
-                        : Stream.of(network))
-                .filter(network -> !own.contains(network))
-                .map(network ->
-                        hasAll && AddressSet.of(network).minus(cluster).isEmpty() ? "the members" : network.shortest());
+    private static Stream<Cidr> splitPair(Cidr network) {
+        return network.prefix() == 31 && network.isIpv4()
+                ? network.boundaries().stream().filter(network::covers)
+                : Stream.of(network);
     }
 
     /** A line of the plan. A saved plan compares each of its services, even those that the text omits. */
@@ -165,13 +183,10 @@ final class LossText {
         String clauses = services.entrySet().stream()
                 .map(entry -> entry.getKey().about(entry.getValue(), ""))
                 .collect(Collectors.joining("; "));
-        return new Sentence(
-                start + ": " + (services.isEmpty() ? "unchanged" : clauses) + ending,
-                Identity.of(Stream.concat(
-                                Stream.of(start + ending),
-                                services.entrySet().stream().flatMap(entry -> keys(entry, node)))
-                        .toList()),
-                Set.of());
+        Stream<String> keys = services.entrySet().stream().flatMap(entry -> keys(entry, node));
+        Identity identity =
+                Identity.of(Stream.concat(Stream.of(start + ending), keys).toList());
+        return new Sentence(start + ": " + (services.isEmpty() ? "unchanged" : clauses) + ending, identity, Set.of());
     }
 
     private static Stream<String> keys(Map.Entry<Line, Set<String>> entry, String node) {

@@ -1,14 +1,11 @@
 package holdfast.checks.firewall;
 
-import holdfast.audit.check.FaultId;
-import holdfast.audit.check.FaultMessage;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
 import holdfast.checks.firewall.FirewallFile.Rule;
 import holdfast.checks.firewall.FirewallLines.Kind;
 import holdfast.checks.firewall.ReachModel.Decision;
 import holdfast.model.accounts.AccessEffect;
-import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.remedy.Change;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -24,30 +21,30 @@ import java.util.Map;
  */
 record MissingLines(RequiredAccess present, ReachModel reach) {
     /** Returns what the admin networks and the members lack, apart from the admin networks' own entries. */
-    List<FaultMessage> faults() throws FirewallRefusal {
-        List<FaultMessage> faults = new ArrayList<>();
-        boolean hasMarks = present.management().stream()
-                        .anyMatch(entry -> Mark.of(entry.text()).isPresent())
-                || !marked(Mark.PING).isEmpty();
-        for (Cidr member : hasMarks ? present.memberList() : List.<Cidr>of()) {
-            if (!member.isWithin(present.subnet()) && isMissing(new Opening("tcp", RequiredAccess.API, member))) {
-                faults.add(new FaultMessage(
-                        FaultId.of("blocked-member", member.shortest()),
-                        "SSH and the API from the member at " + member.shortest()));
-            }
-        }
-        for (Opening opening : memberServices().keySet()) {
-            faults.add(new FaultMessage(
-                    FaultId.of("blocked-member-service", opening), opening + ", which the other members may use"));
-        }
-        for (Opening opening : sshPorts()) {
-            faults.add(new FaultMessage(FaultId.of("blocked-ssh-port", opening), "SSH on " + opening));
-        }
+    List<BlockedClient> faults() throws FirewallRefusal {
+        List<BlockedClient> faults = new ArrayList<>();
+        withoutEntry().forEach(member -> faults.add(new BlockedClient.Member(member)));
+        memberServices().keySet().forEach(opening -> faults.add(new BlockedClient.MemberService(opening)));
+        sshPorts().forEach(opening -> faults.add(new BlockedClient.SshPort(opening)));
+        withoutPing().forEach(source -> faults.add(new BlockedClient.Ping(source)));
         return faults;
     }
 
+    /** Returns the members that lack an entry in the IP set 'management'. */
+    private List<Cidr> withoutEntry() throws FirewallRefusal {
+        boolean hasMarkedEntry = present.management().stream()
+                .anyMatch(entry -> Mark.of(entry.text()).isPresent());
+        if (!hasMarkedEntry && marked(Mark.PING).isEmpty()) {
+            return List.of();
+        }
+        return present.memberList().stream()
+                .filter(member -> !member.isWithin(present.subnet()))
+                .filter(member -> isMissing(new Opening("tcp", RequiredAccess.API, member)))
+                .toList();
+    }
+
     /** Returns the admin networks and members that lack ping. */
-    List<Cidr> withoutPing() throws FirewallRefusal {
+    private List<Cidr> withoutPing() throws FirewallRefusal {
         List<Cidr> missing = pingSources();
         return missing.isEmpty()
                 ? missing
@@ -57,7 +54,7 @@ record MissingLines(RequiredAccess present, ReachModel reach) {
     }
 
     private List<Cidr> clients() throws FirewallRefusal {
-        List<Cidr> clients = new ArrayList<>(present.policy().get(PolicyKeys.FIREWALL_ADMIN_NETWORKS));
+        List<Cidr> clients = new ArrayList<>(present.adminNetworks());
         clients.addAll(present.memberList());
         return clients;
     }
@@ -138,27 +135,21 @@ record MissingLines(RequiredAccess present, ReachModel reach) {
         }
         if (!ping.isEmpty()) {
             boolean precedesCatchAll = reach.catchAlls().findAny().isPresent();
-            changes.add(add(isShared(Mark.PING) ? Kind.CLUSTER : Kind.HOST, ping, precedesCatchAll));
+            Kind kind = isShared(Mark.PING) ? Kind.CLUSTER : Kind.HOST;
+            changes.add(Change.editLive(present.path(kind), new FirewallEdit.AddRules(kind, ping, precedesCatchAll)));
         }
         List<String> services = new ArrayList<>();
         Map<String, List<String>> sources = new LinkedHashMap<>();
         memberServices().forEach((opening, name) -> {
             services.add(Mark.MEMBER.on(opening.rule()) + " " + Clean.line(name, 64));
-            sources.computeIfAbsent(opening.service(), first -> new ArrayList<>())
+            sources.computeIfAbsent(opening.service(), _ -> new ArrayList<>())
                     .add(opening.source().shortest());
         });
         sources.forEach((service, addresses) -> changes.add(AccessEffect.granting(
                 "%s on %s from %s".formatted(service, present.node(), String.join(", ", addresses)))));
         if (!services.isEmpty()) {
-            changes.add(add(Kind.HOST, services, false));
+            changes.add(Change.editLive(present.path(Kind.HOST), new FirewallEdit.AddRules(Kind.HOST, services)));
         }
         return changes;
-    }
-
-    private Change add(Kind kind, List<String> rules, boolean first) throws FirewallRefusal {
-        return new Change.EditFile(
-                kind == Kind.CLUSTER ? EnableFirewall.CLUSTER_FILE : EnableFirewall.hostFile(present.membership()),
-                new FirewallEdit.AddRules(kind, rules, first),
-                /* live= */ true);
     }
 }

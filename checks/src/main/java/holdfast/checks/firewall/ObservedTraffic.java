@@ -55,10 +55,10 @@ final class ObservedTraffic {
         this.findings = findings;
         TrafficObservation.byRun(sections).forEach((run, reading) -> {
             switch (reading) {
-                case Reading.Unknown<TrafficObservation>(var why) ->
+                case Reading.Unknown(var why) ->
                     findings.note(
                             "the traffic that run %s observed on %s is unknown: %s".formatted(run, access.node(), why));
-                case Reading.Known<TrafficObservation>(var observation) -> {
+                case Reading.Known(var observation) -> {
                     flows.addAll(observation.flows());
                     findings.note(describe(run, observation));
                 }

@@ -16,12 +16,13 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The lines of the firewall's files that open ports to unapproved addresses, and the manual steps that close them. */
 final class OpenRules {
+
+    private static final int PORTMAPPER = 111;
 
     private final Enabled.Facts facts;
     private final RequiredAccess access;
@@ -72,13 +73,14 @@ final class OpenRules {
     static List<FirewallFile.Entry> entries(FirewallFile cluster, List<OpenPort> ports) {
         return cluster.sets().getOrDefault(FirewallEdit.MANAGEMENT, List.of()).stream()
                 .filter(entry -> !entry.excluded())
-                .filter(entry -> ports.stream()
-                        .map(OpenPort::untrusted)
-                        .anyMatch(sources -> !sources.and(AddressSet.of(
-                                        sources.isIpv6(),
-                                        entry.network().stream().toList()))
-                                .isEmpty()))
+                .filter(entry -> ports.stream().anyMatch(port -> includesAny(entry, port.untrusted())))
                 .toList();
+    }
+
+    private static boolean includesAny(FirewallFile.Entry entry, AddressSet sources) {
+        AddressSet network =
+                AddressSet.of(sources.isIpv6(), entry.network().stream().toList());
+        return !sources.and(network).isEmpty();
     }
 
     static String where(FirewallFile.Entry entry) {
@@ -104,15 +106,19 @@ final class OpenRules {
     }
 
     private List<OpenPort> opened(Rule rule) {
+        // The model cannot resolve the names in /etc/services.
+        boolean hasServiceName =
+                rule.parameter("dport").orElse("").replace("ssh", "").matches(".*[a-z].*");
         return ports.stream()
                 .filter(port -> ReachModel.accepts(rule, port.transport().word(), port.port()))
-                // The model cannot resolve the names in /etc/services.
-                .filter(port ->
-                        !rule.parameter("dport").orElse("").replace("ssh", "").matches(".*[a-z].*")
-                                || before.origin(port).equals(Optional.of(rule)))
-                .filter(port -> !ExposedPorts.withoutOwn(sources(rule, port).and(port.untrusted()), filter)
-                        .isEmpty())
+                .filter(port -> !hasServiceName || before.origin(port).equals(Optional.of(rule)))
+                .filter(port -> admitsUntrusted(rule, port))
                 .toList();
+    }
+
+    private boolean admitsUntrusted(Rule rule, OpenPort port) {
+        AddressSet untrusted = sources(rule, port).and(port.untrusted());
+        return !ExposedPorts.withoutOwn(untrusted, filter).isEmpty();
     }
 
     private int widestPrefix(Rule rule) {
@@ -141,14 +147,14 @@ final class OpenRules {
         if (rule.parameter("iface").or(() -> rule.parameter("dest")).isPresent()) {
             return Optional.of("it applies to a specific interface or address");
         }
-        boolean isKnown = opened(rule).stream()
+        boolean isForSshPort = opened(rule).stream()
                 .anyMatch(port -> rule.parameter("dport").equals(Optional.of(Integer.toString(port.port())))
                         && port.transport().word().equals("tcp")
                         && access.environment().sshPorts().contains(port.port()));
         boolean isManaged = before.opensOnlyManagedPorts(rule)
                 && opened(rule).stream()
                         .allMatch(port -> port.transport().word().equals("tcp"));
-        return isKnown || isManaged || Opening.writtenAs(rule).isPresent()
+        return isForSshPort || isManaged || Opening.writtenAs(rule).isPresent()
                 ? Optional.empty()
                 : Optional.of(
                         "holdfast cannot determine which clients need the ports that the IP set 'management' does not cover");
@@ -156,12 +162,12 @@ final class OpenRules {
 
     /** Whether a line that no fix wrote for the policy opens SSH or the API. */
     boolean mayAdmitAdministrators() {
+        List<Integer> adminPorts = new ArrayList<>(access.environment().sshPorts());
+        adminPorts.add(RequiredAccess.API);
         return !entries.isEmpty()
                 || ownersRules().stream()
                         .filter(rule -> Opening.writtenAs(rule).isEmpty())
-                        .anyMatch(rule -> Stream.concat(
-                                        access.environment().sshPorts().stream(), Stream.of(RequiredAccess.API))
-                                .anyMatch(port -> ReachModel.matchesPort(rule, port)));
+                        .anyMatch(rule -> adminPorts.stream().anyMatch(port -> ReachModel.matchesPort(rule, port)));
     }
 
     /** Returns the rules apart from those that a fix removes in any case. */
@@ -192,9 +198,43 @@ final class OpenRules {
         String[] lines = text.orElse("").split("\n", -1);
         rules.stream().filter(rule -> rule.file().equals(kind.file)).forEach(rule -> lines[rule.line() - 1] = "");
         Stream.concat(entries.stream(), outdated.entries().stream())
-                .filter(entry -> kind == Kind.CLUSTER)
+                .filter(_ -> kind == Kind.CLUSTER)
                 .forEach(entry -> lines[entry.line() - 1] = "");
         return FirewallFile.parse(kind, String.join("\n", lines));
+    }
+
+    /**
+     * A rule that the operator has to remove or approve.
+     *
+     * @param isPublic whether it admits a large part of the internet
+     * @param obstacle why the fix does not disable it
+     */
+    private record ExposingRule(Rule rule, List<OpenPort> opened, boolean isPublic, Optional<String> obstacle) {
+        String text() {
+            List<String> services =
+                    opened.stream().map(OpenPort::service).distinct().toList();
+            String what = services.isEmpty() ? "a port" : Plural.list(services, 8);
+            String sources = isPublic ? "any address" : "unapproved addresses";
+            String why = obstacle.map(", and "::concat).orElse("");
+            return "%s opens %s to %s%s".formatted(rule.where(), what, sources, why);
+        }
+
+        boolean canBeApproved() {
+            return !isPublic && Opening.writtenAs(rule).isEmpty();
+        }
+
+        String removal() {
+            String path =
+                    rule.file().equals(Kind.CLUSTER.file) ? EnableFirewall.CLUSTER_FILE : "/etc/pve/local/host.fw";
+            String exception = canBeApproved() ? ", unless the policy now approves it" : "";
+            return "remove %s from %s%s".formatted(rule.where(), path, exception);
+        }
+    }
+
+    private ExposingRule exposing(Rule rule) {
+        List<OpenPort> opened = opened(rule);
+        boolean isPublic = opened.stream().anyMatch(port -> ExposedPorts.isLargeShare(sources(rule, port)));
+        return new ExposingRule(rule, opened, isPublic, obstacle(rule));
     }
 
     /** Adds every line as a reason. */
@@ -202,35 +242,18 @@ final class OpenRules {
         List<FirewallObstacles.Reason> reasons = new ArrayList<>();
         List<String> removals = new ArrayList<>();
         for (Rule rule : ownersRules()) {
-            List<OpenPort> opened = opened(rule);
-            boolean isPublic = opened.stream().anyMatch(port -> ExposedPorts.isLargeShare(sources(rule, port)));
-            reasons.add(obstacles.add(
-                    Harm.EXPOSURE,
-                    "%s opens %s to %s%s"
-                            .formatted(
-                                    rule.where(),
-                                    opened.isEmpty()
-                                            ? "a port"
-                                            : Plural.list(
-                                                    opened.stream()
-                                                            .map(OpenPort::service)
-                                                            .distinct()
-                                                            .toList(),
-                                                    8),
-                                    isPublic ? "any address" : "unapproved addresses",
-                                    obstacle(rule).map(", and "::concat).orElse(""))));
-            boolean isOwn = Opening.writtenAs(rule).isPresent();
-            for (OpenPort port : isPublic || isOwn ? List.<OpenPort>of() : opened) {
-                reasons.getLast()
-                        .approving(
-                                port.transport().word(),
-                                port.port(),
-                                sources(rule, port).networks(64));
+            ExposingRule fault = exposing(rule);
+            FirewallObstacles.Reason reason = obstacles.add(Harm.EXPOSURE, fault.text());
+            if (fault.canBeApproved()) {
+                for (OpenPort port : fault.opened()) {
+                    reason.approving(
+                            port.transport().word(),
+                            port.port(),
+                            sources(rule, port).networks(64));
+                }
             }
-            String path =
-                    rule.file().equals(Kind.CLUSTER.file) ? EnableFirewall.CLUSTER_FILE : "/etc/pve/local/host.fw";
-            removals.add("remove %s from %s%s"
-                    .formatted(rule.where(), path, isPublic || isOwn ? "" : ", unless the policy now approves it"));
+            reasons.add(reason);
+            removals.add(fault.removal());
         }
         for (FirewallFile.Entry entry : entries) {
             reasons.add(obstacles.add(Harm.EXPOSURE, where(entry) + " opens SSH and the API to unapproved addresses"));
@@ -256,30 +279,20 @@ final class OpenRules {
     private void keepClients(FirewallObstacles.Reason reason, FirewallObstacles obstacles) throws FirewallRefusal {
         ReachModel after = without().reach(facts.configured());
         for (Cidr client : access.essentialClients()) {
-            // Without admin networks, the controller's address is approved for every port except the private ones.
-            boolean isGuessed = access.isApproved(client) && !access.isTrusted(client);
-            List<Opening> closed = access.environment().listeners().stream()
-                    .filter(listener -> !isGuessed
-                            || !ExposedPorts.isPrivate(access.policy(), listener.protocol(), listener.port()))
-                    .filter(listener ->
-                            listener.port() != 111 || !access.administrators().contains(client))
-                    .map(listener -> new Opening(listener.protocol(), listener.port(), client))
-                    .filter(opening -> !(after.decide(opening) instanceof Decision.Allowed))
-                    .toList();
-            boolean narrowsSsh = closed.stream().anyMatch(opening -> access.isSsh(opening) && isAllowed(opening));
+            List<Opening> lost = closedTo(client, after);
+            boolean narrowsSsh = lost.stream().anyMatch(opening -> access.isSsh(opening) && isAllowed(opening));
             if (narrowsSsh && access.administrators().contains(client)) {
                 access.requireAdminNetworks();
             }
             ownersRules().stream()
-                    .filter(rule -> closed.stream().anyMatch(opening -> allows(rule, opening)))
+                    .filter(rule -> lost.stream().anyMatch(opening -> allows(rule, opening)))
                     .forEach(rule -> reason.allowing(narrowed(rule, client), isShared(rule)));
-            if (closed.stream().anyMatch(this::isInEntry)) {
-                reason.allowing(
-                        "IN ACCEPT -source %s -p tcp -dport 22,3128,5900:5999,8006,60000:60050"
-                                .formatted(client.shortest()),
-                        access.membership().clustered());
+            if (lost.stream().anyMatch(this::isInEntry)) {
+                String rule = "IN ACCEPT -source %s -p tcp -dport 22,3128,5900:5999,8006,60000:60050"
+                        .formatted(client.shortest());
+                reason.allowing(rule, access.membership().clustered());
             }
-            if (closed.stream().anyMatch(this::isAllowed) && !access.isApproved(client)) {
+            if (lost.stream().anyMatch(this::isAllowed) && !access.isApproved(client)) {
                 access.unapprovedController(obstacles);
             }
         }
@@ -287,6 +300,20 @@ final class OpenRules {
                 .filter(opening -> isAllowed(opening) && !(after.decide(opening) instanceof Decision.Allowed))
                 .forEach(opening -> reason.allowing(opening.markedRule()));
         ownersRules().forEach(rule -> keepPublicPorts(rule, reason));
+    }
+
+    /** Returns the listening ports that a client may use, and that are not open to it after the change. */
+    private List<Opening> closedTo(Cidr client, ReachModel after) throws FirewallRefusal {
+        // Without admin networks, the controller's address is approved for every port except the private ones.
+        boolean excludesPrivatePorts = access.isApproved(client) && !access.isTrusted(client);
+        boolean isAdministrator = access.administrators().contains(client);
+        return access.environment().listeners().stream()
+                .filter(listener -> !excludesPrivatePorts
+                        || !ExposedPorts.isPrivate(access.policy(), listener.protocol(), listener.port()))
+                .filter(listener -> !isAdministrator || listener.port() != PORTMAPPER)
+                .map(listener -> new Opening(listener.protocol(), listener.port(), client))
+                .filter(opening -> !(after.decide(opening) instanceof Decision.Allowed))
+                .toList();
     }
 
     /** The handshake of a VPN comes from outside the admin networks, and its port is no finding. */
@@ -318,13 +345,12 @@ final class OpenRules {
     }
 
     private static String conditions(Rule rule, String... names) {
-        return Stream.of(names)
-                .flatMap(name ->
-                        rule
-                                .parameter(name)
-                                .map(value -> " -%s %s".formatted(name.replace("iface", "i"), value))
-                                .stream())
-                .collect(Collectors.joining());
+        StringBuilder conditions = new StringBuilder();
+        for (String name : names) {
+            String option = name.equals("iface") ? "i" : name;
+            rule.parameter(name).ifPresent(value -> conditions.append(" -%s %s".formatted(option, value)));
+        }
+        return conditions.toString();
     }
 
     private boolean isShared(Rule rule) {
@@ -336,14 +362,17 @@ final class OpenRules {
     }
 
     private boolean allows(Rule rule, Opening opening) {
+        String protocol = opening.protocol();
         // A rule's match can change only at the ends of its own port ranges.
-        return IntStream.concat(IntStream.of(opening.first()), ReachModel.ends(rule))
-                        .anyMatch(port -> opening.isFor(opening.protocol(), port)
-                                && ReachModel.accepts(rule, opening.protocol(), port))
-                && before.sources(rule, opening.source().isIpv6())
-                        .filter(named ->
-                                named.and(AddressSet.of(opening.source())).isEmpty())
-                        .isEmpty();
+        boolean acceptsPort = IntStream.concat(IntStream.of(opening.first()), ReachModel.ends(rule))
+                .anyMatch(port -> opening.isFor(protocol, port) && ReachModel.accepts(rule, protocol, port));
+        return acceptsPort && mayMatch(rule, opening.source());
+    }
+
+    /** A source that cannot be resolved may include any network. */
+    private boolean mayMatch(Rule rule, Cidr network) {
+        Optional<AddressSet> named = before.sources(rule, network.isIpv6());
+        return named.isEmpty() || !named.get().and(AddressSet.of(network)).isEmpty();
     }
 
     private boolean isInEntry(Opening opening) {

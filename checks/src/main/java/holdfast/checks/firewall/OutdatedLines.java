@@ -34,7 +34,7 @@ record OutdatedLines(List<FirewallFile.Entry> entries, List<Rule> rules, List<Ke
         List<Kept> kept = new ArrayList<>();
         List<Cidr> formerMembers = new ArrayList<>();
         for (FirewallFile.Entry entry : access.management()) {
-            Cidr network = entry.network().filter(any -> !entry.excluded()).orElse(null);
+            Cidr network = entry.network().filter(_ -> !entry.excluded()).orElse(null);
             if (network != null && isOutdatedEntry(access, entry.text(), network)) {
                 keep(access, entry.text(), network).ifPresentOrElse(kept::add, () -> entries.add(entry));
                 formerMembers.add(network);
@@ -42,7 +42,7 @@ record OutdatedLines(List<FirewallFile.Entry> entries, List<Rule> rules, List<Ke
         }
         for (Rule rule : access.ownRules()) {
             Cidr source =
-                    source(rule).filter(any -> rule.action().equals("ACCEPT")).orElse(null);
+                    source(rule).filter(_ -> rule.action().equals("ACCEPT")).orElse(null);
             if (source != null && isOutdatedRule(access, rule.text(), source, formerMembers)) {
                 Optional<Kept> reason =
                         Mark.MEMBER.isOn(rule.text()) ? Optional.empty() : keep(access, rule.text(), source);
@@ -62,7 +62,7 @@ record OutdatedLines(List<FirewallFile.Entry> entries, List<Rule> rules, List<Ke
             return false;
         }
         return switch (mark) {
-            case ADMIN_NETWORK, MIGRATION_NETWORK -> hasAdminNetworks(access);
+            case ADMIN_NETWORK, MIGRATION_NETWORK -> access.hasAdminNetworks();
             case CONTROLLER -> !access.isApproved(network);
             case MEMBER -> !isOfUnseenMember(unseenNames(access.membership(), access.environment()), line);
             default -> false;
@@ -79,7 +79,7 @@ record OutdatedLines(List<FirewallFile.Entry> entries, List<Rule> rules, List<Ke
         if (!Mark.PING.isOn(line) && !Mark.SSH_PORT.isOn(line)) {
             return false;
         }
-        if (!hasAdminNetworks(access)) {
+        if (!access.hasAdminNetworks()) {
             return formerMembers.contains(source);
         }
         RequiredAccess others = access.withoutController();
@@ -91,15 +91,11 @@ record OutdatedLines(List<FirewallFile.Entry> entries, List<Rule> rules, List<Ke
 
     private static List<Cidr> needed(RequiredAccess access) throws FirewallRefusal {
         return Stream.of(
-                        access.policy().get(PolicyKeys.FIREWALL_ADMIN_NETWORKS),
+                        access.adminNetworks(),
                         access.memberList(),
                         access.environment().clusterNetworks())
                 .flatMap(List::stream)
                 .toList();
-    }
-
-    private static boolean hasAdminNetworks(RequiredAccess access) {
-        return !access.policy().get(PolicyKeys.FIREWALL_ADMIN_NETWORKS).isEmpty();
     }
 
     private static boolean isAddress(Cidr source) {
@@ -134,8 +130,7 @@ record OutdatedLines(List<FirewallFile.Entry> entries, List<Rule> rules, List<Ke
                     .flatMap(conf -> conf.nodes().stream())
                     .filter(node -> node.name().equals(name))
                     .flatMap(node -> node.addresses().stream())
-                    .anyMatch(link -> Cidr.enclosing(link).isEmpty()
-                            && !environment.names().containsKey(link));
+                    .anyMatch(link -> environment.resolve(link).isEmpty());
             if (lacksMain || lacksLink) {
                 unseen.add(name);
             }
@@ -146,24 +141,22 @@ record OutdatedLines(List<FirewallFile.Entry> entries, List<Rule> rules, List<Ke
     private static Optional<Kept> keep(RequiredAccess access, String line, Cidr source) throws FirewallRefusal {
         Cidr client = access.environment().client().filter(source::covers).orElse(null);
         if (client != null && !access.isApproved(client) && !access.hasSshOpening(client)) {
-            return Optional.of(new Kept(
-                    line,
-                    source,
+            String why =
                     "this machine connects from %s, which is not in firewall.admin_networks, so %s keeps its access"
-                            .formatted(client.shortest(), source.shortest()),
-                    PolicyEntry.add(PolicyKeys.FIREWALL_ADMIN_NETWORKS, client.shortest())
-                            .step("run holdfast from an admin network, or add this address to the policy")));
+                            .formatted(client.shortest(), source.shortest());
+            CharSequence advice = PolicyEntry.add(PolicyKeys.FIREWALL_ADMIN_NETWORKS, client.shortest())
+                    .step("run holdfast from an admin network, or add this address to the policy");
+            return Optional.of(new Kept(line, source, why, advice));
         }
         List<String> unseen = unseenNames(access.membership(), access.environment());
-        return unseen.isEmpty() || isAddress(source)
-                ? Optional.empty()
-                : Optional.of(
-                        new Kept(
-                                line,
-                                source,
-                                "%s keeps its access, because it may contain an unknown address of the member %s"
-                                        .formatted(source.shortest(), Clean.line(Plural.list(unseen, 5), 400)),
-                                "bring that member online, and make sure that its names in corosync.conf resolve; or remove it from the cluster"));
+        if (unseen.isEmpty() || isAddress(source)) {
+            return Optional.empty();
+        }
+        String why = "%s keeps its access, because it may contain an unknown address of the member %s"
+                .formatted(source.shortest(), Clean.line(Plural.list(unseen, 5), 400));
+        String advice =
+                "bring that member online, and make sure that its names in corosync.conf resolve; or remove it from the cluster";
+        return Optional.of(new Kept(line, source, why, advice));
     }
 
     boolean isKept(String line) {

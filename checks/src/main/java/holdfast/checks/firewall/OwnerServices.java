@@ -6,6 +6,7 @@ import holdfast.checks.firewall.NetworkEnvironment.Listener;
 import holdfast.checks.firewall.ReachModel.Decision;
 import holdfast.model.access.AccessLog;
 import holdfast.model.netfilter.AddressSet;
+import holdfast.model.netfilter.ListeningSocket;
 import holdfast.model.netfilter.PacketFilter;
 import holdfast.model.netfilter.Reachability;
 import holdfast.model.policy.InputPolicy;
@@ -112,7 +113,7 @@ public final class OwnerServices {
                 Optional<Cidr> address = Cidr.address(use.address())
                         .map(Cidr::of)
                         .filter(one -> use.isAuthenticated() && reaches(one, callers) && !one.isWithin(kept));
-                if (address.isPresent() && ends(new Opening("tcp", API, address.get()))) {
+                if (address.isPresent() && isBlockedByFix(new Opening("tcp", API, address.get()))) {
                     found.add(new ApiClient(address.get(), Clean.line(use.who(), 80), use.day()));
                 }
             }
@@ -126,17 +127,17 @@ public final class OwnerServices {
         List<KnownClient> known = new ArrayList<>();
         traffic.clients()
                 .forEach(client -> known.add(new KnownClient(
-                        false, "tcp", client.port(), client.address().shortest(), "")));
+                        /* allowed= */ false,
+                        "tcp",
+                        client.port(),
+                        client.address().shortest(),
+                        "")));
         List<Service> found = new ArrayList<>();
         try {
-            for (String line : lines) {
-                known.add(KnownClient.parse(line));
-            }
+            known.addAll(KnownClient.parse(lines));
             for (Listener listener : access.environment().listeners()) {
-                List<KnownClient> clients = known.stream()
-                        .filter(client ->
-                                client.protocol().equals(listener.protocol()) && client.port() == listener.port())
-                        .toList();
+                List<KnownClient> clients =
+                        known.stream().filter(client -> client.isFor(listener)).toList();
                 if (isAdded(listener)
                         && clients.stream().noneMatch(client -> client.origin().equals("WireGuard"))) {
                     service(listener, clients).ifPresent(found::add);
@@ -150,48 +151,74 @@ public final class OwnerServices {
 
     private Optional<Service> service(Listener listener, List<KnownClient> clients) throws FirewallRefusal {
         List<AddressSet> callers = callers(listener.protocol(), listener.port());
-        List<KnownClient> configured =
-                clients.stream().filter(KnownClient::allowed).toList();
+
         // The fix keeps the members, and the configured clients that need no approval.
         List<Cidr> kept = new ArrayList<>(access.memberList());
         List<Source> from = new ArrayList<>();
         for (KnownClient client : clients) {
-            for (Cidr network : client.network().filter(one -> reaches(one, callers)).stream()
-                    .toList()) {
-                if (client.allowed() && !access.needsApproval(opening(listener, network))) {
-                    kept.add(network);
-                } else if (ends(opening(listener, network))) {
-                    from.add(new Source(network, client.allowed() ? "allowed by " + client.origin() : "recent client"));
-                }
+            Cidr network = client.network().orElse(null);
+            if (network == null || !reaches(network, callers)) {
+                continue;
+            }
+            if (client.allowed() && !access.needsApproval(opening(listener, network))) {
+                kept.add(network);
+            } else if (isBlockedByFix(opening(listener, network))) {
+                from.add(new Source(network, client.allowed() ? "allowed by " + client.origin() : "recent client"));
             }
         }
-        boolean isDecided = policy.get(PolicyKeys.FIREWALL_PRIVATE_SERVICES).stream()
-                        .anyMatch(entry -> entry.isFor(listener.protocol(), listener.port()))
-                || (!configured.isEmpty()
-                        && configured.stream()
-                                .allMatch(client -> client.network().isPresent()));
         boolean losesOthers = false;
-        for (AddressSet family : isDecided ? List.<AddressSet>of() : callers) {
-            List<Cidr> lost = new ArrayList<>();
-            for (Cidr network : family.networks(MAX_NETWORKS)) {
-                if (reaches(network, callers) && !network.isWithin(kept) && ends(opening(listener, network))) {
-                    lost.add(network);
-                }
-            }
-            losesOthers |= !lost.isEmpty();
-            if (!ExposedPorts.isLargeShare(family)) {
-                lost.forEach(network -> from.add(new Source(network, "has access now")));
-            } else if (!lost.isEmpty() && !isEssential(listener)) {
-                access.administrators().stream()
-                        .filter(network -> reaches(network, List.of(family)))
-                        .filter(network -> !ExposedPorts.isLargeShare(AddressSet.of(network)))
-                        .forEach(network -> from.add(new Source(network, "administrators")));
+        if (!areClientsListed(listener, clients)) {
+            for (AddressSet family : callers) {
+                List<Cidr> lost = lostNetworks(listener, family, kept);
+                losesOthers |= !lost.isEmpty();
+                from.addAll(proposedSources(listener, family, lost));
             }
         }
         from.removeIf(source -> source.network().isWithin(kept));
         return from.isEmpty() && !losesOthers
                 ? Optional.empty()
                 : Optional.of(new Service(listener.protocol(), listener.port(), listener.describeByProgram(), from));
+    }
+
+    /** Whether the policy, or the service's own configuration, lists the networks of all its clients. */
+    private boolean areClientsListed(Listener listener, List<KnownClient> clients) {
+        boolean isInPolicy = policy.get(PolicyKeys.FIREWALL_PRIVATE_SERVICES).stream()
+                .anyMatch(entry -> entry.isFor(listener.protocol(), listener.port()));
+        List<KnownClient> configured =
+                clients.stream().filter(KnownClient::allowed).toList();
+        return isInPolicy
+                || (!configured.isEmpty()
+                        && configured.stream()
+                                .allMatch(client -> client.network().isPresent()));
+    }
+
+    private List<Cidr> lostNetworks(Listener listener, AddressSet callers, List<Cidr> kept) throws FirewallRefusal {
+        List<Cidr> lost = new ArrayList<>();
+        for (Cidr network : callers.networks(MAX_NETWORKS)) {
+            if (reaches(network, List.of(callers))
+                    && !network.isWithin(kept)
+                    && isBlockedByFix(opening(listener, network))) {
+                lost.add(network);
+            }
+        }
+        return lost;
+    }
+
+    /** If most addresses reach a service, its clients are unknown, so the administrators are proposed. */
+    private List<Source> proposedSources(Listener listener, AddressSet callers, List<Cidr> lost) {
+        if (!ExposedPorts.isLargeShare(callers)) {
+            return lost.stream()
+                    .map(network -> new Source(network, "has access now"))
+                    .toList();
+        }
+        if (lost.isEmpty() || isEssential(listener)) {
+            return List.of();
+        }
+        return access.administrators().stream()
+                .filter(network -> reaches(network, List.of(callers)))
+                .filter(network -> !ExposedPorts.isLargeShare(AddressSet.of(network)))
+                .map(network -> new Source(network, "administrators"))
+                .toList();
     }
 
     /** Storage and the QDevice serve other hosts than the administrators, and any entry ends the fix's refusal. */
@@ -220,11 +247,12 @@ public final class OwnerServices {
 
     /** Returns who reaches a port now and would meet the firewall, for each address family. A container's port is forwarded, and stays open. */
     private List<AddressSet> callers(String protocol, int port) {
+        List<ListeningSocket> sockets = filter.sockets().stream()
+                .filter(socket -> socket.transport().word().equals(protocol))
+                .filter(socket -> socket.port() == port && !socket.publishesContainer())
+                .toList();
         return Stream.of(false, true)
-                .map(ipv6 -> filter.sockets().stream()
-                        .filter(socket -> socket.transport().word().equals(protocol)
-                                && socket.port() == port
-                                && !socket.publishesContainer())
+                .map(ipv6 -> sockets.stream()
                         .flatMap(socket -> filter.callers(socket, ipv6).stream())
                         .map(this::subjectToFirewall)
                         .reduce(AddressSet.none(ipv6), AddressSet::or))
@@ -243,16 +271,17 @@ public final class OwnerServices {
     }
 
     private boolean reaches(Cidr source, List<AddressSet> callers) {
-        return !source.isLoopback()
-                && !source.isLinkLocal()
-                && callers.stream()
-                        .anyMatch(family -> family.isIpv6() == source.isIpv6()
-                                && !ExposedPorts.withoutOwn(family.and(AddressSet.of(source)), filter)
-                                        .isEmpty());
+        if (source.isLoopback() || source.isLinkLocal()) {
+            return false;
+        }
+        return callers.stream()
+                .filter(family -> family.isIpv6() == source.isIpv6())
+                .map(family -> family.and(AddressSet.of(source)))
+                .anyMatch(hosts -> !ExposedPorts.withoutOwn(hosts, filter).isEmpty());
     }
 
     /** A rule that blocks this port or source is the owner's decision. One that allows too much is disabled by a fix. */
-    private boolean ends(Opening opening) throws FirewallRefusal {
+    private boolean isBlockedByFix(Opening opening) throws FirewallRefusal {
         return access.openings().stream().noneMatch(approved -> approved.covers(opening))
                 && switch (reach.decide(opening)) {
                     case Decision.Allowed() -> access.needsApproval(opening);

@@ -17,11 +17,8 @@ final class PolicyRules {
         List<String> rules = new ArrayList<>();
         for (Opening opening : access.openings()) {
             Decision decision = reach.decide(opening);
-            Optional<String> ban = !(decision instanceof Decision.Blocked block)
-                    ? Optional.empty()
-                    : block.namesSource()
-                            ? Optional.of(block.by())
-                            : reach.ban(opening).map(Rule::where);
+            Optional<String> ban =
+                    decision instanceof Decision.Blocked block ? ban(opening, block, reach) : Optional.empty();
             if (ban.isPresent()) {
                 obstacles
                         .add(Harm.SERVICE, "%s blocks %s, which the policy approves".formatted(ban.get(), opening))
@@ -31,6 +28,13 @@ final class PolicyRules {
             }
         }
         return rules;
+    }
+
+    /** Names the line that blocks the opening's source by its address. A new rule at the top would lift that ban. */
+    private static Optional<String> ban(Opening opening, Decision.Blocked block, ReachModel reach) {
+        return block.namesSource()
+                ? Optional.of(block.by())
+                : reach.ban(opening).map(Rule::where);
     }
 
     /** Returns the rules that a fix wrote for an entry which the policy no longer has. */

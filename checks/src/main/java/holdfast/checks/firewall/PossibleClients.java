@@ -6,7 +6,6 @@ import holdfast.model.netfilter.AddressSet;
 import holdfast.model.netfilter.Loss;
 import holdfast.model.netfilter.PacketFilter;
 import holdfast.remote.probe.Sections;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
@@ -31,25 +30,23 @@ record PossibleClients(List<KnownClient> known, PacketFilter filter, List<Cidr> 
     /** Without a readable section, no service is known to restrict its clients. */
     static PossibleClients of(Sections sections, PacketFilter filter, List<Cidr> administrators)
             throws FirewallRefusal {
-        List<KnownClient> known = new ArrayList<>();
-        for (String line : sections.text(SECTION).orElse("").lines().toList()) {
-            known.add(KnownClient.parse(line));
-        }
-        return new PossibleClients(known, filter, administrators);
+        List<String> lines = sections.text(SECTION).orElse("").lines().toList();
+        return new PossibleClients(KnownClient.parse(lines), filter, administrators);
     }
 
     boolean keepAccess(Listener service, List<Loss> losses) {
-        return losses.stream()
-                .allMatch(loss -> isOnlyUnrouted(loss)
-                        || loss.lost()
-                                .and(accepted(service, loss.ends().isIpv6()))
-                                .isEmpty());
+        return losses.stream().allMatch(loss -> isOnlyUnrouted(loss) || !losesClient(service, loss));
+    }
+
+    private boolean losesClient(Listener service, Loss loss) {
+        AddressSet clients = accepted(service, loss.ends().isIpv6());
+        return !loss.lost().and(clients).isEmpty();
     }
 
     private AddressSet accepted(Listener service, boolean ipv6) {
         List<KnownClient> listed = known.stream()
                 .filter(client -> client.allowed() && COMPLETE_LISTS.contains(client.origin()))
-                .filter(client -> client.protocol().equals(service.protocol()) && client.port() == service.port())
+                .filter(client -> client.isFor(service))
                 .toList();
         List<Cidr> networks =
                 listed.stream().flatMap(client -> client.network().stream()).toList();

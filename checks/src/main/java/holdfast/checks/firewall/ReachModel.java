@@ -291,7 +291,7 @@ record ReachModel(
     /** Returns the line of the files from which the kernel's rule for an open port was generated. */
     Optional<Rule> origin(OpenPort open) {
         String loaded =
-                open.rule().filter(rule -> open.through().isEmpty()).orElse("").replace("\"", "");
+                open.rule().filter(_ -> open.through().isEmpty()).orElse("").replace("\"", "");
         return activeRules()
                 .filter(rule -> mayGenerate(rule, loaded))
                 .filter(rule -> accepts(rule, open.transport().word(), open.port()))

@@ -83,14 +83,14 @@ record RequiredAccess(
                 policy,
                 environment,
                 membership,
-                cluster.withRules(inCluster, false),
-                host.withRules(inHost, false),
+                cluster.withLastRules(inCluster),
+                host.withLastRules(inHost),
                 nftables);
     }
 
     /** The same after these rules are inserted at the top of host.fw. */
     RequiredAccess withFirstRules(List<String> rules) {
-        return new RequiredAccess(policy, environment, membership, cluster, host.withRules(rules, true), nftables);
+        return new RequiredAccess(policy, environment, membership, cluster, host.withFirstRules(rules), nftables);
     }
 
     /** The same after the alias local_network is set to the node's own address. */

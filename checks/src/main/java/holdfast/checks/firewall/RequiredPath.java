@@ -34,30 +34,28 @@ record RequiredPath(
         String rule,
         boolean forGuests) {
 
+    private static final int DNS = 53;
+    private static final int DHCP_SERVER = 67;
+    private static final int DHCP_CLIENT = 68;
+    private static final int DHCPV6_CLIENT = 546;
+    private static final int DHCPV6_SERVER = 547;
+
     /**
      * The rules for the node's own leases, by the client's port. Connection tracking does not match the reply to a
      * broadcast or multicast request. A DHCPv6 reply goes to the link-local address, whatever its source.
      */
     static final Map<Integer, String> LEASES = Map.of(
-            68, "IN ACCEPT -p udp -sport 67 -dport 68",
-            546, "IN ACCEPT -dest fe80::/10 -p udp -dport 546");
+            DHCP_CLIENT, "IN ACCEPT -p udp -sport 67 -dport 68",
+            DHCPV6_CLIENT, "IN ACCEPT -dest fe80::/10 -p udp -dport 546");
 
     private static final Cidr NEIGHBORS = network("fe80::/64");
 
     static List<RequiredPath> all(PacketFilter filter) {
         List<RequiredPath> paths = new ArrayList<>();
         for (String link : filter.links()) {
-            if (filter.addresses(link, true).stream()
-                    .anyMatch(address -> !Cidr.of(address).isLinkLocal())) {
-                for (PacketKind packets : List.of(PacketKind.NEIGHBOR_SOLICITATION, PacketKind.ROUTER_ADVERTISEMENT)) {
-                    paths.add(new RequiredPath(
-                            "IPv6 neighbor discovery",
-                            packets,
-                            to("ff02::1", 0, link),
-                            NEIGHBORS,
-                            "IN NeighborDiscovery(ACCEPT)",
-                            false));
-                }
+            if (hasRoutableAddress(filter, link, /* ipv6= */ true)) {
+                paths.add(neighborDiscovery(PacketKind.NEIGHBOR_SOLICITATION, link));
+                paths.add(neighborDiscovery(PacketKind.ROUTER_ADVERTISEMENT, link));
             }
         }
         for (ListeningSocket socket : filter.sockets()) {
@@ -71,43 +69,74 @@ record RequiredPath(
     }
 
     private static Stream<RequiredPath> of(PacketFilter filter, ListeningSocket socket, String link) {
-        int port = socket.port();
         if (!socket.link().orElse(link).equals(link)) {
             return Stream.empty();
         }
-        if (LEASES.containsKey(port)) {
-            boolean ipv6 = port == 546;
-            return filter.addresses(link, ipv6).stream()
-                    .filter(own -> Cidr.of(own).isLinkLocal() == ipv6)
-                    .limit(1)
-                    .map(own -> new RequiredPath(
-                            ipv6 ? "the node's DHCPv6 lease" : "the node's DHCP lease",
-                            PacketKind.UDP,
-                            new ConnectionAttempt(own, port, link),
-                            ipv6 ? NEIGHBORS : network("0.0.0.0/0"),
-                            LEASES.getOrDefault(port, ""),
-                            false));
-        }
-        if (port == 67 && served(filter, socket).contains(link)) {
-            // A client without a lease has no address.
-            return Stream.of(new RequiredPath(
-                    "DHCP",
-                    PacketKind.UDP.to(Delivery.BROADCAST),
-                    to("255.255.255.255", port, link),
-                    network("0.0.0.0"),
-                    "IN DHCPfwd(ACCEPT)" + on(link),
-                    true));
-        }
-        if (port == 547 && served(filter, socket).contains(link)) {
-            return Stream.of(new RequiredPath(
-                    "DHCPv6",
-                    PacketKind.UDP.to(Delivery.MULTICAST),
-                    to("ff02::1:2", port, link),
-                    NEIGHBORS,
-                    "IN DHCPv6(ACCEPT)" + on(link),
-                    true));
-        }
-        return port == 53 && !filter.isUplink(link) ? resolver(filter, socket, link) : Stream.empty();
+        return switch (socket.port()) {
+            case DHCP_CLIENT, DHCPV6_CLIENT -> lease(filter, socket.port(), link);
+            case DHCP_SERVER -> served(filter, socket).contains(link) ? Stream.of(dhcp(link)) : Stream.empty();
+            case DHCPV6_SERVER -> served(filter, socket).contains(link) ? Stream.of(dhcpv6(link)) : Stream.empty();
+            case DNS -> filter.isUplink(link) ? Stream.empty() : resolver(filter, socket, link);
+            default -> Stream.empty();
+        };
+    }
+
+    private static RequiredPath neighborDiscovery(PacketKind packets, String link) {
+        return new RequiredPath(
+                "IPv6 neighbor discovery",
+                packets,
+                to("ff02::1", 0, link),
+                NEIGHBORS,
+                "IN NeighborDiscovery(ACCEPT)",
+                /* forGuests= */ false);
+    }
+
+    private static Stream<RequiredPath> lease(PacketFilter filter, int port, String link) {
+        boolean ipv6 = port == DHCPV6_CLIENT;
+        String service = ipv6 ? "the node's DHCPv6 lease" : "the node's DHCP lease";
+        Cidr servers = ipv6 ? NEIGHBORS : network("0.0.0.0/0");
+        String rule = LEASES.getOrDefault(port, "");
+        return filter.addresses(link, ipv6).stream()
+                .filter(own -> Cidr.of(own).isLinkLocal() == ipv6)
+                .limit(1)
+                .map(own -> new ConnectionAttempt(own, port, link))
+                .map(reply -> new RequiredPath(service, PacketKind.UDP, reply, servers, rule, /* forGuests= */ false));
+    }
+
+    /** A client without a lease has no address. */
+    private static RequiredPath dhcp(String link) {
+        return new RequiredPath(
+                "DHCP",
+                PacketKind.UDP.to(Delivery.BROADCAST),
+                to("255.255.255.255", DHCP_SERVER, link),
+                network("0.0.0.0"),
+                "IN DHCPfwd(ACCEPT)" + on(link),
+                /* forGuests= */ true);
+    }
+
+    private static RequiredPath dhcpv6(String link) {
+        return new RequiredPath(
+                "DHCPv6",
+                PacketKind.UDP.to(Delivery.MULTICAST),
+                to("ff02::1:2", DHCPV6_SERVER, link),
+                NEIGHBORS,
+                "IN DHCPv6(ACCEPT)" + on(link),
+                /* forGuests= */ true);
+    }
+
+    private static RequiredPath dns(InetAddress server, Cidr clients, String link) {
+        return new RequiredPath(
+                "DNS",
+                PacketKind.UDP,
+                new ConnectionAttempt(server, DNS, link),
+                clients,
+                "IN DNS(ACCEPT) -source " + clients.shortest(),
+                /* forGuests= */ true);
+    }
+
+    private static boolean hasRoutableAddress(PacketFilter filter, String link, boolean ipv6) {
+        return filter.addresses(link, ipv6).stream()
+                .anyMatch(own -> !Cidr.of(own).isLinkLocal());
     }
 
     /** Proxmox VE rejects a rule with an interface such as br-lan (JSONSchema.pm: pve_verify_iface). */
@@ -117,36 +146,28 @@ record RequiredPath(
 
     /** A DNS server is meant for an internal network if it is bound to it, or if the node also serves DHCP there. */
     private static Stream<RequiredPath> resolver(PacketFilter filter, ListeningSocket socket, String link) {
-        boolean withDhcp = socket.address().isEmpty()
-                && filter.sockets().stream()
-                        .anyMatch(other ->
-                                other.port() == 67 && served(filter, other).contains(link));
+        boolean withDhcp = socket.address().isEmpty() && servesDhcp(filter, link);
+        Predicate<InetAddress> isServed =
+                own -> socket.address().map(Cidr::of).map(Cidr.of(own)::equals).orElse(withDhcp);
         return filter.networks(link).stream()
                 .filter(network -> !NEIGHBORS.covers(network) && socket.acceptsFamily(network.isIpv6()))
                 .flatMap(network -> filter.addresses(link, network.isIpv6()).stream()
-                        .filter(own -> network.contains(own)
-                                && socket.address()
-                                        .map(Cidr::of)
-                                        .map(Cidr.of(own)::equals)
-                                        .orElse(withDhcp))
+                        .filter(own -> network.contains(own) && isServed.test(own))
                         .limit(1)
-                        .map(own -> new RequiredPath(
-                                "DNS",
-                                PacketKind.UDP,
-                                new ConnectionAttempt(own, 53, link),
-                                network,
-                                "IN DNS(ACCEPT) -source " + network.shortest(),
-                                true)));
+                        .map(own -> dns(own, network, link)));
+    }
+
+    private static boolean servesDhcp(PacketFilter filter, String link) {
+        return filter.sockets().stream()
+                .anyMatch(socket ->
+                        socket.port() == DHCP_SERVER && served(filter, socket).contains(link));
     }
 
     /** A DHCP server for several interfaces is bound to none. Its program's other sockets then show them. */
     private static List<String> served(PacketFilter filter, ListeningSocket server) {
-        boolean ipv6 = server.port() == 547;
+        boolean ipv6 = server.port() == DHCPV6_SERVER;
         List<String> links = filter.links().stream()
-                .filter(link -> server.link()
-                        .map(link::equals)
-                        .orElseGet(() -> filter.addresses(link, ipv6).stream()
-                                .anyMatch(own -> !Cidr.of(own).isLinkLocal())))
+                .filter(link -> server.link().map(link::equals).orElseGet(() -> hasRoutableAddress(filter, link, ipv6)))
                 .toList();
         Set<InetAddress> bound = filter.sockets().stream()
                 .filter(socket -> socket.program().equals(server.program()))
@@ -171,18 +192,13 @@ record RequiredPath(
         }
         String link = connection.arrival();
         if (!forGuests) {
-            resolve(
-                    findings.obstacles()
-                            .add(Harm.LOCKOUT, "the firewall would block %s on %s".formatted(service, node)),
-                    node);
+            String why = "the firewall would block %s on %s".formatted(service, node);
+            resolve(findings.obstacles().add(Harm.LOCKOUT, why), node);
         } else if (loss.isDeliberate()) {
             findings.ends("%s of %s for the hosts on %s".formatted(service, node, link));
         } else {
-            resolve(
-                    findings.obstacles()
-                            .add(Harm.GUESTS, "guests on %s of %s would lose %s".formatted(link, node, service))
-                            .orDropping(rule),
-                    node);
+            String why = "guests on %s of %s would lose %s".formatted(link, node, service);
+            resolve(findings.obstacles().add(Harm.GUESTS, why).orDropping(rule), node);
         }
     }
 

@@ -24,6 +24,12 @@ final class ServiceRules {
     private static final int NFS = 2049;
     private static final int PORTMAPPER = 111;
     private static final int DNS = 53;
+    private static final int DHCP = 67;
+    private static final int NTP = 123;
+    private static final int IPSEC = 500;
+    private static final int OPENVPN = 1194;
+    private static final int VXLAN = 4789;
+    private static final int WIREGUARD = 51_820;
 
     /** The kernel assigns the ports from here on to clients, and to RPC services without a fixed port. */
     private static final int DYNAMIC = 32_768;
@@ -31,14 +37,14 @@ final class ServiceRules {
     private static final String EXPORTS = "the NFS exports";
 
     /** UDP has no connections that show use, and these services run only where they are needed. */
-    private static final Map<Integer, String> ESSENTIAL_UDP =
-            Map.of(DNS, "DNS", 67, "DHCP", 500, "IPsec", 1194, "OpenVPN", 4789, "VXLAN", 51820, "WireGuard");
+    private static final Map<Integer, String> ESSENTIAL_UDP = Map.of(
+            DNS, "DNS", DHCP, "DHCP", IPSEC, "IPsec", OPENVPN, "OpenVPN", VXLAN, "VXLAN", WIREGUARD, "WireGuard");
 
     private final RequiredAccess access;
     private final ReachModel reach;
     private final List<Listener> listeners;
     private final List<KnownClient> known;
-    private final boolean queried;
+    private final boolean isQueried;
     private final String node;
     private final ServicesInUse inUse;
     private final FirewallObstacles obstacles;
@@ -46,19 +52,19 @@ final class ServiceRules {
     /** The rules to add, with their comments. */
     private final Map<Opening, String> grants = new LinkedHashMap<>();
 
-    private ServiceRules(ServicesInUse inUse, List<KnownClient> known, boolean queried) {
-        this.queried = queried;
+    private ServiceRules(ServicesInUse inUse, Optional<List<String>> clients) throws FirewallRefusal {
+        this.isQueried = clients.isPresent();
         this.inUse = inUse;
         this.obstacles = inUse.obstacles();
         this.access = inUse.access();
         this.reach = inUse.reach();
         this.listeners = access.environment().listeners();
-        this.known = known.stream()
-                .filter(client -> servesNfs() || !client.origin().equals(EXPORTS))
-                .filter(client -> client.origin().equals("ACME")
-                        || listeners.stream().anyMatch(listener -> isFor(client, listener)))
-                .toList();
         this.node = access.node();
+        this.known = KnownClient.parse(clients.orElse(List.of())).stream()
+                .filter(client -> servesNfs() || !client.origin().equals(EXPORTS))
+                .filter(client ->
+                        client.origin().equals("ACME") || listeners.stream().anyMatch(client::isFor))
+                .toList();
     }
 
     /**
@@ -67,11 +73,7 @@ final class ServiceRules {
      * @param clients the output of {@link KnownClient#QUERY}; empty before it has run
      */
     static ServiceRules of(ServicesInUse inUse, Optional<List<String>> clients) throws FirewallRefusal {
-        List<KnownClient> known = new ArrayList<>();
-        for (String line : clients.orElse(List.of())) {
-            known.add(KnownClient.parse(line));
-        }
-        ServiceRules rules = new ServiceRules(inUse, known, clients.isPresent());
+        ServiceRules rules = new ServiceRules(inUse, clients);
         rules.allowConfiguredClients();
         rules.allowMembers();
         rules.refuseRpcClients();
@@ -82,13 +84,17 @@ final class ServiceRules {
 
     /** The ports whose rules depend on a query that has not run yet. */
     Set<Integer> undecidedPorts() {
+        if (isQueried) {
+            return Set.of();
+        }
         return listeners.stream()
-                .filter(listener -> !queried)
-                .filter(listener -> KnownClient.PORTS.contains(listener.port())
-                        || (servesNfs()
-                                && (isRpc(listener) || listener.program().isEmpty())))
+                .filter(listener -> KnownClient.PORTS.contains(listener.port()) || mayBelongToNfs(listener))
                 .map(Listener::port)
                 .collect(Collectors.toSet());
+    }
+
+    private boolean mayBelongToNfs(Listener listener) {
+        return servesNfs() && (isRpc(listener) || listener.program().isEmpty());
     }
 
     List<String> lines() {
@@ -98,11 +104,9 @@ final class ServiceRules {
                 .distinct()
                 .sorted()
                 .map(rule -> rule + " # holdfast: the node's lease");
-        return Stream.concat(
-                        leases,
-                        grants.entrySet().stream()
-                                .map(grant -> grant.getKey().rule() + " # holdfast: " + grant.getValue()))
-                .toList();
+        Stream<String> granted =
+                grants.entrySet().stream().map(grant -> grant.getKey().rule() + " # holdfast: " + grant.getValue());
+        return Stream.concat(leases, granted).toList();
     }
 
     private void allowConfiguredClients() throws FirewallRefusal {
@@ -114,7 +118,7 @@ final class ServiceRules {
                 continue;
             }
             for (Listener listener : listeners) {
-                if (isFor(client, listener)) {
+                if (client.isFor(listener)) {
                     allowConfigured(listener, client.network().get(), client.origin());
                 }
             }
@@ -125,7 +129,7 @@ final class ServiceRules {
     private static boolean needsDecision(KnownClient client) {
         return client.allowed()
                 && client.network().isEmpty()
-                && client.port() != 123
+                && client.port() != NTP
                 && (!client.origin().equals(EXPORTS)
                         || (client.port() == NFS && client.protocol().equals("tcp")));
     }
@@ -134,33 +138,34 @@ final class ServiceRules {
         String protocol = client.protocol();
         int port = client.port();
         if (client.origin().equals("ACME")) {
-            obstacles
-                    .add(
-                            Harm.SERVICE,
-                            "the ACME service connects to TCP port %d of %s to renew a certificate, and the firewall would block it"
-                                    .formatted(port, node))
-                    .publishing(protocol, port)
-                    .orDropping("IN DROP -p tcp -dport " + port);
+            String why =
+                    "the ACME service connects to TCP port %d of %s to renew a certificate, and the firewall would block it"
+                            .formatted(port, node);
+            obstacles.add(Harm.SERVICE, why).publishing(protocol, port).orDropping("IN DROP -p tcp -dport " + port);
             return;
         }
-        unknownPeers(
-                protocol,
-                port,
-                client.origin().equals("WireGuard"),
-                client.client().equals("any")
-                        ? "the firewall would block the clients of %s on %s, which may have any address"
-                                .formatted(client.origin(), node)
-                        : "the firewall would block '%s', which is allowed by %s on %s and is not a specific network"
-                                .formatted(client.client(), client.origin(), node));
+        FirewallObstacles.Reason reason = addUnknownPeers(protocol, port, describeUnknown(client));
+        if (client.origin().equals("WireGuard")) {
+            reason.publishing(protocol, port);
+        } else {
+            reason.approving(protocol, port, access.neighbors());
+        }
     }
 
-    /** A VPN authenticates its peers, and they can be anywhere. */
-    private FirewallObstacles.Reason unknownPeers(String protocol, int port, boolean isVpn, String why) {
-        FirewallObstacles.Reason reason = obstacles
+    private String describeUnknown(KnownClient client) {
+        if (client.client().equals("any")) {
+            return "the firewall would block the clients of %s on %s, which may have any address"
+                    .formatted(client.origin(), node);
+        }
+        return "the firewall would block '%s', which is allowed by %s on %s and is not a specific network"
+                .formatted(client.client(), client.origin(), node);
+    }
+
+    private FirewallObstacles.Reason addUnknownPeers(String protocol, int port, String why) {
+        return obstacles
                 .add(inUse.isEssential(protocol, port) ? Harm.CLUSTER : Harm.SERVICE, why)
                 .about(protocol, port)
                 .orDropping("IN DROP -p %s -dport %d".formatted(protocol, port));
-        return isVpn ? reason.publishing(protocol, port) : reason.approving(protocol, port, access.neighbors());
     }
 
     /** A file on the node cannot approve a source. The next scan would fail on a rule that the policy lacks. */
@@ -176,10 +181,9 @@ final class ServiceRules {
             return;
         }
         grants.put(opening, origin);
+        String why = "%s is allowed by %s on %s, but not by the policy".formatted(source.shortest(), origin, node);
         FirewallObstacles.Reason reason = obstacles
-                .add(
-                        isStorage ? Harm.CLUSTER : Harm.SERVICE,
-                        "%s is allowed by %s on %s, but not by the policy".formatted(source.shortest(), origin, node))
+                .add(isStorage ? Harm.CLUSTER : Harm.SERVICE, why)
                 .approving(listener.protocol(), listener.port(), List.of(source));
         if (decision instanceof Decision.Blocked block && block.namesSource()) {
             reason.advising("narrow or remove " + block.by());
@@ -205,17 +209,22 @@ final class ServiceRules {
         }
         for (Map.Entry<Cidr, String> member : access.memberAddresses().entrySet()) {
             for (Listener listener : listeners) {
-                // The operator may close a port that is open to anyone. Only the query shows whether it is.
-                boolean closed = ((undecidedPorts().contains(listener.port())
-                                        && reach.names(listener.protocol(), listener.port()))
-                                || known.stream().anyMatch(client -> isFor(client, listener) && needsDecision(client)))
-                        && reach.decide(listener.protocol(), member.getKey(), listener.port())
-                                instanceof ReachModel.Decision.Blocked;
-                if (isAdded(listener) && !closed && !member.getValue().equals(node)) {
+                if (isAdded(listener)
+                        && !isClosedOnPurpose(listener, member.getKey())
+                        && !member.getValue().equals(node)) {
                     allow(listener, member.getKey(), Mark.MEMBER.label + " " + Clean.line(member.getValue(), 64));
                 }
             }
         }
+    }
+
+    /** The operator may close a port that is open to anyone. Only the query shows whether it is. */
+    private boolean isClosedOnPurpose(Listener listener, Cidr source) {
+        boolean mayBeOpenToAll =
+                undecidedPorts().contains(listener.port()) && reach.names(listener.protocol(), listener.port());
+        boolean isOpenToAll = known.stream().anyMatch(client -> client.isFor(listener) && needsDecision(client));
+        return (mayBeOpenToAll || isOpenToAll)
+                && reach.decide(listener.protocol(), source, listener.port()) instanceof Decision.Blocked;
     }
 
     private void allow(Listener listener, Cidr source, String why) {
@@ -237,87 +246,98 @@ final class ServiceRules {
     /** A port that the configuration does not set changes whenever its service starts, so it gets no rule. */
     private void refuseRpcClients() {
         List<KnownClient> blocked = known.stream()
-                .filter(KnownClient::needsRpc)
-                .filter(client -> listeners.stream()
-                        .filter(listener -> client.origin().equals("showmount")
-                                ? listener.port() == PORTMAPPER
-                                        || listener.program().equals("rpc.mountd")
-                                : isRpc(listener))
-                        .anyMatch(listener -> !keeps(client, listener)))
+                .filter(client -> client.needsRpc() && losesRpc(client))
                 .toList();
         if (blocked.isEmpty()) {
             return;
         }
-        FirewallObstacles.Reason reason = obstacles.add(
-                Harm.CLUSTER,
-                Precondition.naming(
-                        "the firewall would block mountd, statd or lockd on %s, which these NFS clients need"
-                                .formatted(node),
-                        blocked.stream()
-                                .map(client -> client.client().replace("storage:", "storage "))
-                                .toList()));
-        List<Cidr> named = Cidr.widest(known.stream()
-                .filter(client -> client.origin().equals(EXPORTS) || blocked.contains(client))
-                .flatMap(client -> client.network().stream())
-                .toList());
+        String why =
+                "the firewall would block mountd, statd or lockd on %s, which these NFS clients need".formatted(node);
+        List<String> names = blocked.stream()
+                .map(client -> client.client().replace("storage:", "storage "))
+                .toList();
+        FirewallObstacles.Reason reason = obstacles.add(Harm.CLUSTER, Precondition.naming(why, names));
+
         List<Integer> ports = new ArrayList<>(List.of(PORTMAPPER));
-        List<String> changing = new ArrayList<>();
+        List<String> withoutFixedPort = new ArrayList<>();
         for (Map.Entry<String, Integer> service : ChangingRpcPorts.FIXED) {
-            boolean isKernel = service.getKey().equals("lockd");
-            List<Integer> fixed = listeners.stream()
-                    .filter(listener -> listener.program().equals(isKernel ? "" : "rpc." + service.getKey())
-                            && listener.port() != NFS)
-                    .filter(listener -> known.stream()
-                            .anyMatch(client -> client.origin().equals(EXPORTS) && isFor(client, listener)))
-                    .map(Listener::port)
-                    .toList();
-            ports.addAll(fixed.isEmpty() ? List.of(service.getValue()) : fixed);
-            if (fixed.isEmpty()) {
-                changing.add(service.getKey());
+            List<Integer> configured = configuredRpcPorts(service.getKey());
+            ports.addAll(configured);
+            if (configured.isEmpty()) {
+                ports.add(service.getValue());
+                withoutFixedPort.add(service.getKey());
             }
         }
+        List<Cidr> sources = proposedNfsClients(blocked);
         for (int port : ports) {
-            List.of("tcp", "udp")
-                    .forEach(
-                            protocol -> reason.approving(protocol, port, named.isEmpty() ? access.neighbors() : named));
+            reason.approving("tcp", port, sources).approving("udp", port, sources);
         }
-        if (!changing.isEmpty()) {
+        if (!withoutFixedPort.isEmpty()) {
             reason.advising("give these services fixed ports on %s, which pauses NFS briefly: %s"
-                    .formatted(node, ChangingRpcPorts.command(changing)));
+                    .formatted(node, ChangingRpcPorts.command(withoutFixedPort)));
         }
+    }
+
+    private boolean losesRpc(KnownClient client) {
+        return listeners.stream().anyMatch(listener -> usesRpcService(client, listener) && !keeps(client, listener));
+    }
+
+    private static boolean usesRpcService(KnownClient client, Listener listener) {
+        if (client.origin().equals("showmount")) {
+            return listener.port() == PORTMAPPER || listener.program().equals("rpc.mountd");
+        }
+        return isRpc(listener);
+    }
+
+    /** Returns the ports that the NFS configuration sets for lockd, mountd or statd. The kernel itself runs lockd. */
+    private List<Integer> configuredRpcPorts(String service) {
+        String program = service.equals("lockd") ? "" : "rpc." + service;
+        return listeners.stream()
+                .filter(listener -> listener.program().equals(program) && listener.port() != NFS)
+                .filter(listener -> exports().anyMatch(client -> client.isFor(listener)))
+                .map(Listener::port)
+                .toList();
+    }
+
+    private List<Cidr> proposedNfsClients(List<KnownClient> blocked) {
+        List<Cidr> networks = known.stream()
+                .filter(client -> client.origin().equals(EXPORTS) || blocked.contains(client))
+                .flatMap(client -> client.network().stream())
+                .toList();
+        return networks.isEmpty() ? access.neighbors() : Cidr.widest(networks);
+    }
+
+    private Stream<KnownClient> exports() {
+        return known.stream().filter(client -> client.origin().equals(EXPORTS));
     }
 
     /** A storage connects from an unknown address that the exports allow. */
     private boolean keeps(KnownClient client, Listener listener) {
-        List<Cidr> sources = client.network()
-                .map(List::of)
-                .orElseGet(() -> known.stream()
-                        .filter(other -> other.origin().equals(EXPORTS))
-                        .flatMap(other -> other.network().stream())
-                        .toList());
-        return sources.isEmpty()
-                ? reach.names(listener.protocol(), listener.port())
-                : sources.stream()
-                        .anyMatch(source -> isGranted(new Opening(listener.protocol(), listener.port(), source))
-                                || !(reach.decide(listener.protocol(), source, listener.port())
-                                        instanceof ReachModel.Decision.NoMatch));
+        List<Cidr> exported =
+                exports().flatMap(export -> export.network().stream()).toList();
+        List<Cidr> sources = client.network().map(List::of).orElse(exported);
+        if (sources.isEmpty()) {
+            return reach.names(listener.protocol(), listener.port());
+        }
+        return sources.stream().anyMatch(source -> hasRule(listener, source));
+    }
+
+    private boolean hasRule(Listener listener, Cidr source) {
+        return isGranted(new Opening(listener.protocol(), listener.port(), source))
+                || !(reach.decide(listener.protocol(), source, listener.port()) instanceof Decision.NoMatch);
     }
 
     private void refuseSeenClients() throws FirewallRefusal {
-        inUse.refuseClients(
-                known.stream()
-                        .filter(client -> !client.allowed())
-                        .filter(client ->
-                                listeners.stream().anyMatch(listener -> isFor(client, listener) && isAdded(listener)))
-                        .flatMap(
-                                client -> client
-                                        .network()
-                                        .map(address -> new Opening(client.protocol(), client.port(), address))
-                                        .stream())
-                        .filter(wanted -> !isGranted(wanted))
-                        .toList(),
-                "recently used",
-                "recently used");
+        List<Opening> seen = new ArrayList<>();
+        for (KnownClient client : known) {
+            boolean usesAddedService =
+                    listeners.stream().anyMatch(listener -> client.isFor(listener) && isAdded(listener));
+            if (!client.allowed() && usesAddedService) {
+                client.network().ifPresent(address -> seen.add(new Opening(client.protocol(), client.port(), address)));
+            }
+        }
+        seen.removeIf(this::isGranted);
+        inUse.refuseClients(seen, "recently used", "recently used");
     }
 
     private void refuseUnknownPeers() {
@@ -327,32 +347,37 @@ final class ServiceRules {
             if (name == null
                     || reach.names("udp", port)
                     || undecidedPorts().contains(port)
-                    || known.stream().anyMatch(client -> client.allowed() && isFor(client, listener))) {
+                    || known.stream().anyMatch(client -> client.allowed() && client.isFor(listener))) {
                 continue;
             }
             String why = "%s listens on UDP port %d of %s, and the firewall would block ".formatted(name, port, node);
             if (servesGuests(port)) {
-                FirewallObstacles.Reason reason = obstacles
-                        .add(Harm.GUESTS, why + "the guests that use it")
-                        .about("udp", port);
-                access.environment().guestServices().stream()
-                        .filter(path -> !reach.names("udp", path.connection().port()))
-                        .forEach(path -> path.resolve(reason, node));
-                continue;
+                refuseBlockedGuests(port, why + "the guests that use it");
+            } else {
+                proposeUdpRules(addUnknownPeers("udp", port, why + "its peers, which holdfast cannot determine"), port);
             }
-            FirewallObstacles.Reason reason = unknownPeers(
-                    "udp",
-                    port,
-                    Set.of(500, 1194, 51_820).contains(port),
-                    why + "its peers, which holdfast cannot determine");
-            switch (port) {
-                case DNS -> reason.approving("tcp", DNS, access.neighbors());
-                // A client without a lease has no address.
-                case 67 ->
-                    reason.approving("udp", port, Cidr.parse("0.0.0.0").stream().toList());
-                case 500 -> reason.publishing("udp", 4500).publishing("50", 0);
-                default -> {}
-            }
+        }
+    }
+
+    private void refuseBlockedGuests(int port, String why) {
+        FirewallObstacles.Reason reason = obstacles.add(Harm.GUESTS, why).about("udp", port);
+        access.environment().guestServices().stream()
+                .filter(path -> !reach.names("udp", path.connection().port()))
+                .forEach(path -> path.resolve(reason, node));
+    }
+
+    private void proposeUdpRules(FirewallObstacles.Reason reason, int port) {
+        List<Cidr> neighbors = access.neighbors();
+        switch (port) {
+            case DNS -> reason.approving("udp", port, neighbors).approving("tcp", port, neighbors);
+            // A client without a lease has no address.
+            case DHCP ->
+                reason.approving("udp", port, neighbors)
+                        .approving("udp", port, Cidr.parse("0.0.0.0").stream().toList());
+            // A VPN authenticates its peers, and they can be anywhere. IPsec also needs NAT traversal and ESP.
+            case IPSEC -> reason.publishing("udp", port).publishing("udp", 4500).publishing("50", 0);
+            case OPENVPN, WIREGUARD -> reason.publishing("udp", port);
+            default -> reason.approving("udp", port, neighbors);
         }
     }
 
@@ -389,9 +414,5 @@ final class ServiceRules {
         return listener.port() == PORTMAPPER
                 || listener.program().matches("rpc\\.(mountd|statd)")
                 || (listener.program().isEmpty() && listener.protocol().equals("tcp") && listener.port() >= DYNAMIC);
-    }
-
-    private static boolean isFor(KnownClient client, Listener listener) {
-        return client.protocol().equals(listener.protocol()) && client.port() == listener.port();
     }
 }

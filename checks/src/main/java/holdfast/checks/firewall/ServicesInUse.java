@@ -67,7 +67,7 @@ record ServicesInUse(RequiredAccess access, ReachModel reach, FirewallObstacles 
     static boolean lacksPing(ReachModel reach, Cidr source) {
         return switch (reach.decide("ping", source, 0)) {
             case ReachModel.Decision.Allowed() -> false;
-            case ReachModel.Decision.Blocked(var by, var isDefinite, var line) ->
+            case ReachModel.Decision.Blocked(var by, var isDefinite, _) ->
                 !isDefinite || reach.catchAlls().anyMatch(rule -> rule.where().equals(by));
             case ReachModel.Decision.NoMatch() -> true;
         };
@@ -148,7 +148,7 @@ record ServicesInUse(RequiredAccess access, ReachModel reach, FirewallObstacles 
             if (!(reach.decide(client) instanceof Decision.Allowed)
                     && !isUnwanted(client, isEssential(client.protocol(), client.first()))) {
                 byService
-                        .computeIfAbsent(client.service(), service -> new ArrayList<>())
+                        .computeIfAbsent(client.service(), _ -> new ArrayList<>())
                         .add(client);
             }
         }

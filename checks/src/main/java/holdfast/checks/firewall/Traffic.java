@@ -49,27 +49,35 @@ record Traffic(
         clients = List.copyOf(clients);
     }
 
+    static Traffic none() {
+        return new Traffic(List.of(), /* nat= */ false, /* conntrackZone= */ false, List.of(), new TreeMap<>());
+    }
+
     static Reading<Traffic> parse(Sections sections) {
         if (sections.section("clients").isEmpty()) {
-            return Reading.known(new Traffic(List.of(), false, false, List.of(), new TreeMap<>()));
+            return Reading.known(none());
         }
-        return sections.text("clients")
-                .then(clients -> sections.text("forwarding")
-                        .then(forwarding -> sections.text("settings").then(settings -> {
-                            Set<String> found = Set.copyOf(List.of(forwarding.split("\\s+")));
-                            SortedMap<String, String> values = new TreeMap<>();
-                            RowFormat.words(Setting.class)
-                                    .all(settings, UNRECOGNIZED)
-                                    .forEach(setting -> values.put(setting.path(), setting.value()));
-                            return Reading.known(new Traffic(
-                                    clients(clients),
-                                    found.contains("nat"),
-                                    found.contains("zone"),
-                                    Stream.of("ospf", "vrrp")
-                                            .filter(found::contains)
-                                            .toList(),
-                                    values));
-                        })));
+        for (String name : List.of("clients", "forwarding", "settings")) {
+            if (sections.text(name) instanceof Reading.Unknown(var why)) {
+                return new Reading.Unknown<>(why);
+            }
+        }
+        Set<String> features =
+                Set.copyOf(List.of(sections.text("forwarding").orThrow().split("\\s+")));
+        List<String> protocols =
+                Stream.of("ospf", "vrrp").filter(features::contains).toList();
+        SortedMap<String, String> settings = settings(sections.text("settings").orThrow());
+        List<Client> clients = clients(sections.text("clients").orThrow());
+        return Reading.known(
+                new Traffic(clients, features.contains("nat"), features.contains("zone"), protocols, settings));
+    }
+
+    private static SortedMap<String, String> settings(String text) {
+        SortedMap<String, String> values = new TreeMap<>();
+        for (Setting setting : RowFormat.words(Setting.class).all(text, UNRECOGNIZED)) {
+            values.put(setting.path(), setting.value());
+        }
+        return values;
     }
 
     private static List<Client> clients(String text) {

@@ -13,7 +13,6 @@ import holdfast.remote.remedy.Remedy;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -40,19 +39,17 @@ record TrafficComparison(
 
     /** Returns the fix with the query that completes it. */
     Remedy.Steps planned(FirewallPreview.Edited cluster, FirewallPreview.Edited host) {
+        StringBuilder script = new StringBuilder(Sections.SHELL);
+        sideEffects().forEach(query -> script.append(section(query.why(), query.command())));
+        script.append(section(PossibleClients.SECTION, KnownClient.QUERY));
+        script.append("(%s) && %s".formatted(Tunnels.QUERY, FirewallPreview.query(cluster, host)));
+        String why = "the firewall may block traffic of " + access.node();
         return steps.given(new Change.Precondition(
-                Change.Precondition.Kind.UNUSED,
-                Sections.SHELL
-                        + sideEffects().stream()
-                                .map(query -> "section %s sh -c %s\n"
-                                        .formatted(Shell.quote(query.why()), Shell.quote(query.command())))
-                                .collect(Collectors.joining())
-                        + "section %s sh -c %s\n"
-                                .formatted(Shell.quote(PossibleClients.SECTION), Shell.quote(KnownClient.QUERY))
-                        + "(%s) && %s".formatted(Tunnels.QUERY, FirewallPreview.query(cluster, host)),
-                "the firewall may block traffic of " + access.node(),
-                MANUALLY,
-                Optional.of(this)));
+                Change.Precondition.Kind.UNUSED, script.toString(), why, MANUALLY, Optional.of(this)));
+    }
+
+    private static String section(String name, String command) {
+        return "section %s sh -c %s\n".formatted(Shell.quote(name), Shell.quote(command));
     }
 
     /** These queries would run only after the comparison, so their reasons would need a further round. */
@@ -68,8 +65,8 @@ record TrafficComparison(
         Sections sections = Sections.parse(String.join("\n", output));
         try {
             return switch (FirewallPreview.of(sections, access.nftables())) {
-                case Reading.Unknown<FirewallPreview>(var why) -> unknown(why);
-                case Reading.Known<FirewallPreview>(var preview) -> compare(preview, sections);
+                case Reading.Unknown(var why) -> unknown(why);
+                case Reading.Known(var preview) -> compare(preview, sections);
             };
         } catch (FirewallRefusal refusal) {
             return refused(refusal);

@@ -173,7 +173,7 @@ record Tunnels(RequiredAccess access, ReachModel after, Routes routes, FirewallO
         return access.environment()
                 .client()
                 .filter(uses)
-                .map(client -> "this login" + through)
+                .map(_ -> "this login" + through)
                 .or(() -> access.administrators().stream()
                         .filter(uses)
                         .findFirst()

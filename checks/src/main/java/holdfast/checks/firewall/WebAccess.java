@@ -7,7 +7,6 @@ import holdfast.model.netfilter.AddressSet;
 import holdfast.model.netfilter.ListeningSocket;
 import holdfast.model.netfilter.Loss;
 import holdfast.model.netfilter.PacketFilter;
-import holdfast.model.policy.PolicyKeys;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,10 +23,9 @@ record WebAccess(RequiredAccess access, PacketFilter filter, TrafficFindings fin
      * @param tcp the results for all TCP sockets, by port
      */
     void verify(SortedMap<Integer, List<Loss>> tcp) {
-        List<Cidr> admins =
-                access.policy().get(PolicyKeys.FIREWALL_ADMIN_NETWORKS).isEmpty()
-                        ? access.environment().client().stream().toList()
-                        : access.policy().get(PolicyKeys.FIREWALL_ADMIN_NETWORKS);
+        List<Cidr> admins = access.hasAdminNetworks()
+                ? access.adminNetworks()
+                : access.environment().client().stream().toList();
         List<ListeningSocket> api = filter.allSockets().stream()
                 .filter(socket -> socket.program().startsWith("pveproxy"))
                 .toList();
@@ -83,15 +81,14 @@ record WebAccess(RequiredAccess access, PacketFilter filter, TrafficFindings fin
                 .distinct()
                 .toList();
         if (!lost.isEmpty() && served.stream().allMatch(loss -> loss.kept().isEmpty() && !loss.isDeliberate())) {
+            String why =
+                    "pveproxy on %s does not accept connections from the admin networks, and the firewall would block the hosts that it serves: %s"
+                            .formatted(access.node(), Cidr.list(lost));
+            boolean servesMostAddresses =
+                    served.stream().anyMatch(loss -> loss.lost().isMajority());
             findings.obstacles()
-                    .add(
-                            Harm.LOCKOUT,
-                            "pveproxy on %s does not accept connections from the admin networks, and the firewall would block the hosts that it serves: %s"
-                                    .formatted(access.node(), Cidr.list(lost)))
-                    .approving(
-                            "tcp",
-                            socket.port(),
-                            served.stream().anyMatch(loss -> loss.lost().isMajority()) ? List.of() : lost);
+                    .add(Harm.LOCKOUT, why)
+                    .approving("tcp", socket.port(), servesMostAddresses ? List.of() : lost);
         }
     }
 
@@ -111,11 +108,11 @@ record WebAccess(RequiredAccess access, PacketFilter filter, TrafficFindings fin
     }
 
     private void refuse(Listener listener, Cidr admin) {
+        String why =
+                "pveproxy on %s does not accept connections from every admin network, and the firewall would block %s, which may lead to the web interface"
+                        .formatted(access.node(), listener.describe());
         findings.obstacles()
-                .add(
-                        Harm.LOCKOUT,
-                        "pveproxy on %s does not accept connections from every admin network, and the firewall would block %s, which may lead to the web interface"
-                                .formatted(access.node(), listener.describe()))
+                .add(Harm.LOCKOUT, why)
                 .approving("tcp", listener.port(), List.of(admin))
                 .orDropping(RequiredAccess.rule(admin, listener.port()));
     }
