@@ -196,11 +196,8 @@ final class DisableOpenRules {
         Optional<FirewallObstacles.Reason> reason = new ForeignRules(current, obstacles).narrow(why, rules);
         for (OpenPort port : ports) {
             if (reason.isPresent() && !port.isPublic()) {
-                reason.get()
-                        .approving(
-                                port.transport().word(),
-                                port.port(),
-                                port.untrusted().networks(64));
+                List<Cidr> sources = port.untrusted().networks(64);
+                reason.get().approving(port.transport().word(), port.port(), sources);
             }
         }
     }
@@ -378,12 +375,12 @@ final class DisableOpenRules {
         List<CharSequence> advice = new ArrayList<>();
         for (Rule rule : disabled) {
             if (rule.parameter("source").isPresent() && Opening.writtenAs(rule).isEmpty()) {
+                String line = Clean.line(rule.where());
                 advice.add(
                         "%s allows this access: if that is intended, add its port and source to firewall.private_services, and skip the steps below"
-                                .formatted(Clean.line(rule.where())));
+                                .formatted(line));
                 steps = steps.noting(
-                        "%s will be disabled; to keep it, add its port and source to firewall.private_services",
-                        Clean.line(rule.where()));
+                        "%s will be disabled; to keep it, add its port and source to firewall.private_services", line);
             }
         }
         advice.addAll(steps.advice());

@@ -365,11 +365,11 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
 
     /** A pass requires complete output: if /etc/pve hangs, all of its files are affected. */
     private static Optional<Verdict> unknownMembers(Facts facts) {
-        return switch (facts.membership().then(Membership::members)) {
-            case Reading.Known(_) -> Optional.empty();
-            case Reading.Unknown(var why) ->
-                Optional.of(unknown("the firewall is enabled, but the cluster membership could not be read: %s", why));
-        };
+        if (facts.membership().then(Membership::members) instanceof Reading.Unknown(var why)) {
+            return Optional.of(
+                    unknown("the firewall is enabled, but the cluster membership could not be read: %s", why));
+        }
+        return Optional.empty();
     }
 
     /** REJECT notifies the sender and DROP does not, but both block the traffic. */
@@ -400,13 +400,16 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
     private static String describe(Reading<ProxmoxChains> reading) {
         return switch (reading) {
             case Reading.Unknown(var why) -> why;
-            case Reading.Known(var kernel) ->
-                "INPUT jumps to PVEFW-INPUT: %s, PVEFW-HOST-IN is reached: %s, input policy: %s"
-                        .formatted(
-                                kernel.hooked() ? "yes" : "no",
-                                kernel.hostChain() ? "yes" : "no",
-                                kernel.policy().map(InputPolicy::toString).orElse("unknown"));
+            case Reading.Known(var kernel) -> describe(kernel);
         };
+    }
+
+    private static String describe(ProxmoxChains kernel) {
+        String hooked = kernel.hooked() ? "yes" : "no";
+        String reached = kernel.hostChain() ? "yes" : "no";
+        String policy = kernel.policy().map(InputPolicy::toString).orElse("unknown");
+        return "INPUT jumps to PVEFW-INPUT: %s, PVEFW-HOST-IN is reached: %s, input policy: %s"
+                .formatted(hooked, reached, policy);
     }
 
     /** The settings and states that the evidence shows, without line numbers. */

@@ -90,13 +90,14 @@ public final class Exposure implements Check.OfNode<Exposure.Facts> {
     private static Reading<ExposedPorts> examine(Enabled.Facts firewall, PacketFilter filter, Policy policy) {
         return RequiredAccess.of(firewall, policy)
                 .then(access -> MemberAccess.of(filter, access.membership())
-                        .map(members -> new ExposedPorts(
-                                members,
-                                approvedNetworks(firewall, access),
-                                LocalSubnet.unchosen(firewall, policy),
-                                management(firewall),
-                                policy,
-                                access.environment().sshPorts())));
+                        .map(members -> examine(firewall, access, members)));
+    }
+
+    private static ExposedPorts examine(Enabled.Facts firewall, RequiredAccess access, MemberAccess members) {
+        List<Cidr> approved = approvedNetworks(firewall, access);
+        List<Cidr> neighbors = LocalSubnet.unchosen(firewall, access.policy());
+        List<Integer> sshPorts = access.environment().sshPorts();
+        return new ExposedPorts(members, approved, neighbors, management(firewall), access.policy(), sshPorts);
     }
 
     private static List<Cidr> management(Enabled.Facts facts) {

@@ -27,12 +27,9 @@ record OpenPort(
         Optional<String> rule) {
 
     String service() {
-        return "%s %d%s%s"
-                .formatted(
-                        transport.word(),
-                        port,
-                        owner.isEmpty() ? "" : " (" + owner + ")",
-                        through.map(other -> " through port " + other).orElse(""));
+        String program = owner.isEmpty() ? "" : " (" + owner + ")";
+        String redirect = through.map(other -> " through port " + other).orElse("");
+        return "%s %d%s%s".formatted(transport.word(), port, program, redirect);
     }
 
     boolean isPrivate(Policy policy) {
@@ -45,11 +42,10 @@ record OpenPort(
         if (isPublic) {
             return "any address";
         }
-        boolean isLong = untrusted.networks(MAX_SHOWN + 1).size() > MAX_SHOWN;
-        Optional<String> most = isLong ? mostOfOneNetwork() : Optional.empty();
-        return most.orElseGet(
-                () -> untrusted.networks(MAX_SHOWN).stream().map(Cidr::shortest).collect(Collectors.joining(", "))
-                        + (isLong ? " and others" : ""));
+        String listed =
+                untrusted.networks(MAX_SHOWN).stream().map(Cidr::shortest).collect(Collectors.joining(", "));
+        boolean hasMore = untrusted.networks(MAX_SHOWN + 1).size() > MAX_SHOWN;
+        return hasMore ? mostOfOneNetwork().orElse(listed + " and others") : listed;
     }
 
     /** Names the smallest network that contains all sources, if they fill most of it. A subnet without its members' addresses would otherwise be shown as many small networks. */
@@ -66,17 +62,11 @@ record OpenPort(
 
     /** The id for the fingerprint. A port that is open to the internet keeps its id when a blocklist changes. */
     FaultId id() {
+        String key = isPublic ? "open-to-internet" : "open-to-networks";
+        String lastWordOfOwner = owner.substring(owner.lastIndexOf(' ') + 1);
+        List<Cidr> networks = isPublic ? List.of() : untrusted.networks(Integer.MAX_VALUE);
+        List<String> sources = networks.stream().map(Cidr::shortest).toList();
         return FaultId.of(
-                isPublic ? "open-to-internet" : "open-to-networks",
-                transport,
-                port,
-                owner.substring(owner.lastIndexOf(' ') + 1),
-                through.stream().toList(),
-                untrusted.isIpv6(),
-                isPublic
-                        ? List.of()
-                        : untrusted.networks(Integer.MAX_VALUE).stream()
-                                .map(Cidr::shortest)
-                                .toList());
+                key, transport, port, lastWordOfOwner, through.stream().toList(), untrusted.isIpv6(), sources);
     }
 }

@@ -67,7 +67,7 @@ record ServicesInUse(RequiredAccess access, ReachModel reach, FirewallObstacles 
     static boolean lacksPing(ReachModel reach, Cidr source) {
         return switch (reach.decide("ping", source, 0)) {
             case ReachModel.Decision.Allowed() -> false;
-            case ReachModel.Decision.Blocked(var by, var isDefinite, _) ->
+            case ReachModel.Decision.Blocked(var by, var isDefinite, var _) ->
                 !isDefinite || reach.catchAlls().anyMatch(rule -> rule.where().equals(by));
             case ReachModel.Decision.NoMatch() -> true;
         };

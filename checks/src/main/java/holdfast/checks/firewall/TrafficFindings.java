@@ -35,6 +35,7 @@ final class TrafficFindings {
         obstacles.add(Harm.GUESTS, why).advising(instead.toArray(CharSequence[]::new));
     }
 
+    /** Adds access that the fix ends. The plan lists it for the user to confirm. */
     void ends(String access) {
         ends(Change.Precondition.ends(Clean.line(access, MAX_LINE), ""));
     }
@@ -45,10 +46,11 @@ final class TrafficFindings {
 
     /** Adds a loss with the policy entries that prevent it. A saved plan without them has other keys. */
     void ends(String access, Identity identity, List<PolicyEntry> entries) {
+        List<String> keys = identity.keys().stream()
+                .map(key -> key + " (not in the policy)")
+                .toList();
         ends(Change.Precondition.ends(Clean.line(access, MAX_LINE), "")
-                .identifiedBy(Identity.of(identity.keys().stream()
-                        .map(key -> key + " (not in the policy)")
-                        .toList()))
+                .identifiedBy(Identity.of(keys))
                 .keptBy(KeptAccess.step(entries)));
     }
 

@@ -280,7 +280,7 @@ public final class BridgedPaths {
                     wanted,
                     packet -> packet.destination().equals(wanted),
                     packet -> packet.source().isEmpty());
-            Matching matching = new Matching(netfilter, connection, FirewallPreview.CLIENT_PORT, false);
+            Matching matching = new Matching(netfilter, connection, FirewallPreview.CLIENT_PORT);
             List<BaseChain> chains = new ArrayList<>();
             for (BaseChain base : netfilter.baseChains()) {
                 chains.add(base);
@@ -401,7 +401,7 @@ public final class BridgedPaths {
     private static NatResult firstNat(
             Netfilter nat, Endpoint target, String arrival, String routedLink, AddressSet sources) {
         ConnectionAttempt connection = new ConnectionAttempt(target.address(), target.port(), arrival);
-        Matching matching = new Matching(nat, connection, FirewallPreview.CLIENT_PORT, false);
+        Matching matching = new Matching(nat, connection, FirewallPreview.CLIENT_PORT);
         // On the bridge, only destination NAT can apply instead.
         Goal goal = new Goal(target, _ -> arrival.equals(routedLink));
         Reachability result =

@@ -5,6 +5,7 @@ import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -43,7 +44,9 @@ public final class FirewallPreview {
     /** A firewall file before and after the change. */
     public record Edited(String before, String after) {
 
-        /** The arguments of {@code preview.pl}. They refer to the unchanged lines, which can exceed a command line. */
+        /**
+         * The arguments of {@code preview.pl}. They refer to the unchanged lines, which can exceed a command line. For
+         * example, a new line X between the second and the third of three lines gives {@code =0-1 +X =2-2}. */
         List<String> arguments() {
             List<String> old = List.of(before.split("\n", -1));
             List<String> lines = List.of(after.split("\n", -1));
@@ -85,13 +88,14 @@ public final class FirewallPreview {
 
     /** Returns the read-only shell command whose output {@link #of} takes. */
     public static String query(Edited cluster, Edited host) {
+        String arguments = Stream.of(cluster.arguments(), List.of("host"), host.arguments())
+                .flatMap(List::stream)
+                .map(Shell::quote)
+                .collect(Collectors.joining(" "));
         return "perl -MPVE::Firewall -e %s -- %s && (%s) && (%s) && (%s)"
                 .formatted(
                         Shell.quote(Perl.COMMON + script("preview.pl")),
-                        Stream.of(cluster.arguments(), List.of("host"), host.arguments())
-                                .flatMap(List::stream)
-                                .map(Shell::quote)
-                                .collect(Collectors.joining(" ")),
+                        arguments,
                         Perl.command(script("paths.pl")),
                         TrafficObservation.QUERY,
                         Perl.command(KernelRules.SCRIPT));
@@ -143,14 +147,12 @@ public final class FirewallPreview {
     private static Routing withFloatingAddresses(PacketFilter filter) {
         Routing present = filter.netfilter(false, Transport.TCP).routing();
         Interfaces interfaces = present.interfaces();
-        return new Routing(
-                interfaces.with(filter.sockets().stream()
-                        .flatMap(socket -> socket.address().stream())
-                        .filter(address -> !interfaces.isOwn(address)
-                                && interfaces.delivery(address) == PacketKind.Delivery.UNICAST)
-                        .toList()),
-                present.kernelSettings(),
-                present.transparentSockets());
+        List<InetAddress> floating = filter.sockets().stream()
+                .flatMap(socket -> socket.address().stream())
+                .filter(address -> !interfaces.isOwn(address))
+                .filter(address -> interfaces.delivery(address) == PacketKind.Delivery.UNICAST)
+                .toList();
+        return new Routing(interfaces.with(floating), present.kernelSettings(), present.transparentSockets());
     }
 
     Netfilter netfilter(boolean ipv6, PacketKind packets, Collection<Ruleset> rulesets) {
@@ -193,16 +195,18 @@ public final class FirewallPreview {
         if (!present.contains("*filter")) {
             save.add(":INPUT ACCEPT\n:FORWARD ACCEPT");
         }
-        save.add(
-                nftables
-                        ? NFTABLES_DEFAULTS.replace("-v4", ipv6 ? "-v6" : "-v4")
-                                + chains.replaceAll("(?m)^.*-management-v.* 60000:60050 .*\\R(?!.*-management-v)", "")
-                        : chains);
+        save.add(nftables ? asInNftables(chains, ipv6) : chains);
         Stream.of("-A INPUT -j PVEFW-INPUT", "-A FORWARD -j PVEFW-FORWARD")
                 .filter(hook -> !present.contains(hook))
                 .forEach(save::add);
         save.add(more);
         return IptablesSave.parse(String.join("\n", save), ipv6, packets, setsAfter);
+    }
+
+    /** The nftables back end runs its default rules first, and does not open the migration ports to the set 'management'. */
+    private static String asInNftables(String chains, boolean ipv6) {
+        String defaults = NFTABLES_DEFAULTS.replace("-v4", ipv6 ? "-v6" : "-v4");
+        return defaults + chains.replaceAll("(?m)^.*-management-v.* 60000:60050 .*\\R(?!.*-management-v)", "");
     }
 
     private static String tool(boolean ipv6) {

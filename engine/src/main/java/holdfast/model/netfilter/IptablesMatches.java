@@ -122,7 +122,7 @@ record IptablesMatches(boolean ipv6, PacketKind packets, IpSets sets, Set<String
         }
         return switch (option.name()) {
             case "-s" -> addresses(option, RuleCondition.Sources::new);
-            case "-d" -> addresses(option, where -> new RuleCondition.Destinations(where, false));
+            case "-d" -> addresses(option, where -> new RuleCondition.Destinations(where, /* original= */ false));
             case "-i", "-o" -> new RuleCondition.Link(option.name().equals("-o"), option.values(), not);
             case "-p" ->
                 Set.of("all", "0").contains(option.value()) ? always(!not) : packets.isIn(option.values(), not);
@@ -156,10 +156,8 @@ record IptablesMatches(boolean ipv6, PacketKind packets, IpSets sets, Set<String
                 conditions.add(RuleCondition.TRACKED);
             }
         }
-        return conditions.contains(UNRECOGNIZED)
-                        || (options.isEmpty() && !PORTS.contains(module) && !module.equals("rpfilter"))
-                ? List.of(UNRECOGNIZED)
-                : conditions;
+        boolean lacksOptions = options.isEmpty() && !PORTS.contains(module) && !module.equals("rpfilter");
+        return lacksOptions || conditions.contains(UNRECOGNIZED) ? List.of(UNRECOGNIZED) : conditions;
     }
 
     private RuleCondition condition(String module, Option option) {
@@ -169,13 +167,19 @@ record IptablesMatches(boolean ipv6, PacketKind packets, IpSets sets, Set<String
             case "port --dport", "multiport --dports" -> ports(Side.DESTINATION, option);
             case "port --sport", "multiport --sports" -> ports(Side.SOURCE, option);
             case "conntrack --ctorigdstport" -> ports(Side.ORIGINAL, option);
-            case "conntrack --ctorigdst" -> addresses(option, where -> new RuleCondition.Destinations(where, true));
+            case "conntrack --ctorigdst" ->
+                addresses(option, where -> new RuleCondition.Destinations(where, /* original= */ true));
             case "conntrack --ctorigsrc", "iprange --src-range" -> addresses(option, RuleCondition.Sources::new);
-            case "iprange --dst-range" -> addresses(option, where -> new RuleCondition.Destinations(where, false));
+            case "iprange --dst-range" ->
+                addresses(option, where -> new RuleCondition.Destinations(where, /* original= */ false));
             case "conntrack --ctstate", "state --state" -> state(option);
             case "conntrack --ctproto" -> packets.isIn(option.values(), not);
             case "conntrack --ctdir" ->
-                value.equals("ORIGINAL") ? RuleCondition.TRACKED : value.equals("REPLY") ? always(false) : UNRECOGNIZED;
+                switch (value) {
+                    case "ORIGINAL" -> RuleCondition.TRACKED;
+                    case "REPLY" -> always(false);
+                    default -> UNRECOGNIZED;
+                };
             case "port --syn" -> always(!not);
             case "port --tcp-flags" -> flags(option);
             case "port --tcp-option" -> usually(value.matches("[12348]") != not);
@@ -229,8 +233,9 @@ record IptablesMatches(boolean ipv6, PacketKind packets, IpSets sets, Set<String
                     : RuleCondition.UNDECIDED;
         }
         AddressSet matching = members.inFamily(ipv6).complement(option.not());
-        RuleCondition now =
-                source ? new RuleCondition.Sources(matching) : new RuleCondition.Destinations(matching, false);
+        RuleCondition now = source
+                ? new RuleCondition.Sources(matching)
+                : new RuleCondition.Destinations(matching, /* original= */ false);
         return filled.contains(name) ? new RuleCondition.Adjustable(now, !option.not()) : now;
     }
 
@@ -280,16 +285,21 @@ record IptablesMatches(boolean ipv6, PacketKind packets, IpSets sets, Set<String
 
     /** The first packet of a connection has only SYN set. */
     private static RuleCondition flags(Option option) {
-        List<List<String>> lists = option.values().stream()
-                .map(text -> text.equals("ALL")
-                        ? FLAGS
-                        : text.equals("NONE") ? List.<String>of() : List.of(text.split(",", -1)))
-                .toList();
+        List<List<String>> lists =
+                option.values().stream().map(IptablesMatches::flagNames).toList();
         if (lists.size() != 2 || !lists.stream().allMatch(FLAGS::containsAll)) {
             return UNRECOGNIZED;
         }
         Set<String> present = lists.get(0).contains("SYN") ? Set.of("SYN") : Set.of();
         return always(Set.copyOf(lists.get(1)).equals(present) != option.not());
+    }
+
+    private static List<String> flagNames(String text) {
+        return switch (text) {
+            case "ALL" -> FLAGS;
+            case "NONE" -> List.of();
+            default -> List.of(text.split(",", -1));
+        };
     }
 
     private static RuleCondition mark(Option option, boolean connection) {

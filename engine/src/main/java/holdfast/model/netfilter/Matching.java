@@ -21,6 +21,11 @@ final class Matching {
     private int lastPort = RuleCondition.Ports.ALL.to();
     private boolean adjustable;
 
+    /** Creates a matcher for an ordinary client. */
+    Matching(Netfilter netfilter, ConnectionAttempt connection, int sourcePort) {
+        this(netfilter, connection, sourcePort, /* adjusting= */ false);
+    }
+
     /**
      * Creates a matcher for one client.
      *

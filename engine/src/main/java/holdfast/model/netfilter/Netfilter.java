@@ -149,7 +149,7 @@ record Netfilter(
 
     /** Returns the addresses that reach the goal as ordinary clients with this source port. */
     Reachability evaluate(ConnectionAttempt connection, Goal goal, int sourcePort) {
-        return new RuleTraversal(this, connection, goal, new Matching(this, connection, sourcePort, false)).evaluate();
+        return new RuleTraversal(this, connection, goal, new Matching(this, connection, sourcePort)).evaluate();
     }
 
     boolean spend(int rules) {

@@ -120,9 +120,7 @@ record NftMatches(boolean ipv6, PacketKind packets, NftTable table) {
             return bitwise(field, Optional.empty(), operator, values);
         }
         if (field.matches("(th|tcp|udp) [sd]port|ct original proto-dst")) {
-            Side side =
-                    field.startsWith("ct") ? Side.ORIGINAL : field.endsWith("sport") ? Side.SOURCE : Side.DESTINATION;
-            return ports(side, operator, values);
+            return ports(side(field), operator, values);
         }
         if (!operator.matches("==|!=|in")) {
             return UNRECOGNIZED;
@@ -162,6 +160,22 @@ record NftMatches(boolean ipv6, PacketKind packets, NftTable table) {
         };
     }
 
+    private static Side side(String portField) {
+        if (portField.startsWith("ct")) {
+            return Side.ORIGINAL;
+        }
+        return portField.endsWith("sport") ? Side.SOURCE : Side.DESTINATION;
+    }
+
+    private static long stateBit(Tracking state) {
+        String name = switch (state) {
+            case INVALID -> "invalid";
+            case UNTRACKED -> "untracked";
+            default -> "new";
+        };
+        return STATES.getOrDefault(name, 0L);
+    }
+
     /** A field that has the same value for every new connection. */
     private static RuleCondition oneOf(List<String> words, String actual, String known, boolean not) {
         return words.stream().allMatch(word -> word.matches(known))
@@ -199,30 +213,29 @@ record NftMatches(boolean ipv6, PacketKind packets, NftTable table) {
         // The operators "in" and "!" test whether any of the bits is set.
         boolean any = operator.matches("in|!");
         boolean not = operator.startsWith("!");
-        LongPredicate matches = actual -> not
-                != wanted.stream()
-                        .anyMatch(bits -> any ? (actual & tested.get() & bits) != 0 : (actual & tested.get()) == bits);
+        long testedBits = tested.get();
+        LongPredicate hasAnyBit = actual -> wanted.stream().anyMatch(bits -> (actual & testedBits & bits) != 0);
+        LongPredicate hasValue = actual -> wanted.contains(actual & testedBits);
+        LongPredicate test = any ? hasAnyBit : hasValue;
+        LongPredicate matches = not ? test.negate() : test;
         return switch (field) {
             // The first packet of a connection has only SYN set.
             case "tcp flags" -> always(matches.test(SYN));
-            case "ct state" ->
-                RuleCondition.State.of(state -> matches.test(STATES.getOrDefault(
-                        state == Tracking.INVALID ? "invalid" : state == Tracking.UNTRACKED ? "untracked" : "new",
-                        0L)));
+            case "ct state" -> RuleCondition.State.of(state -> matches.test(stateBit(state)));
             // The status has internal bits as well, so a comparison of all bits cannot be evaluated.
             case "ct status" ->
                 any || mask.isPresent()
                         ? RuleCondition.State.of(state -> matches.test(state == Tracking.TRANSLATED ? DNAT : 0))
                         : UNRECOGNIZED;
             case "meta mark", "ct mark" ->
-                wanted.size() == 1 && !any
-                        ? new RuleCondition.Marked(
-                                Marks.bits(wanted.getFirst(), field.equals("ct mark")),
-                                Marks.bits(tested.get(), field.equals("ct mark")),
-                                not)
-                        : UNRECOGNIZED;
+                wanted.size() == 1 && !any ? marked(field, wanted.getFirst(), testedBits, not) : UNRECOGNIZED;
             default -> UNRECOGNIZED;
         };
+    }
+
+    private static RuleCondition marked(String field, long value, long mask, boolean not) {
+        boolean isOfConnection = field.equals("ct mark");
+        return new RuleCondition.Marked(Marks.bits(value, isOfConnection), Marks.bits(mask, isOfConnection), not);
     }
 
     /** A number, a name, or several of them as a list or joined by a bar. */

@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
 /** Reads the tables and chains that {@code nft -j list ruleset} prints (libnftables-json(5)). */
@@ -89,21 +90,29 @@ final class NftRuleset {
             }
         }
         rules.forEach(rule -> table(rule).noteUpdatedSets(rule.path("expr")));
-        for (JsonNode rule : rules) {
-            NftTable table = table(rule);
-            List<Rule> chain =
-                    chains.get(table.name() + " " + rule.path("chain").asString(""));
-            if (chain == null || NftStatements.rewritesHeader(rule.path("expr"))) {
-                unrecognized.add("nft: " + NftText.of(rule.path("expr")));
-            } else {
-                chain.add(new NftStatements(new NftMatches(ipv6, packets, table), rule.path("expr")).rule());
-            }
-        }
+        rules.forEach(rule -> addRule(rule, packets));
         if (chains.containsKey(EARLIER)) {
             hooks.add(new Ruleset.Hook(
-                    EARLIER, Stage.INGRESS, Integer.MIN_VALUE, false, new Action.Accept(), List.of(), true));
+                    EARLIER,
+                    Stage.INGRESS,
+                    Integer.MIN_VALUE,
+                    /* nat= */ false,
+                    new Action.Accept(),
+                    List.of(),
+                    /* sure= */ true));
         }
         return new Ruleset(ipv6, hooks, chains, unrecognized);
+    }
+
+    private void addRule(JsonNode rule, PacketKind packets) {
+        NftTable table = table(rule);
+        JsonNode statements = rule.path("expr");
+        List<Rule> chain = chains.get(table.name() + " " + rule.path("chain").asString(""));
+        if (chain == null || NftStatements.rewritesHeader(statements)) {
+            unrecognized.add("nft: " + NftText.of(statements));
+        } else {
+            chain.add(new NftStatements(new NftMatches(ipv6, packets, table), statements).rule());
+        }
     }
 
     private NftTable table(JsonNode object) {
@@ -139,11 +148,11 @@ final class NftRuleset {
 
     /** nft prints a list with one element as that element. */
     static List<String> words(JsonNode node) {
-        return node.isMissingNode()
-                ? List.of()
-                : (node.isArray() ? node.valueStream().toList() : List.of(node))
-                        .stream()
-                                .map(word -> word.isValueNode() ? word.asString("") : "?")
-                                .toList();
+        if (node.isMissingNode()) {
+            return List.of();
+        }
+        Stream<JsonNode> elements = node.isArray() ? node.valueStream() : Stream.of(node);
+        return elements.map(word -> word.isValueNode() ? word.asString("") : "?")
+                .toList();
     }
 }

@@ -3,7 +3,6 @@ package holdfast.model.netfilter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 
@@ -53,20 +52,20 @@ final class NftText {
         if (node.has("concat")) {
             return node.path("concat").valueStream().map(NftText::value).collect(Collectors.joining(" . "));
         }
-        return Optional.of(NftMatches.field(node))
-                .filter(field -> !field.isEmpty())
-                .or(() -> node.has("prefix")
-                        ? Optional.of(node.path("prefix").path("addr").asString("") + "/"
-                                + node.path("prefix").path("len").asString(""))
-                        : Optional.empty())
-                .or(() -> node.has("range")
-                        ? Optional.of(value(node.path("range").path(0)) + "-"
-                                + value(node.path("range").path(1)))
-                        : Optional.empty())
-                .orElseGet(() -> {
-                    List<String> all = new ArrayList<>();
-                    node.path("set").forEach(one -> all.add(value(one)));
-                    return all.isEmpty() ? node.toString() : "{ " + String.join(", ", all) + " }";
-                });
+        String field = NftMatches.field(node);
+        if (!field.isEmpty()) {
+            return field;
+        }
+        if (node.has("prefix")) {
+            JsonNode prefix = node.path("prefix");
+            return prefix.path("addr").asString("") + "/" + prefix.path("len").asString("");
+        }
+        if (node.has("range")) {
+            JsonNode range = node.path("range");
+            return value(range.path(0)) + "-" + value(range.path(1));
+        }
+        List<String> elements = new ArrayList<>();
+        node.path("set").forEach(element -> elements.add(value(element)));
+        return elements.isEmpty() ? node.toString() : "{ " + String.join(", ", elements) + " }";
     }
 }

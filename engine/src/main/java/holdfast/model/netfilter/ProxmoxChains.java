@@ -71,17 +71,23 @@ public record ProxmoxChains(
         List<Rule> host = rules(any, HOST);
         Function<Search, Stream<String>> bypass =
                 search -> search.bypass(ports -> MANAGEMENT.stream().anyMatch(ports::has));
-        Function<Search, Stream<String>> open =
-                search -> search.open(withoutPolicy(rules(search.ruleset(), HOST)));
+        Function<Search, Stream<String>> open = search -> search.open(withoutPolicy(rules(search.ruleset(), HOST)));
         boolean hooked = rules(any, "filter INPUT").stream().anyMatch(leadsTo(HOOK));
-boolean hostChain = rules(any, HOOK).stream().anyMatch(leadsTo(HOST));
-List<String> acceptedFirst = certain(rulesets, search -> search.bypass(_ -> true));
-Optional<InputPolicy> policy = host.isEmpty() ? Optional.empty() : policy(host.getLast());
-List<String> unrecognized = new ArrayList<>(any.unrecognized());
-firstPossible(rulesets, bypass).ifPresent(unrecognized::add);
-firstPossible(rulesets, open).ifPresent(unrecognized::add);
-return new ProxmoxChains(hooked, certain(rulesets, bypass), acceptedFirst, hostChain, certain(rulesets, open), policy, unrecognized);
-}
+        boolean hostChain = rules(any, HOOK).stream().anyMatch(leadsTo(HOST));
+        List<String> acceptedFirst = certain(rulesets, search -> search.bypass(_ -> true));
+        Optional<InputPolicy> policy = host.isEmpty() ? Optional.empty() : policy(host.getLast());
+        List<String> unrecognized = new ArrayList<>(any.unrecognized());
+        firstPossible(rulesets, bypass).ifPresent(unrecognized::add);
+        firstPossible(rulesets, open).ifPresent(unrecognized::add);
+        return new ProxmoxChains(
+                hooked,
+                certain(rulesets, bypass),
+                acceptedFirst,
+                hostChain,
+                certain(rulesets, open),
+                policy,
+                unrecognized);
+    }
 
     /** The host's rules are in the chain host-in, the datacenter's in cluster-in. */
     static ProxmoxChains ofNftables(String json) {
@@ -96,15 +102,25 @@ return new ProxmoxChains(hooked, certain(rulesets, bypass), acceptedFirst, hostC
                 search.open(rules(search.ruleset(), NFT + "host-in")),
                 search.open(withoutPolicy(rules(search.ruleset(), NFT + "cluster-in"))));
         Ruleset any = rulesets.getFirst();
-List<Rule> clusterRules = rules(any, NFT + "cluster-in");
-boolean hooked = !hooks.isEmpty();
-boolean reachesClusterRules = rules(any, NFT + "input").stream().anyMatch(leadsTo(NFT + "cluster-in"));
-Optional<InputPolicy> policy = clusterRules.reversed().stream().findFirst().filter(last -> last.conditions().isEmpty() && reachesClusterRules).flatMap(ProxmoxChains::nftPolicy);
-List<String> unrecognized = new ArrayList<>(any.unrecognized());
-hooks.stream().filter(hook -> !hook.sure()).forEach(hook -> unrecognized.add("the flags of " + hook.chain()));
-firstPossible(rulesets, open).ifPresent(unrecognized::add);
-return new ProxmoxChains(hooked, List.of(), List.of(), hooked && !clusterRules.isEmpty(), certain(rulesets, open), policy, unrecognized);
-}
+        List<Rule> clusterRules = rules(any, NFT + "cluster-in");
+        boolean hooked = !hooks.isEmpty();
+        boolean reachesClusterRules = rules(any, NFT + "input").stream().anyMatch(leadsTo(NFT + "cluster-in"));
+        Optional<InputPolicy> policy = clusterRules.reversed().stream()
+                .findFirst()
+                .filter(last -> last.conditions().isEmpty() && reachesClusterRules)
+                .flatMap(ProxmoxChains::nftPolicy);
+        List<String> unrecognized = new ArrayList<>(any.unrecognized());
+        hooks.stream().filter(hook -> !hook.sure()).forEach(hook -> unrecognized.add("the flags of " + hook.chain()));
+        firstPossible(rulesets, open).ifPresent(unrecognized::add);
+        return new ProxmoxChains(
+                hooked,
+                List.of(),
+                List.of(),
+                hooked && !clusterRules.isEmpty(),
+                certain(rulesets, open),
+                policy,
+                unrecognized);
+    }
 
     /**
      * A search for accepting rules.
@@ -143,9 +159,11 @@ return new ProxmoxChains(hooked, List.of(), List.of(), hooked && !clusterRules.i
             return found.stream().distinct();
         }
 
-        Stream<String> open(List<Rule> rules) { return open(rules, /* followGroups= */ true); }
+        Stream<String> open(List<Rule> rules) {
+            return open(rules, /* followGroups= */ true);
+        }
 
-private Stream<String> open(List<Rule> rules, boolean followGroups) {
+        private Stream<String> open(List<Rule> rules, boolean followGroups) {
             List<String> found = new ArrayList<>();
             for (Rule rule : rules) {
                 Optional<String> text = matchingAnyAddress(
@@ -160,9 +178,9 @@ private Stream<String> open(List<Rule> rules, boolean followGroups) {
                     found.add(text.get());
                 } else if (endsChain(rule)) {
                     break;
-                } else if (followGroups
-                        && leadsToGroup(rule)) {
-                    open(rules(ruleset, target(rule)), /* followGroups= */ false).forEach(found::add);
+                } else if (followGroups && leadsToGroup(rule)) {
+                    open(rules(ruleset, target(rule)), /* followGroups= */ false)
+                            .forEach(found::add);
                 }
             }
             return found.stream();
@@ -188,11 +206,11 @@ private Stream<String> open(List<Rule> rules, boolean followGroups) {
                 case RuleCondition.LargeSet set -> set.not() && set.share() < 0.5;
                 case RuleCondition.State(var states) -> states.contains(Packet.Tracking.NEW);
                 case RuleCondition.Local(var not) -> !not;
-                case RuleCondition.Adjustable(var usual, _) -> matches(usual, relevant);
+                case RuleCondition.Adjustable(var usual, var _) -> matches(usual, relevant);
                 // A client chooses its source port, but not port 0.
                 case RuleCondition.Port(var side, var ports, var not)
                 when side == RuleCondition.Side.SOURCE -> not || ports.stream().anyMatch(range -> range.to() > 0);
-                case RuleCondition.Port(_, var ports, var not) ->
+                case RuleCondition.Port(var _, var ports, var not) ->
                     !not && ports.stream().anyMatch(relevant);
                 case RuleCondition.Unrecognized() -> suspicious;
                 default -> false;
@@ -230,8 +248,10 @@ private Stream<String> open(List<Rule> rules, boolean followGroups) {
 
     /** What a jump means if it leads to one of the chains that carry out the action of a user's rule. */
     static Optional<Reachability.Effect> meaning(String chain) {
-        if (chain.equals(ACCEPT_MARK)) { return Optional.of(Reachability.Effect.RETURNED); }
-return REJECTS.contains(chain) ? Optional.of(Reachability.Effect.DROPPED) : Optional.empty();
+        if (chain.equals(ACCEPT_MARK)) {
+            return Optional.of(Reachability.Effect.RETURNED);
+        }
+        return REJECTS.contains(chain) ? Optional.of(Reachability.Effect.DROPPED) : Optional.empty();
     }
 
     /** Whether a rule only carries out what a rule of a security group has decided. */
@@ -263,15 +283,24 @@ return REJECTS.contains(chain) ? Optional.of(Reachability.Effect.DROPPED) : Opti
         return rule -> target(rule).equals(chain);
     }
 
-private static boolean leadsToGroup(Rule rule) { return target(rule).startsWith("filter GROUP-") || target(rule).startsWith(NFT + "group-"); }
+    private static boolean leadsToGroup(Rule rule) {
+        return target(rule).startsWith("filter GROUP-") || target(rule).startsWith(NFT + "group-");
+    }
 
-/** Returns the rules that a search finds among those that are understood. */
-private static List<String> certain(List<Ruleset> rulesets, Function<Search, Stream<String>> search) {
-return rulesets.stream().map(ruleset -> new Search(ruleset, /* suspicious= */ false)).flatMap(search).distinct().toList();
-}
+    /** Returns the rules that a search finds among those that are understood. */
+    private static List<String> certain(List<Ruleset> rulesets, Function<Search, Stream<String>> search) {
+        return rulesets.stream()
+                .map(ruleset -> new Search(ruleset, /* suspicious= */ false))
+                .flatMap(search)
+                .distinct()
+                .toList();
+    }
 
-/** Returns the first rule that a search finds if unrecognized input accepts everything. */
-private static Optional<String> firstPossible(List<Ruleset> rulesets, Function<Search, Stream<String>> search) {
-return rulesets.stream().map(ruleset -> new Search(ruleset, /* suspicious= */ true)).flatMap(search).findFirst();
-}
+    /** Returns the first rule that a search finds if unrecognized input accepts everything. */
+    private static Optional<String> firstPossible(List<Ruleset> rulesets, Function<Search, Stream<String>> search) {
+        return rulesets.stream()
+                .map(ruleset -> new Search(ruleset, /* suspicious= */ true))
+                .flatMap(search)
+                .findFirst();
+    }
 }

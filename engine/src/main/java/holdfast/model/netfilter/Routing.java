@@ -4,6 +4,7 @@ import holdfast.model.netfilter.RuleCondition.Fit;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * What the kernel does with a packet apart from its rules.
@@ -22,16 +23,17 @@ record Routing(
 
     /** Whether a packet from this interface may be translated to a loopback address. */
     Fit routesToLoopback(String link, boolean ipv6) {
-        return ipv6
-                ? Fit.PERHAPS
-                : enabled("route_localnet all") == Fit.YES ? Fit.YES : enabled("route_localnet " + link);
+        if (ipv6) {
+            return Fit.PERHAPS;
+        }
+        return enabled("route_localnet all") == Fit.YES ? Fit.YES : enabled("route_localnet " + link);
     }
 
     Fit isTransparent(PacketKind packets, Endpoint endpoint) {
+        Predicate<ListeningSocket> receives =
+                socket -> socket.transport().kind().protocol() == packets.protocol() && socket.listensOn(endpoint);
         return transparentSockets
-                .map(sockets -> Fit.of(sockets.stream()
-                        .anyMatch(socket -> socket.transport().kind().protocol() == packets.protocol()
-                                && socket.listensOn(endpoint))))
+                .map(sockets -> Fit.of(sockets.stream().anyMatch(receives)))
                 .orElse(Fit.PERHAPS);
     }
 

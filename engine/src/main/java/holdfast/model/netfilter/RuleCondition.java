@@ -99,11 +99,12 @@ sealed interface RuleCondition {
         }
 
         boolean matches(String link) {
-            return not
-                    != names.stream()
-                            .anyMatch(name -> (name.endsWith("+") || name.endsWith("*"))
-                                    ? link.startsWith(name.substring(0, name.length() - 1))
-                                    : link.equals(name));
+            return names.stream().anyMatch(name -> matchesName(name, link)) != not;
+        }
+
+        private static boolean matchesName(String name, String link) {
+            boolean isPrefix = name.endsWith("+") || name.endsWith("*");
+            return isPrefix ? link.startsWith(name.substring(0, name.length() - 1)) : link.equals(name);
         }
     }
 

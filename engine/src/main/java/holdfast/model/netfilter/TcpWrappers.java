@@ -33,7 +33,11 @@ public record TcpWrappers(List<String> rules, List<String> programs) {
             int line,
             @FieldSyntax(".*") String daemons,
             @FieldSyntax(".*") String clients,
-            String option) {}
+            String option) {
+        boolean allows() {
+            return option.equals("-") ? file.equals("hosts.allow") : option.equals("allow");
+        }
+    }
 
     private static final Pattern PREFIX = Pattern.compile("((?:\\d{1,3}\\.){1,3})\\*?");
     private static final Pattern MASK = Pattern.compile("([\\d.]+)/(\\d+\\.[\\d.]+)");
@@ -64,21 +68,21 @@ public record TcpWrappers(List<String> rules, List<String> programs) {
     public Optional<RefusedClient> refusal(String program, Cidr network) {
         boolean ipv6 = network.isIpv6();
         String daemon = program.replaceFirst("^rpc\\.", "");
-        String advice = "if that client needs access, make this the first line of /etc/hosts.allow: %s: %s"
-                .formatted(
-                        daemon,
-                        ipv6
-                                ? "[%s]/%d".formatted(Cidr.of(network.address()).shortest(), network.prefix())
-                                : network.shortest());
+        String pattern = ipv6
+                ? "[%s]/%d".formatted(Cidr.of(network.address()).shortest(), network.prefix())
+                : network.shortest();
+        Advice advice = Advice.of("if that client needs access, make this the first line of /etc/hosts.allow: %s: %s"
+                .formatted(daemon, pattern));
         // The clients that certainly reach the next rule or are refused, and those that no rule has certainly decided
         // on.
         AddressSet unadmitted = RefusedClient.hosts(network);
         AddressSet undecided = unadmitted;
-        Optional<RefusedClient> doubt = Optional.empty();
+        Optional<RefusedClient> possibleRefusal = Optional.empty();
         for (String line : rules) {
             Optional<Rule> parsed = RowFormat.tabs(Rule.class).parse(line);
             if (parsed.isEmpty()) {
-                return Optional.of(new RefusedClient("an unrecognized rule of TCP wrappers", false, Advice.of(advice)));
+                return Optional.of(
+                        new RefusedClient("an unrecognized rule of TCP wrappers", /* isCertain= */ false, advice));
             }
             Rule rule = parsed.get();
             Match daemons = list(rule.daemons(), ipv6, word -> daemon(word, daemon, ipv6));
@@ -87,21 +91,19 @@ public record TcpWrappers(List<String> rules, List<String> programs) {
             AddressSet possible = daemons.possible.and(clients.possible);
             String where = "line %s of /etc/%s".formatted(rule.line(), rule.file());
             boolean runsCommand = rule.option().equals("aclexec");
-            boolean allows = rule.option().equals("-")
-                    ? rule.file().equals("hosts.allow")
-                    : rule.option().equals("allow");
+            boolean allows = rule.allows();
             if (allows || runsCommand) {
                 unadmitted = unadmitted.minus(possible);
             } else if (!unadmitted.and(sure).isEmpty()) {
-                return Optional.of(new RefusedClient(where, true, Advice.of(advice)));
+                return Optional.of(new RefusedClient(where, /* isCertain= */ true, advice));
             }
-            if (!allows && doubt.isEmpty() && !undecided.and(possible).isEmpty()) {
-                doubt = Optional.of(new RefusedClient(
-                        where + ", because a rule depends on more than addresses", false, Advice.of(advice)));
+            if (!allows && possibleRefusal.isEmpty() && !undecided.and(possible).isEmpty()) {
+                possibleRefusal = Optional.of(new RefusedClient(
+                        where + ", because a rule depends on more than addresses", /* isCertain= */ false, advice));
             }
             undecided = undecided.minus(sure);
         }
-        return doubt;
+        return possibleRefusal;
     }
 
     /** {@code a EXCEPT b EXCEPT c} means {@code a EXCEPT (b EXCEPT c)}. */

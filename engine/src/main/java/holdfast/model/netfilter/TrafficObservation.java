@@ -76,10 +76,8 @@ public record TrafficObservation(
         for (Map.Entry<String, Sections.Section> section : sections.all().entrySet()) {
             Matcher name = SECTION.matcher(section.getKey());
             if (name.matches()) {
-                found.put(
-                        name.group("run"),
-                        sections.text(section.getKey())
-                                .then(text -> parse(text, name.group("state").equals("counting"))));
+                boolean isRunning = name.group("state").equals("counting");
+                found.put(name.group("run"), sections.text(section.getKey()).then(text -> parse(text, isRunning)));
             }
         }
         return found;
@@ -117,14 +115,13 @@ public record TrafficObservation(
             case "udp" -> PacketKind.UDP.to(row.delivery());
             default -> PacketKind.ping(ipv6);
         };
-        return address(row.source(), ipv6)
-                .flatMap(source -> address(row.destination(), ipv6)
-                        .map(to -> new Flow(
-                                row.protocol(),
-                                kind,
-                                new ConnectionAttempt(to, row.port(), row.link()),
-                                source,
-                                row.packets())));
+        Optional<InetAddress> source = address(row.source(), ipv6);
+        Optional<InetAddress> destination = address(row.destination(), ipv6);
+        if (source.isEmpty() || destination.isEmpty()) {
+            return Optional.empty();
+        }
+        ConnectionAttempt connection = new ConnectionAttempt(destination.get(), row.port(), row.link());
+        return Optional.of(new Flow(row.protocol(), kind, connection, source.get(), row.packets()));
     }
 
     private static Optional<InetAddress> address(String text, boolean ipv6) {
