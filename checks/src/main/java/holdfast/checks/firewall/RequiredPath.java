@@ -124,11 +124,11 @@ record RequiredPath(
                 /* forGuests= */ true);
     }
 
-    private static RequiredPath dns(InetAddress server, Cidr clients, String link) {
+    private static RequiredPath dns(ConnectionAttempt query, Cidr clients) {
         return new RequiredPath(
                 "DNS",
                 PacketKind.UDP,
-                new ConnectionAttempt(server, DNS, link),
+                query,
                 clients,
                 "IN DNS(ACCEPT) -source " + clients.shortest(),
                 /* forGuests= */ true);
@@ -154,7 +154,7 @@ record RequiredPath(
                 .flatMap(network -> filter.addresses(link, network.isIpv6()).stream()
                         .filter(own -> network.contains(own) && isServed.test(own))
                         .limit(1)
-                        .map(own -> dns(own, network, link)));
+                        .map(own -> dns(new ConnectionAttempt(own, DNS, link), network)));
     }
 
     private static boolean servesDhcp(PacketFilter filter, String link) {
