@@ -71,7 +71,7 @@ final class EffectivePolicy {
             PolicyKey<?> key = keys.get(i);
             List<SourceLocation> places = places(host, key);
             List<String> block = isEncrypted(places) ? List.of() : PolicyText.block(key, host.policy());
-            lines.add(Clean.line(line(host, key, places, block.isEmpty() ? values.get(i) : key.path() + ":"), 100_000));
+            lines.add(Clean.line(line(host, key, places, block.isEmpty() ? values.get(i) : key.path() + ":")));
             block.forEach(row -> lines.add("  " + row));
         }
         return lines;

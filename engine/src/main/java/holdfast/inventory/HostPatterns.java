@@ -4,6 +4,7 @@ import holdfast.base.problem.Problems;
 import holdfast.base.problem.SourceLocation;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Names;
+import holdfast.base.text.TextSize;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -146,7 +147,8 @@ final class HostPatterns {
         if (matched.isEmpty()) {
             problems.add(
                     where,
-                    "\"" + Clean.line(term, 80) + "\" is out of range: " + Clean.line(subscript.group(1), 80) + " has "
+                    "\"" + Clean.line(term, TextSize.NAME) + "\" is out of range: "
+                            + Clean.line(subscript.group(1), TextSize.NAME) + " has "
                             + base.size()
                             + (base.size() == 1 ? " host, [0]" : " hosts, [0] to [" + (base.size() - 1) + "]"));
         }
@@ -162,7 +164,7 @@ final class HostPatterns {
         names.addAll(hosts);
         problems.add(
                 where,
-                "no host or group matches \"" + Clean.line(term, 80) + "\""
+                "no host or group matches \"" + Clean.line(term, TextSize.NAME) + "\""
                         + (term.indexOf(':') > 0 && !Names.isIpv6(term)
                                 ? ": do not mix colons and commas as separators"
                                 : Problems.hint(term, names)));
@@ -216,7 +218,9 @@ final class HostPatterns {
             return name -> regex.matcher(name).lookingAt();
         } catch (PatternSyntaxException e) {
             problems.add(
-                    where, "\"" + Clean.line(term, 80) + "\" is not a valid regular expression: " + e.getDescription());
+                    where,
+                    "\"" + Clean.line(term, TextSize.NAME) + "\" is not a valid regular expression: "
+                            + e.getDescription());
             return name -> true;
         }
     }

@@ -3,6 +3,7 @@ package holdfast.inventory;
 import holdfast.base.problem.Problems;
 import holdfast.base.problem.SourceLocation;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.base.yaml.Value;
 import holdfast.base.yaml.Value.Kind;
 import holdfast.base.yaml.Value.Scalar;
@@ -99,7 +100,8 @@ final class IniInventory {
             if (line.startsWith("[") && line.endsWith("]") && !HostRange.isRange(line)) {
                 problems.add(
                         where,
-                        "\"" + Clean.line(line, 80) + "\" is not a valid section header: use [group] or [group:vars]");
+                        "\"" + Clean.line(line, TextSize.NAME)
+                                + "\" is not a valid section header: use [group] or [group:vars]");
                 state = "skip";
                 continue;
             }
@@ -119,8 +121,8 @@ final class IniInventory {
                 String hint = problems.size() < MAX_HINTS ? Problems.hint(name, draft.groups.keySet()) : "";
                 problems.add(
                         where,
-                        "undefined group " + Clean.line(name, 80) + hint + "; define it with [" + Clean.line(name, 80)
-                                + "]");
+                        "undefined group " + Clean.line(name, TextSize.NAME) + hint + "; define it with ["
+                                + Clean.line(name, TextSize.NAME) + "]");
             }
         });
         later.forEach(Runnable::run);
@@ -154,7 +156,7 @@ final class IniInventory {
             if (equals < 1) {
                 // After a variable, the word may be the rest of a password.
                 String detail = vars.isEmpty()
-                        ? ", got \"%s\"".formatted(Clean.line(word.text(), 80))
+                        ? ", got \"%s\"".formatted(Clean.line(word.text(), TextSize.NAME))
                         : "; put a value with spaces in straight quotes";
                 problems.add(where.right(word.column()), "expected key=value after the host name" + detail);
             } else {

@@ -4,6 +4,7 @@ import holdfast.base.problem.Problem;
 import holdfast.base.problem.Problems;
 import holdfast.base.problem.SourceLocation;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.base.yaml.TextFile;
 import holdfast.base.yaml.Value;
 import holdfast.base.yaml.Value.Kind;
@@ -202,7 +203,7 @@ public final class Inventory {
                 .filter(name -> !draft.isOffline && !hosts.containsKey(name) && !groups.containsKey(name))
                 .forEach(name -> draft.notices.add(
                         "the policy has overrides for '%s', which is neither a group nor a host of the inventory; correct or remove that name: holdfast inventory sync"
-                                .formatted(Clean.line(name, 80))));
+                                .formatted(Clean.line(name, TextSize.NAME))));
         conflicts.forEach((names, host) -> draft.notices.add(
                 "%s have different values (first seen for host %s): holdfast uses the former and Ansible the latter; remove one of them"
                         .formatted(names, host)));

@@ -6,6 +6,7 @@ import holdfast.base.problem.ProblemsException;
 import holdfast.base.problem.SourceLocation;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Names;
+import holdfast.base.text.TextSize;
 import holdfast.base.yaml.Value;
 import holdfast.base.yaml.Value.Kind;
 import holdfast.base.yaml.Value.Mapping;
@@ -33,6 +34,9 @@ import java.util.regex.Pattern;
 
 /** The hosts and groups read from the sources so far. Later sources override earlier ones. */
 final class InventoryDraft {
+
+    /** A longer host name is an error. */
+    private static final int MAX_HOST_NAME = 250;
 
     static final String ALL = "all";
     static final String UNGROUPED = "ungrouped";
@@ -199,8 +203,8 @@ final class InventoryDraft {
             return true;
         }
         // Like Ansible, accept almost any name.
-        String rule = "\"" + Clean.line(name, 80) + "\" is not a valid group name: use one line of at most " + MAX_NAME
-                + " characters that does not contain \"/\" and is not \".\" or \"..\"";
+        String rule = "\"" + Clean.line(name, TextSize.NAME) + "\" is not a valid group name: use one line of at most "
+                + MAX_NAME + " characters that does not contain \"/\" and is not \".\" or \"..\"";
         if (name.isBlank() || !name.equals(Clean.line(name, MAX_NAME))) {
             problems.add(where, rule);
             return false;
@@ -244,7 +248,8 @@ final class InventoryDraft {
         List<String> added = new ArrayList<>();
         for (String name : expanded) {
             boolean possible = Names.isHost(name);
-            if (!possible && (name.isBlank() || name.startsWith("-") || !name.equals(Clean.line(name, 250)))) {
+            if (!possible
+                    && (name.isBlank() || name.startsWith("-") || !name.equals(Clean.line(name, MAX_HOST_NAME)))) {
                 problems.add(where, invalidHost(name));
                 break;
             }
@@ -271,7 +276,7 @@ final class InventoryDraft {
     }
 
     private static String invalidHost(String name) {
-        return "\"" + Clean.line(name, 80) + "\" must be " + HOST_RULE + "; write a range as pve[01:16]";
+        return "\"" + Clean.line(name, TextSize.NAME) + "\" must be " + HOST_RULE + "; write a range as pve[01:16]";
     }
 
     /** Ends the reading at once, because each further line would repeat the error, or cause misleading ones. */
@@ -372,7 +377,7 @@ final class InventoryDraft {
             if (duplicate != null && Variables.affectsConnection(name)) {
                 connectionErrors.add(entry.where(), duplicate);
             } else if (duplicate != null) {
-                notices.add(entry.where() + ": " + Clean.line(duplicate, 200) + "; using the last value");
+                notices.add(entry.where() + ": " + Clean.line(duplicate, TextSize.VALUE) + "; using the last value");
             }
             if (name.equals(Variables.HOLDFAST)) {
                 within(entry.value(), errors);

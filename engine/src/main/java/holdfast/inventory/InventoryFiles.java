@@ -5,6 +5,7 @@ import holdfast.base.problem.SourceLocation;
 import holdfast.base.process.Subprocess;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.base.text.TextSize;
 import holdfast.base.yaml.Json;
 import holdfast.base.yaml.TextFile;
 import holdfast.base.yaml.Value;
@@ -96,7 +97,7 @@ final class InventoryFiles {
                     .formatted(Clean.line(directory.toString()), Plural.count(unrelated.size(), "file")));
         } else {
             unrelated.forEach((file, why) -> draft.notices.add("skipped %s, which is not an inventory: %s"
-                    .formatted(Clean.line(file.toString()), Clean.line(why, 300))));
+                    .formatted(Clean.line(file.toString()), Clean.line(why, TextSize.VALUE))));
         }
         return any;
     }

@@ -2,6 +2,7 @@ package holdfast.inventory;
 
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.base.text.TextSize;
 import holdfast.model.policy.ApprovedAccess;
 import holdfast.model.policy.PolicyOverride;
 import java.util.ArrayList;
@@ -87,6 +88,6 @@ public record OverrideGap(PolicyOverride override, List<String> unmatched, List<
                             ? "matches no host"
                             : "names '%s', which the inventory lacks".formatted(String.join("', '", unmatched)));
         }
-        return Clean.line(String.join(", and ", parts), 400);
+        return Clean.line(String.join(", and ", parts), TextSize.SENTENCE);
     }
 }

@@ -3,6 +3,7 @@ package holdfast.inventory;
 import holdfast.base.problem.Problems;
 import holdfast.base.problem.SourceLocation;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.base.yaml.Value;
 import holdfast.base.yaml.Yaml;
 import holdfast.model.policy.Policies;
@@ -123,7 +124,8 @@ final class Sources {
                 if (equals < 1) {
                     problems.add(
                             where.right(word.column()),
-                            "\"" + Clean.line(word.text(), 80) + "\" is not in the form key=value, {map} or @file");
+                            "\"" + Clean.line(word.text(), TextSize.NAME)
+                                    + "\" is not in the form key=value, {map} or @file");
                 } else {
                     InventoryDraft.merge(
                             vars,

@@ -4,6 +4,7 @@ import holdfast.base.problem.Problems;
 import holdfast.base.problem.SourceLocation;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Names;
+import holdfast.base.text.TextSize;
 import holdfast.base.yaml.Value;
 import holdfast.base.yaml.Value.Scalar;
 import holdfast.inventory.ansible.AnsibleConfig;
@@ -337,7 +338,7 @@ final class Variables {
     private static String shown(HostVariables.Text text) {
         return text.secret()
                 ? "the configured value (hidden because it is secret)"
-                : "\"" + Clean.line(text.value(), 80) + "\"";
+                : "\"" + Clean.line(text.value(), TextSize.NAME) + "\"";
     }
 
     private Optional<HostVariables.Text> evaluated(

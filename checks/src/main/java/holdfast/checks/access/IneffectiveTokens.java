@@ -10,6 +10,7 @@ import holdfast.audit.check.Member;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.checks.access.common.Access;
 import holdfast.checks.access.common.Access.Violation;
 import holdfast.checks.access.common.AccessCheck;
@@ -92,7 +93,7 @@ public final class IneffectiveTokens implements AccessCheck {
         return Optional.of(
                 "the token %s %s no permissions, so requests are denied or return empty lists; grant a role: %s"
                         .formatted(
-                                Clean.line(first.id(), 100),
+                                Clean.line(first.id(), TextSize.NAME),
                                 others,
                                 PveumAdvice.addAcl("PATH", subject, "ROLE", /* propagate= */ true)));
     }

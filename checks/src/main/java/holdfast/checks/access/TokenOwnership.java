@@ -12,6 +12,7 @@ import holdfast.audit.check.Member;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.checks.access.common.Access;
 import holdfast.checks.access.common.Access.Violation;
 import holdfast.checks.access.common.AccessCheck;
@@ -86,7 +87,7 @@ public final class TokenOwnership implements AccessCheck {
                 line(
                         token.line(),
                         "token %s has no %s; its comment is '%s'"
-                                .formatted(token.id(), missing, Clean.line(token.comment(), 100))),
+                                .formatted(token.id(), missing, Clean.line(token.comment(), TextSize.NAME))),
                 comment.advice());
     }
 }

@@ -13,6 +13,7 @@ import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.checks.backup.StoredBackups.Storage;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEntry;
@@ -128,7 +129,9 @@ public final class BackupEncryption implements Check.OfCluster<StoredBackups> {
                 ? unknown(
                         "cannot determine whether the backups on %s are encrypted: %s",
                         unlisted.get(),
-                        Clean.line(unreachable.getOrDefault(unlisted.get(), "the backups could not be listed"), 300))
+                        Clean.line(
+                                unreachable.getOrDefault(unlisted.get(), "the backups could not be listed"),
+                                TextSize.VALUE))
                 : passed(offSite.stream().map(Storage::name).toList());
     }
 

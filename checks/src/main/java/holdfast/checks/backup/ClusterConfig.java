@@ -14,6 +14,7 @@ import holdfast.audit.check.Verdict;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Recipient;
+import holdfast.base.text.TextSize;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEntry;
 import holdfast.model.policy.PolicyKeys;
@@ -197,13 +198,13 @@ public final class ClusterConfig implements Check.WithFiles<ClusterConfig.Facts>
     private Verdict withBackup(Facts facts, Policy policy, ConfigBackups.ConfigBackup last) {
         ConfigBackups copies = facts.copies();
         Duration age = Duration.between(last.made(), facts.now());
-        String where = Clean.line(last.to(), 200);
+        String where = Clean.line(last.to(), TextSize.VALUE);
         List<Verdict> faults = new ArrayList<>();
         if (last.damage().isPresent()) {
             ConfigBackups.Damage damage = last.damage().get();
             faults.add(failed(
                     FaultId.of("backup-lost", last.to(), damage.key()),
-                    "%s/%s %s".formatted(where, Clean.line(last.file(), 200), damage.description()),
+                    "%s/%s %s".formatted(where, Clean.line(last.file(), TextSize.VALUE), damage.description()),
                     "none",
                     facts,
                     policy));
@@ -288,7 +289,7 @@ public final class ClusterConfig implements Check.WithFiles<ClusterConfig.Facts>
             if (!job.excludesEtcPve() && policy.get(PolicyKeys.BACKUP_TO).isEmpty()) {
                 return unknown(
                         "another job copies files with %s (%s): verify manually that /etc/pve can be restored from it",
-                        Clean.line(job.program(), 40), Clean.line(job.file(), 100));
+                        Clean.line(job.program(), TextSize.NAME), Clean.line(job.file(), TextSize.NAME));
             }
         }
         return failed(
@@ -297,7 +298,7 @@ public final class ClusterConfig implements Check.WithFiles<ClusterConfig.Facts>
                         .filter(ConfigBackups.Job::excludesEtcPve)
                         .map(job ->
                                 "%s backs up /etc but not /etc/pve, which is a separate file system: users, permissions and guest configurations are missing"
-                                        .formatted(Clean.line(job.file(), 100)))
+                                        .formatted(Clean.line(job.file(), TextSize.NAME)))
                         .findFirst()
                         .orElse("no job backs up this node's configuration"),
                 "none",
@@ -317,8 +318,8 @@ public final class ClusterConfig implements Check.WithFiles<ClusterConfig.Facts>
                 .map(Recipient::text)
                 .collect(Collectors.toSet());
         if (!to.equals(last.to())) {
-            return Optional.of(
-                    "backups are stored in %s, but the policy requires %s".formatted(Clean.line(last.to(), 200), to));
+            return Optional.of("backups are stored in %s, but the policy requires %s"
+                    .formatted(Clean.line(last.to(), TextSize.VALUE), to));
         }
         if (!recipients.isEmpty() && !recipients.equals(last.recipients())) {
             return Optional.of(
@@ -329,23 +330,23 @@ public final class ClusterConfig implements Check.WithFiles<ClusterConfig.Facts>
         return last.keptCount() >= wanted.get(PolicyKeys.BACKUP_KEEP)
                 ? Optional.empty()
                 : Optional.of("the number of backups to retain is set to %s, but the policy requires %d"
-                        .formatted(Clean.line(last.keep(), 20), wanted.get(PolicyKeys.BACKUP_KEEP)));
+                        .formatted(Clean.line(last.keep(), TextSize.NAME), wanted.get(PolicyKeys.BACKUP_KEEP)));
     }
 
     private static Verdict.Fail failed(FaultId id, String because, String actual, Facts facts, Policy policy) {
         List<String> evidence = new ArrayList<>();
         facts.copies()
                 .last()
-                .ifPresent(last -> evidence.add(
-                        "last backup: %s/%s".formatted(Clean.line(last.to(), 200), Clean.line(last.file(), 200))));
+                .ifPresent(last -> evidence.add("last backup: %s/%s"
+                        .formatted(Clean.line(last.to(), TextSize.VALUE), Clean.line(last.file(), TextSize.VALUE))));
         facts.copies()
                 .others()
                 .forEach(job -> evidence.add("%s runs %s%s"
                         .formatted(
-                                Clean.line(job.file(), 100),
-                                Clean.line(job.program(), 40),
+                                Clean.line(job.file(), TextSize.NAME),
+                                Clean.line(job.program(), TextSize.NAME),
                                 job.excludesEtcPve() ? ", excluding /etc/pve" : "")));
-        String lastError = Clean.line(facts.copies().lastError(), 400);
+        String lastError = Clean.line(facts.copies().lastError(), TextSize.SENTENCE);
         return FaultId.addTo(
                         fail("%s%s", because, lastError.isEmpty() ? "" : "; the last run failed: " + lastError),
                         Stream.of(

@@ -3,6 +3,7 @@ package holdfast.checks.backup;
 import holdfast.base.text.BackupTarget;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
+import holdfast.base.text.TextSize;
 import holdfast.model.policy.PolicyEntry;
 import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.probe.Probe;
@@ -54,7 +55,7 @@ public record DestinationAccess(BackupTarget target, boolean isEncrypted) {
         if (output.isEmpty()) {
             return Optional.empty();
         }
-        String error = Clean.line(output.getLast().strip(), 300);
+        String error = Clean.line(output.getLast().strip(), TextSize.VALUE);
         String login = Shell.word(target.login());
         String failedLogin =
                 "root on the node cannot log in to the backup destination %s: %s".formatted(target.login(), error);

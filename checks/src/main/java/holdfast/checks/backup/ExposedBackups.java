@@ -11,6 +11,7 @@ import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Recipient;
 import holdfast.base.text.Shell;
+import holdfast.base.text.TextSize;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEntry;
 import holdfast.model.policy.PolicyKeys;
@@ -61,7 +62,7 @@ record ExposedBackups(List<Entry> files, List<Entry> unexamined) {
                 .flatMap(section -> RowFormat.tabsAndRest(Row.class).recognized(section.text()).stream())
                 .map(row -> new Entry(
                         new BackupTarget(row.destination()),
-                        Clean.line(row.text().strip(), 200)))
+                        Clean.line(row.text().strip(), TextSize.VALUE)))
                 .toList();
     }
 

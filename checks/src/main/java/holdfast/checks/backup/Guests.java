@@ -14,6 +14,7 @@ import holdfast.audit.check.Verdict;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
+import holdfast.base.text.TextSize;
 import holdfast.checks.backup.StoredBackups.ExcludedDisk;
 import holdfast.model.access.GuestPools;
 import holdfast.model.policy.Policy;
@@ -175,7 +176,7 @@ public final class Guests implements Check.OfCluster<Guests.Facts> {
             return unknown(
                     "cannot determine whether %s a recent backup: %s",
                     names(without) + Plural.of(without.size(), " has", " have"),
-                    Clean.line(without.getFirst().uncertainty().orElse(""), 300));
+                    Clean.line(without.getFirst().uncertainty().orElse(""), TextSize.VALUE));
         }
         int covered = guests.size() - lacking.size();
         if (covered == 0) {

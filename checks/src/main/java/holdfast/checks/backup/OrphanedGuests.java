@@ -2,6 +2,7 @@ package holdfast.checks.backup;
 
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
+import holdfast.base.text.TextSize;
 import holdfast.model.proxmox.ClusterFiles;
 import holdfast.model.proxmox.CorosyncConf;
 import holdfast.model.proxmox.Guest;
@@ -32,12 +33,12 @@ final class OrphanedGuests {
 
     static String describe(Guest guest) {
         return "%s belongs to the former node %s, so it cannot be started or backed up"
-                .formatted(guest.serviceId(), Clean.line(guest.node(), 64));
+                .formatted(guest.serviceId(), Clean.line(guest.node(), TextSize.NAME));
     }
 
     /** A node that has left the cluster may still run its guests, and a second start would damage shared disks. */
     static String repair(Guest guest) {
-        String node = Clean.line(guest.node(), 64);
+        String node = Clean.line(guest.node(), TextSize.NAME);
         String directory = guest.type().equals("qemu") ? "qemu-server" : guest.type();
         return "if %s was renamed or is permanently off, run this on the node that has the guests' disks: mv %s/*.conf /etc/pve/%s/"
                 .formatted(node, Shell.word("/etc/pve/nodes/%s/%s".formatted(node, directory)), directory);

@@ -32,6 +32,9 @@ import java.util.Optional;
         references = {"pve-cluster src/pmxcfs/database.c", "sqlite.org, Write-Ahead Logging"})
 public final class PmxcfsLog implements Check.OfNode<PmxcfsLog.OpenFiles> {
 
+    /** This text is part of a fingerprint, so its limit must not change. */
+    private static final int FINGERPRINT_FILE_LENGTH = 40;
+
     private static final String DELETED = " (deleted)";
 
     /**
@@ -51,7 +54,7 @@ public final class PmxcfsLog implements Check.OfNode<PmxcfsLog.OpenFiles> {
         List<String> deleted() {
             return names.stream()
                     .filter(name -> name.endsWith(DELETED))
-                    .map(name -> Clean.line(name.replace(DELETED, ""), 40))
+                    .map(name -> Clean.line(name.replace(DELETED, ""), FINGERPRINT_FILE_LENGTH))
                     .toList();
         }
     }

@@ -9,6 +9,7 @@ import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.base.text.TextSize;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyKeys;
 import holdfast.model.proxmox.CephStatus;
@@ -87,7 +88,7 @@ public final class Authentication implements Check.OfCluster<Authentication.Fact
             Matcher row = ROW.matcher(line.strip());
             String[] words = row.matches() ? (row.group(2) + " ").split(" ", 2) : new String[] {""};
             if (!KEYS.contains(words[0])) {
-                throw new IllegalArgumentException("'%s' is not recognized".formatted(Clean.line(line, 100)));
+                throw new IllegalArgumentException("'%s' is not recognized".formatted(Clean.line(line, TextSize.NAME)));
             }
             settings.add(new Setting(row.group(1), words[0], words[1].strip()));
         }

@@ -1,6 +1,7 @@
 package holdfast.checks.guest;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.model.proxmox.ClusterFiles;
 import holdfast.model.proxmox.GuestSettings;
 import holdfast.remote.probe.Perl;
@@ -62,7 +63,7 @@ record GuestFilters(
         Map<String, T> rows = new HashMap<>();
         text.lines().forEach(line -> {
             if (!expected.matcher(line).matches()) {
-                throw new IllegalArgumentException("unrecognized line: " + Clean.line(line, 100));
+                throw new IllegalArgumentException("unrecognized line: " + Clean.line(line, TextSize.NAME));
             }
             List<String> words = List.of(line.split(" "));
             rows.put(words.getFirst(), value.apply(words));

@@ -1,6 +1,7 @@
 package holdfast.checks.guest;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.model.proxmox.GuestSettings;
 import java.util.BitSet;
 import java.util.Optional;
@@ -40,7 +41,7 @@ record Segment(String bridge, BitSet vlans) {
         for (String item : list.split(";", -1)) {
             Matcher range = RANGE.matcher(item);
             if (!range.matches()) {
-                throw new IllegalArgumentException("unrecognized VLAN: " + Clean.line(item, 40));
+                throw new IllegalArgumentException("unrecognized VLAN: " + Clean.line(item, TextSize.NAME));
             }
             int first = Integer.parseInt(range.group(1));
             vlans.set(first, Math.max(first, range.group(2) == null ? first : Integer.parseInt(range.group(2))) + 1);

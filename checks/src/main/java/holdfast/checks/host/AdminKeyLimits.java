@@ -3,6 +3,7 @@ package holdfast.checks.host;
 import holdfast.base.text.Clean;
 import holdfast.base.text.KeyOptions;
 import holdfast.base.text.PublicKeyLine;
+import holdfast.base.text.TextSize;
 import holdfast.model.accounts.KeyAccess;
 import holdfast.model.accounts.KeyEntries;
 import holdfast.model.policy.Admin;
@@ -65,7 +66,7 @@ record AdminKeyLimits(Admin admin, KeyEntries entries, Policy policy) {
         for (String key : wider()) {
             String files = access.keys().stream()
                     .filter(listed -> listed.fingerprint().equals(key))
-                    .map(listed -> Clean.line(listed.file(), 200))
+                    .map(listed -> Clean.line(listed.file(), TextSize.VALUE))
                     .distinct()
                     .collect(Collectors.joining(" and "));
             List<KeyOptions> wanted = exceedsRoot(key) ? entries.shellOptions(ROOT, key) : listed(key);

@@ -1,6 +1,7 @@
 package holdfast.checks.host;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.remote.probe.FieldSyntax;
 import java.util.List;
 import java.util.Optional;
@@ -39,8 +40,8 @@ record BanAction(
     private static final Pattern RANGE = Pattern.compile("(\\d{1,5})(?:[:-](\\d{1,5}))?");
 
     BanAction {
-        name = Clean.line(name, 60);
-        problem = Clean.line(problem, 100);
+        name = Clean.line(name, TextSize.NAME);
+        problem = Clean.line(problem, TextSize.NAME);
     }
 
     /** Whether nothing is known that keeps it from blocking. */

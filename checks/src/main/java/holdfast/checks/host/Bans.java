@@ -5,6 +5,7 @@ import holdfast.audit.check.FaultMessage;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.base.text.TextSize;
 import holdfast.model.netfilter.AddressSet;
 import holdfast.model.netfilter.PacketFilter;
 import holdfast.model.netfilter.Reachability;
@@ -57,7 +58,7 @@ record Bans(List<BanAction> running, List<BanAction> planned, Map<String, List<C
                 banned,
                 sections.required("action-settings")
                         .lines()
-                        .map(line -> Clean.line(line, 200))
+                        .map(line -> Clean.line(line, TextSize.VALUE))
                         .toList());
     }
 

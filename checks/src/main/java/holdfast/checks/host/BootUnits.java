@@ -1,6 +1,7 @@
 package holdfast.checks.host;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.remote.probe.FieldFlag;
 import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Perl;
@@ -19,6 +20,13 @@ import java.util.List;
  * @param faults those of the services that are in use, and of the units that these require or want
  */
 record BootUnits(String target, List<Unit> services, List<Fault> faults) {
+
+    /** This text is part of a fingerprint, so its limit must not change. */
+    private static final int FINGERPRINT_UNIT_LENGTH = 200;
+
+    /** This text is part of a fingerprint, so its limit must not change. */
+    private static final int FINGERPRINT_DETAIL_LENGTH = 300;
+
     static final String SSH = "ssh.service";
     static final String SSH_SOCKET = "ssh.socket";
     static final String NETWORKING = "networking.service";
@@ -88,11 +96,11 @@ record BootUnits(String target, List<Unit> services, List<Fault> faults) {
             List<String> requiredBy,
             @FieldSyntax("\\S+") String pulledInBy) {
         Fault {
-            unit = Clean.line(unit, 200);
-            subject = Clean.line(subject, 300);
-            files = Clean.line(files, 300);
+            unit = Clean.line(unit, FINGERPRINT_UNIT_LENGTH);
+            subject = Clean.line(subject, FINGERPRINT_DETAIL_LENGTH);
+            files = Clean.line(files, FINGERPRINT_DETAIL_LENGTH);
             requiredBy = SERVICES.stream().filter(requiredBy::contains).toList();
-            pulledInBy = Clean.line(pulledInBy, 200);
+            pulledInBy = Clean.line(pulledInBy, TextSize.VALUE);
         }
 
         /** A failed unit may succeed the next time, and systemd may break a cycle at another unit. */
@@ -142,7 +150,7 @@ record BootUnits(String target, List<Unit> services, List<Fault> faults) {
             throw new IllegalArgumentException("systemd did not report the state of every service");
         }
         List<Fault> faults = sections.rows("faults", Fault.class);
-        return new BootUnits(Clean.line(sections.required("target"), 100), services, faults);
+        return new BootUnits(Clean.line(sections.required("target"), TextSize.NAME), services, faults);
     }
 
     /** Returns one of {@link #SERVICES}. */

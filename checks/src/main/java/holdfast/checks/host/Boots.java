@@ -16,6 +16,7 @@ import holdfast.audit.check.Severity;
 import holdfast.audit.check.UnreadParts;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.checks.host.Startup.Loader;
 import holdfast.model.policy.Policy;
 import holdfast.model.service.LoadFault;
@@ -259,7 +260,7 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
         if (state.startsWith("invalid ")) {
             return sshd(
                     BootFaultKind.SSHD_CONFIG_INVALID.id(),
-                    Clean.line(detail, 350),
+                    Clean.line(detail, TextSize.SENTENCE),
                     detail.contains("SSHD_OPTS")
                             ? "correct SSHD_OPTS in /etc/default/ssh before sshd is restarted"
                             : Advice.onNode(
@@ -275,7 +276,7 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
             return sshd(
                     BootFaultKind.SSHD_ADDRESS_MISSING.id(List.of(detail.split(" "))),
                     "its only ListenAddress besides loopback (%s) belongs to a VPN, which can start after sshd"
-                            .formatted(Clean.line(detail, 200)),
+                            .formatted(Clean.line(detail, TextSize.VALUE)),
                     Advice.onNode(
                             "let programs listen on an address before it exists",
                             "printf 'net.ipv%s.ip_nonlocal_bind = 1\\n' 4 6 > /etc/sysctl.d/90-nonlocal-bind.conf && sysctl -p /etc/sysctl.d/90-nonlocal-bind.conf"));
@@ -283,7 +284,8 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
         return state.startsWith("unbound ")
                 ? sshd(
                         BootFaultKind.SSHD_ADDRESS_MISSING.id(List.of(detail.split(" "))),
-                        "no ListenAddress is an address of this node (%s)".formatted(Clean.line(detail, 200)),
+                        "no ListenAddress is an address of this node (%s)"
+                                .formatted(Clean.line(detail, TextSize.VALUE)),
                         "correct ListenAddress before sshd is restarted; to find it: grep -ri ListenAddress /etc/ssh /etc/default/ssh")
                 : Optional.empty();
     }
@@ -336,7 +338,7 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
                 .map(state -> new BootFault(
                         BootFaultKind.COROSYNC_FILE_MISSING.id(state.substring(MISSING.length())),
                         "%s is missing or too short, so corosync will not start"
-                                .formatted(Clean.line(state.substring(MISSING.length()), 100)),
+                                .formatted(Clean.line(state.substring(MISSING.length()), TextSize.NAME)),
                         Severity.HIGH,
                         refused(
                                 "the file must be identical to the one on the other members",

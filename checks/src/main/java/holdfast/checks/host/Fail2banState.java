@@ -2,6 +2,7 @@ package holdfast.checks.host;
 
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyKeys;
 import holdfast.model.proxmox.UnitProperties;
@@ -181,7 +182,7 @@ record Fail2banState(
                 JailLimits.parse(
                         sections.section("limits").map(Sections.Section::text).orElse("")),
                 text(sections, "api-clients").lines().toList(),
-                Clean.line(sections.text("start-error").orElse(""), 200)));
+                Clean.line(sections.text("start-error").orElse(""), TextSize.VALUE)));
     }
 
     private static List<JailState> jails(Sections.Section section) {

@@ -12,6 +12,7 @@ import holdfast.audit.check.Verdict;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
+import holdfast.base.text.TextSize;
 import holdfast.model.access.AccessFiles;
 import holdfast.model.access.UserConfig;
 import holdfast.model.accounts.Account;
@@ -133,7 +134,7 @@ public final class FormerAdmins implements Check.OfNode<Optional<FormerAdmins.Fa
         Stream<Advice> offboarding = former.stream()
                 .map(name -> Advice.holdfast(
                         "if %s has left, end the access, with the person's Proxmox VE user if it differs"
-                                .formatted(Clean.line(name, 40)),
+                                .formatted(Clean.line(name, TextSize.NAME)),
                         "access offboard %s --linux-user %s".formatted(Shell.word(name + "@pam"), Shell.word(name))));
         return Stream.concat(
                         Stream.of(

@@ -9,6 +9,7 @@ import holdfast.audit.check.Severity;
 import holdfast.base.text.Clean;
 import holdfast.base.text.PackageVersion;
 import holdfast.base.text.Shell;
+import holdfast.base.text.TextSize;
 import holdfast.checks.host.Startup.Loader;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.remedy.Change;
@@ -32,6 +33,9 @@ import java.util.stream.Stream;
  * @param summary a description of what boots, if nothing is wrong
  */
 record KernelBoot(List<BootFault> obstacles, List<String> unread, String summary) {
+
+    /** This text is stored and compared, so its limit must not change. */
+    private static final int STORED_REASON_LENGTH = 200;
 
     private static final String IMAGE = "vmlinuz-";
     private static final String INITRD = "initrd.img-";
@@ -116,7 +120,7 @@ record KernelBoot(List<BootFault> obstacles, List<String> unread, String summary
                         "%s is selected for the next boot, but /boot/%s is %s"
                                 .formatted(
                                         name(kernel),
-                                        Clean.line(file, 80),
+                                        Clean.line(file, TextSize.NAME),
                                         startup.kernels().containsKey(file) ? "empty" : "missing"),
                         Severity.HIGH,
                         refused(
@@ -140,7 +144,7 @@ record KernelBoot(List<BootFault> obstacles, List<String> unread, String summary
     }
 
     private static String name(String kernel) {
-        return "kernel " + Clean.line(kernel, 60);
+        return "kernel " + Clean.line(kernel, TextSize.NAME);
     }
 
     /** Proxmox VE copies only its own kernels. On other systems, GRUB boots the newest of all. */
@@ -163,7 +167,8 @@ record KernelBoot(List<BootFault> obstacles, List<String> unread, String summary
                 all.files().entrySet()) {
             switch (one.getValue()) {
                 case Reading.Unknown<Optional<Map<String, Long>>>(var why) ->
-                    unread.add("boot partition %s cannot be read (%s)".formatted(one.getKey(), Clean.line(why, 200)));
+                    unread.add("boot partition %s cannot be read (%s)"
+                            .formatted(one.getKey(), Clean.line(why, STORED_REASON_LENGTH)));
                 case Reading.Known<Optional<Map<String, Long>>>(var files) -> {
                     if (files.isEmpty()) {
                         missing.add(one.getKey());
@@ -265,7 +270,7 @@ record KernelBoot(List<BootFault> obstacles, List<String> unread, String summary
 
     private static String name(GrubMenu.Entry entry) {
         return entry.kernel().isEmpty()
-                ? "the entry '%s'".formatted(Clean.line(entry.title(), 80))
+                ? "the entry '%s'".formatted(Clean.line(entry.title(), TextSize.NAME))
                 : name(entry.kernel());
     }
 
@@ -298,7 +303,7 @@ record KernelBoot(List<BootFault> obstacles, List<String> unread, String summary
                             && (isPinned || !entry.matches("proxmox-\\*(?:\\.conf)?")))
                     .map(entry -> new FaultMessage(
                             FaultId.of("other-default", kernel, entry),
-                            "boots %s instead of %s".formatted(Clean.line(entry, 80), name(kernel))));
+                            "boots %s instead of %s".formatted(Clean.line(entry, TextSize.NAME), name(kernel))));
         }
 
         /**
@@ -316,7 +321,7 @@ record KernelBoot(List<BootFault> obstacles, List<String> unread, String summary
                     return Optional.of(new FaultMessage(
                             FaultId.of("size-differs", file),
                             "has a copy of %s that differs from /boot: %d bytes instead of %d"
-                                    .formatted(Clean.line(file, 80), size, kernels.get(file))));
+                                    .formatted(Clean.line(file, TextSize.NAME), size, kernels.get(file))));
                 }
             }
             String entry = "loader/entries/proxmox-%s.conf".formatted(kernel).toLowerCase(Locale.ROOT);
@@ -352,7 +357,7 @@ record KernelBoot(List<BootFault> obstacles, List<String> unread, String summary
                                     name(kernel),
                                     kernels.isEmpty()
                                             ? " or any other kernel"
-                                            : ", only " + Clean.line(String.join(", ", kernels), 300)),
+                                            : ", only " + Clean.line(String.join(", ", kernels), TextSize.VALUE)),
                     kernels.stream().anyMatch(one -> startup.kernels().containsKey(IMAGE + one))
                             ? Severity.MEDIUM
                             : Severity.HIGH,

@@ -7,6 +7,7 @@ import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Severity;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.checks.host.HostSetup.NodeName;
 import holdfast.remote.probe.RowFormat;
 import java.util.ArrayList;
@@ -147,7 +148,7 @@ record NetworkConfig(
     private static BootFault obstacle(FaultId id, String text, Severity severity) {
         return new BootFault(
                 id,
-                "/etc/network/interfaces: " + Clean.line(text, 200),
+                "/etc/network/interfaces: " + Clean.line(text, TextSize.VALUE),
                 severity,
                 refused(
                         "an incorrect network change can lock you out",

@@ -14,6 +14,7 @@ import holdfast.audit.check.Verdict;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
+import holdfast.base.text.TextSize;
 import holdfast.model.accounts.Account;
 import holdfast.model.accounts.Account.Password;
 import holdfast.model.accounts.Accounts;
@@ -46,6 +47,9 @@ import java.util.stream.Collectors;
         tags = {"access"},
         references = {"sudoers(5), passwd(5), shadow(5)"})
 public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts> {
+
+    /** This text is compared with a saved plan, so its limit must not change. */
+    private static final int SAVED_PLAN_USER_LENGTH = 40;
 
     record Facts(Accounts accounts, LoginUsed login, Reading<ManagedAccounts> managed) {}
 
@@ -159,7 +163,7 @@ public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts
     }
 
     private static String name(String user) {
-        return Clean.line(user, 40);
+        return Clean.line(user, SAVED_PLAN_USER_LENGTH);
     }
 
     private static String names(List<Violation> violations) {
@@ -221,7 +225,7 @@ public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts
 
     private static String describe(Rule rule) {
         String targets = rule.targets().contains("*") ? "any other user" : name(String.join(" or ", rule.targets()));
-        return Clean.line(rule.program(), 80) + (rule.targets().contains("root") ? "" : " as " + targets);
+        return Clean.line(rule.program(), TextSize.NAME) + (rule.targets().contains("root") ? "" : " as " + targets);
     }
 
     /** Prints the files with jobs of the users in its arguments. */

@@ -7,6 +7,7 @@ import holdfast.audit.check.Severity;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
+import holdfast.base.text.TextSize;
 import holdfast.checks.host.HostSetup.Mount;
 import holdfast.checks.host.HostSetup.NodeName;
 import holdfast.model.proxmox.PmxcfsDiagnosis;
@@ -19,6 +20,9 @@ import java.util.stream.Stream;
 
 /** Finds the faults in the host name, mounts and network of a node's next boot. */
 final class SetupFaults {
+
+    /** This text is part of a fingerprint, so its limit must not change. */
+    private static final int FINGERPRINT_NAME_LENGTH = 64;
 
     private SetupFaults() {}
 
@@ -46,7 +50,7 @@ final class SetupFaults {
 
     /** pmxcfs resolves the node's name, and does not start without a non-loopback address. */
     private static Optional<BootFault> name(NodeName name) {
-        String text = Clean.line(name.text(), 64);
+        String text = Clean.line(name.text(), FINGERPRINT_NAME_LENGTH);
         if (name.addresses().stream().allMatch(Cidr::isLoopback)) {
             return Optional.of(new BootFault(
                     BootFaultKind.NAME_NOT_ROUTABLE.id(text, addresses(name)),
@@ -74,7 +78,7 @@ final class SetupFaults {
     }
 
     private static Optional<BootFault> nextName(HostSetup host) {
-        String name = Clean.line(host.name().text(), 64);
+        String name = Clean.line(host.name().text(), FINGERPRINT_NAME_LENGTH);
         return host.nextName().equals(host.name().text())
                 ? Optional.empty()
                 : Optional.of(new BootFault(
@@ -83,7 +87,7 @@ final class SetupFaults {
                                 .formatted(
                                         host.nextName().isEmpty()
                                                 ? "no name"
-                                                : "the name " + Clean.line(host.nextName(), 64),
+                                                : "the name " + Clean.line(host.nextName(), TextSize.NAME),
                                         name),
                         Severity.HIGH,
                         refused(
@@ -109,12 +113,12 @@ final class SetupFaults {
                 .filter(Mount::isNeeded)
                 .filter(mount -> mount.isMissing() || !mount.isMounted())
                 .map(mount -> {
-                    String place = Clean.line(mount.mountPoint(), 80);
+                    String place = Clean.line(mount.mountPoint(), TextSize.NAME);
                     return mount.isMissing()
                             ? new BootFault(
                                     BootFaultKind.DEVICE_MISSING.id(mount.device(), mount.mountPoint()),
                                     "/etc/fstab mounts %s at %s, but the device is missing: the next boot will end in emergency mode"
-                                            .formatted(Clean.line(mount.device(), 80), place),
+                                            .formatted(Clean.line(mount.device(), TextSize.NAME), place),
                                     Severity.HIGH,
                                     refused(
                                             "holdfast cannot determine whether the device is only temporarily missing",

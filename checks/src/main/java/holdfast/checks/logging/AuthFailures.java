@@ -13,6 +13,7 @@ import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.base.text.TextSize;
 import holdfast.model.access.FailedLogins;
 import holdfast.model.access.FailedLogins.Breach;
 import holdfast.model.access.FailedLogins.Failure;
@@ -174,7 +175,7 @@ public final class AuthFailures implements Check.OfCluster<AuthFailures.Facts> {
                 .formatted(
                         breach.user().equals(FailedLogins.UNKNOWN)
                                 ? "an unidentified user"
-                                : Clean.line(breach.user(), 60),
+                                : Clean.line(breach.user(), TextSize.NAME),
                         member,
                         breach.address(),
                         breach.failures());
@@ -182,7 +183,8 @@ public final class AuthFailures implements Check.OfCluster<AuthFailures.Facts> {
 
     private static FaultMessage ofUser(String user) {
         return new FaultMessage(
-                FaultId.of("user", user), user.equals(FailedLogins.UNKNOWN) ? "" : "for " + Clean.line(user, 60));
+                FaultId.of("user", user),
+                user.equals(FailedLogins.UNKNOWN) ? "" : "for " + Clean.line(user, TextSize.NAME));
     }
 
     /** Counts across all members, because an attacker may move from one to the next. */

@@ -2,6 +2,7 @@ package holdfast.checks.network;
 
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.model.proxmox.ClusterFiles;
 import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Perl;
@@ -103,7 +104,7 @@ record Devices(List<Address> addresses, List<Bond> bonds, Reading<Map<String, Li
     }
 
     private static IllegalArgumentException unrecognized(String text) {
-        return new IllegalArgumentException("'%s' is not recognized".formatted(Clean.line(text, 100)));
+        return new IllegalArgumentException("'%s' is not recognized".formatted(Clean.line(text, TextSize.NAME)));
     }
 
     private static Address address(AddressRow row) {

@@ -3,6 +3,7 @@ package holdfast.checks.network;
 import holdfast.audit.check.FaultId;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.model.netfilter.AddressSet;
 import holdfast.model.netfilter.Endpoint;
 import holdfast.model.netfilter.ListeningSocket;
@@ -55,7 +56,9 @@ final class GuestAccess {
             if (!host.isEmpty()) {
                 return "%s port %d".formatted(host, port);
             }
-            return program.isEmpty() ? Integer.toString(port) : "%d (%s)".formatted(port, Clean.line(program, 20));
+            return program.isEmpty()
+                    ? Integer.toString(port)
+                    : "%d (%s)".formatted(port, Clean.line(program, TextSize.NAME));
         }
     }
 
@@ -192,8 +195,8 @@ final class GuestAccess {
         if (uncertainties.isEmpty()) {
             advised = ProxyAccess.advisedBy(rule);
         }
-        String cause = rule.map(text -> Clean.line(text, 200)).orElse("more rules than can be evaluated");
-        uncertainties.add("%s on %s depends on %s".formatted(service.label(), Clean.line(link, 20), cause));
+        String cause = rule.map(text -> Clean.line(text, TextSize.VALUE)).orElse("more rules than can be evaluated");
+        uncertainties.add("%s on %s depends on %s".formatted(service.label(), Clean.line(link, TextSize.NAME), cause));
     }
 
     private static boolean isSensitive(ListeningSocket socket) {

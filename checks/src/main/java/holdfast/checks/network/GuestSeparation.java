@@ -13,6 +13,7 @@ import holdfast.audit.check.Verdict;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
+import holdfast.base.text.TextSize;
 import holdfast.checks.network.GuestAccess.Opening;
 import holdfast.checks.network.GuestAccess.Path;
 import holdfast.model.netfilter.Bridges;
@@ -131,9 +132,9 @@ public final class GuestSeparation implements Check.OfNode<GuestSeparation.Facts
                 all.stream().map(Opening::path).min(Comparator.naturalOrder()).orElseThrow();
         List<Opening> worst =
                 all.stream().filter(opening -> opening.path() == path).toList();
-        String links = list(worst, opening -> Clean.line(opening.link(), 20));
+        String links = list(worst, opening -> Clean.line(opening.link(), TextSize.NAME));
         String services = list(worst, opening -> opening.service().label());
-        String details = list(worst, opening -> Clean.line(opening.detail(), 200));
+        String details = list(worst, opening -> Clean.line(opening.detail(), TextSize.VALUE));
         Verdict.Fail fail = switch (path) {
             case UNFILTERED ->
                 fail("guests on %s can reach these node ports, and no firewall rule blocks them: %s", links, services);
@@ -159,7 +160,7 @@ public final class GuestSeparation implements Check.OfNode<GuestSeparation.Facts
             if (!here.isEmpty()) {
                 evidence.add("%s: %s, from %s"
                         .formatted(
-                                Clean.line(link, 20),
+                                Clean.line(link, TextSize.NAME),
                                 list(here, opening -> opening.service().label()),
                                 "guests "
                                         + Plural.list(
@@ -182,7 +183,7 @@ public final class GuestSeparation implements Check.OfNode<GuestSeparation.Facts
 
     private static List<CharSequence> advice(Bridges bridges, Path path, List<Opening> openings) {
         List<String> links = openings.stream()
-                .map(opening -> Clean.line(opening.link(), 20))
+                .map(opening -> Clean.line(opening.link(), TextSize.NAME))
                 .distinct()
                 .limit(MAX_LISTED)
                 .toList();

@@ -13,6 +13,9 @@ import java.util.regex.Pattern;
 /** Parses the lines of {@code dmsetup status} (Linux, Documentation/admin-guide/device-mapper). */
 final class DeviceMapper {
 
+    /** This text is part of a fingerprint, so its limit must not change. */
+    private static final int FINGERPRINT_POOL_LENGTH = 80;
+
     private static final String INSPECT = "show the volumes: lvs -a -o name,devices,lv_health_status,sync_percent";
     private static final String REPAIR =
             "add a new disk to the volume group, then repair the volume: lvconvert --repair VG/LV";
@@ -110,7 +113,7 @@ final class DeviceMapper {
             }
             return;
         }
-        String name = Clean.line(fields.group(1).replaceFirst("-tpool$", ""), 80);
+        String name = Clean.line(fields.group(1).replaceFirst("-tpool$", ""), FINGERPRINT_POOL_LENGTH);
         String status = fields.group(2);
         if (OUT_OF_SPACE.matcher(status).lookingAt()) {
             outOfSpace(name, health);

@@ -4,6 +4,7 @@ import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Severity;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
+import holdfast.base.text.TextSize;
 import holdfast.remote.probe.CacheMode;
 import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Partial;
@@ -72,7 +73,7 @@ record DiskHealth(int healthy, int unreported, StorageFaults smart) implements P
                 smart.fault(
                         FaultId.of("smart-failing", disk.name()),
                         Severity.HIGH,
-                        "SMART predicts that disk %s will fail soon".formatted(Clean.line(disk.name(), 20)),
+                        "SMART predicts that disk %s will fail soon".formatted(Clean.line(disk.name(), TextSize.NAME)),
                         "show the disk's SMART data: smartctl -a " + Shell.word("/dev/" + disk.name()),
                         "back up the disk's data, then replace the disk");
             } else if (!disk.attribute().isEmpty()) {
@@ -80,7 +81,7 @@ record DiskHealth(int healthy, int unreported, StorageFaults smart) implements P
                         FaultId.of("smart-attribute", disk.name(), disk.attribute()),
                         Severity.MEDIUM,
                         "the SMART attribute %s of disk %s has reached its threshold"
-                                .formatted(Clean.line(disk.attribute()), Clean.line(disk.name(), 20)),
+                                .formatted(Clean.line(disk.attribute()), Clean.line(disk.name(), TextSize.NAME)),
                         "plan the replacement of the disk; its SMART data: smartctl -a "
                                 + Shell.word("/dev/" + disk.name()));
             } else if ((disk.status() & NO_RESPONSE) != 0) {

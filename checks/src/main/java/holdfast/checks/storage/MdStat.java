@@ -4,6 +4,7 @@ import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Severity;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
+import holdfast.base.text.TextSize;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -56,8 +57,8 @@ final class MdStat {
 
     private static void array(Matcher head, String block, StorageFaults health) {
         String level = head.group(3) == null ? "" : head.group(3);
-        String array = "RAID array " + Clean.line(head.group(1), 40)
-                + (level.isEmpty() ? "" : " (%s)".formatted(Clean.line(level, 20)));
+        String array = "RAID array " + Clean.line(head.group(1), TextSize.NAME)
+                + (level.isEmpty() ? "" : " (%s)".formatted(Clean.line(level, TextSize.NAME)));
         String device = Shell.word("/dev/" + head.group(1));
         String inspect = "show the array's disks: mdadm --detail " + device;
         String wait = "wait for the synchronization to finish before you remove a disk or reboot: cat /proc/mdstat";

@@ -5,6 +5,7 @@ import holdfast.audit.check.Severity;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
+import holdfast.base.text.TextSize;
 import holdfast.checks.storage.ZfsPool.Device;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +20,9 @@ import java.util.stream.Stream;
  * @param state the state that the kernel reports, which is also known if {@code zpool status} hangs
  */
 record PoolFaults(ZfsPool pool, String state) {
+
+    /** This text is part of a fingerprint, so its limit must not change. */
+    private static final int FINGERPRINT_POOL_LENGTH = 60;
 
     /** Conditions that endanger no data. ZFS reports only one condition of a pool, so they can hide errors. */
     private static final Pattern HARMLESS = Pattern.compile(
@@ -67,7 +71,7 @@ record PoolFaults(ZfsPool pool, String state) {
                         FaultId.of("spare-failed", pool.name(), spare.name()),
                         Severity.MEDIUM,
                         "hot spare %s of ZFS pool %s is %s"
-                                .formatted(Clean.line(spare.name(), 80), name(), spare.state()),
+                                .formatted(Clean.line(spare.name(), TextSize.NAME), name(), spare.state()),
                         "remove the failed spare: zpool remove %s %s".formatted(word(), Shell.word(spare.name())),
                         "add another spare: zpool add %s spare NEW".formatted(word())));
         pool.root()
@@ -102,11 +106,15 @@ record PoolFaults(ZfsPool pool, String state) {
 
     private String describe() {
         List<String> details = new ArrayList<>();
-        pool.dataErrors().ifPresent(errors -> details.add(Clean.line(errors.replaceAll("^errors: |, use .*", ""), 80)));
+        pool.dataErrors()
+                .ifPresent(
+                        errors -> details.add(Clean.line(errors.replaceAll("^errors: |, use .*", ""), TextSize.NAME)));
         faulty().filter(device -> device.isDisk() || device.isAvailable())
                 .forEach(device -> details.add(describe(device)));
         if (details.isEmpty() && !pool.isResilvering()) {
-            pool.problem().filter(text -> !text.isEmpty()).ifPresent(text -> details.add(Clean.line(text, 200)));
+            pool.problem()
+                    .filter(text -> !text.isEmpty())
+                    .ifPresent(text -> details.add(Clean.line(text, TextSize.VALUE)));
         }
         String condition = state.equals("ONLINE")
                 ? pool.isResilvering() ? "is resilvering" : "has a problem"
@@ -115,7 +123,7 @@ record PoolFaults(ZfsPool pool, String state) {
     }
 
     private static String describe(Device device) {
-        return Clean.line(device.name(), 80)
+        return Clean.line(device.name(), TextSize.NAME)
                 + (device.isAvailable()
                         ? " has %s read, %s write and %s checksum errors"
                                 .formatted(device.errors().toArray())
@@ -158,7 +166,7 @@ record PoolFaults(ZfsPool pool, String state) {
     }
 
     private String name() {
-        return Clean.line(pool.name(), 60);
+        return Clean.line(pool.name(), FINGERPRINT_POOL_LENGTH);
     }
 
     private String word() {

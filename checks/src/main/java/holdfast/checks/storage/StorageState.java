@@ -4,6 +4,7 @@ import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Severity;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
+import holdfast.base.text.TextSize;
 import holdfast.model.proxmox.ClusterFiles;
 import holdfast.remote.probe.Partial;
 import holdfast.remote.probe.Perl;
@@ -93,7 +94,7 @@ record StorageState(
         health.fault(
                 FaultId.of("btrfs-device-missing", uuid),
                 Severity.HIGH,
-                "a device of btrfs file system %s is missing".formatted(Clean.line(uuid, 40)),
+                "a device of btrfs file system %s is missing".formatted(Clean.line(uuid, TextSize.NAME)),
                 "show the file system's devices: btrfs filesystem show " + Shell.word(uuid),
                 "replace the device: btrfs replace start");
     }
@@ -113,7 +114,7 @@ record StorageState(
             if (row.matches()) {
                 health.usage(
                         FaultId.of("file-system-full", row.group(2)),
-                        Clean.line(row.group(2), 80),
+                        Clean.line(row.group(2), TextSize.NAME),
                         Integer.parseInt(row.group(1)),
                         StorageFaults.spaceAdvice(
                                 "find the largest directories: du -xh --max-depth=2 %s | sort -h | tail"
@@ -130,11 +131,11 @@ record StorageState(
         if (!row.matches()) {
             health.unrecognized("storages", line);
         } else if (row.group("inactive") != null) {
-            inactive.add(Clean.line(row.group("name"), 60));
+            inactive.add(Clean.line(row.group("name"), TextSize.NAME));
         } else if (row.group("total") != null) {
             health.usage(
                     FaultId.of("storage-full", row.group("name")),
-                    "storage " + Clean.line(row.group("name"), 60),
+                    "storage " + Clean.line(row.group("name"), TextSize.NAME),
                     StorageFaults.percent(row.group("used"), row.group("total")),
                     "list the storage's volumes: pvesm list " + Shell.word(row.group("name")));
         }

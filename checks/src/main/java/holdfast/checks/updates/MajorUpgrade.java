@@ -31,6 +31,9 @@ import java.util.regex.Pattern;
         references = {"Proxmox VE wiki, Upgrade from 8 to 9", "pve-manager PVE/CLI/pve8to9.pm"})
 public final class MajorUpgrade implements Check.OfCluster<MajorUpgrade.Checklist> {
 
+    /** This text is part of a fingerprint, so its limit must not change. */
+    private static final int FINGERPRINT_LINE_LENGTH = 300;
+
     /** The first line of each failure, and the number of warnings. */
     record Checklist(List<String> failures, int warnings) {}
 
@@ -56,7 +59,7 @@ public final class MajorUpgrade implements Check.OfCluster<MajorUpgrade.Checklis
                 form.group(1)
                         .lines()
                         .map(line ->
-                                Clean.line(line.substring("FAIL: ".length()).strip(), 300))
+                                Clean.line(line.substring("FAIL: ".length()).strip(), FINGERPRINT_LINE_LENGTH))
                         .toList(),
                 Integer.parseInt(form.group(2)));
     }

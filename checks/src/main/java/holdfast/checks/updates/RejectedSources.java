@@ -4,6 +4,7 @@ import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.base.text.TextSize;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.RowFormat;
@@ -19,6 +20,9 @@ import java.util.Optional;
  */
 record RejectedSources(boolean isConflict, String error, List<String> files) {
 
+    /** This text is part of a fingerprint, so its limit must not change. */
+    private static final int FINGERPRINT_FILE_LENGTH = 200;
+
     private static final String FAULT = "sources-rejected";
 
     static final Probe<Optional<RejectedSources>> PROBE = Apt.probe(output -> {
@@ -31,10 +35,12 @@ record RejectedSources(boolean isConflict, String error, List<String> files) {
     private record Head(String kind, String message) {}
 
     private static RejectedSources parse(List<String> lines) {
-        List<String> files =
-                lines.stream().skip(2).map(file -> Clean.line(file, 200)).toList();
+        List<String> files = lines.stream()
+                .skip(2)
+                .map(file -> Clean.line(file, FINGERPRINT_FILE_LENGTH))
+                .toList();
         Head head = RowFormat.of(Head.class, lines.subList(0, 2));
-        return new RejectedSources(head.kind().equals("conflict"), Clean.line(head.message(), 300), files);
+        return new RejectedSources(head.kind().equals("conflict"), Clean.line(head.message(), TextSize.VALUE), files);
     }
 
     Verdict.Fail failure() {

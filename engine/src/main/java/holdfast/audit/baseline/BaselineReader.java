@@ -6,6 +6,7 @@ import holdfast.audit.result.Finding;
 import holdfast.base.problem.Problems;
 import holdfast.base.problem.SourceLocation;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.base.yaml.Value;
 import holdfast.base.yaml.Yaml;
 import holdfast.format.StoredFormat;
@@ -213,6 +214,6 @@ public final class BaselineReader {
     }
 
     private static String quoted(String text) {
-        return "\"" + Clean.line(text, 80) + "\"";
+        return "\"" + Clean.line(text, TextSize.NAME) + "\"";
     }
 }

@@ -3,6 +3,7 @@ package holdfast.audit.check;
 import com.google.errorprone.annotations.FormatMethod;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.base.text.TextSize;
 import holdfast.model.policy.PolicyKey;
 import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Change;
@@ -273,7 +274,7 @@ public sealed interface Verdict {
     /** The result for input that was not recognized; {@code lines} is not empty. */
     static Unknown unrecognized(List<String> lines) {
         String more = lines.size() == 1 ? "" : " (and %d more)".formatted(lines.size() - 1);
-        return new Unknown("unrecognized input: " + Clean.line(lines.getFirst(), 200) + more, lines);
+        return new Unknown("unrecognized input: " + Clean.line(lines.getFirst(), TextSize.VALUE) + more, lines);
     }
 
     @FormatMethod

@@ -5,6 +5,7 @@ import holdfast.audit.check.Severity;
 import holdfast.base.problem.Problems;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Digests;
+import holdfast.base.text.TextSize;
 import holdfast.base.yaml.TextFile;
 import holdfast.base.yaml.Value;
 import holdfast.base.yaml.Value.Mapping;
@@ -25,6 +26,9 @@ import java.util.stream.Stream;
 
 /** Reads a file with one check, or with a list of checks. */
 public final class CheckFile {
+
+    /** A longer one-line value is an error. */
+    private static final int MAX_LINE_LENGTH = 200;
 
     public static final String ID = "[a-z][a-z0-9-]*\\.[a-z0-9][a-z0-9.-]*";
 
@@ -153,7 +157,7 @@ public final class CheckFile {
                         .orElse(Severity.LOW),
                 tags,
                 map.get("references").map(value -> fields.literals(value, "references")).orElse(List.of()).stream()
-                        .map(reference -> Clean.line(reference, 300))
+                        .map(reference -> Clean.line(reference, TextSize.VALUE))
                         .toList(),
                 platform.proxmox().orElse(false),
                 /* since= */ 1);
@@ -162,7 +166,7 @@ public final class CheckFile {
     private static Optional<String> line(Value value, String key, Fields fields) {
         return fields.literal(value, key)
                 .map(String::strip)
-                .flatMap(text -> text.isEmpty() || !text.equals(Clean.line(text, 200))
+                .flatMap(text -> text.isEmpty() || !text.equals(Clean.line(text, MAX_LINE_LENGTH))
                         ? fields.error(value.where(), key + " must be one line of up to 200 printable characters")
                         : Optional.of(text));
     }

@@ -2,6 +2,7 @@ package holdfast.audit.checkfile;
 
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -62,7 +63,7 @@ sealed interface CheckRule permits CheckRule.Group, Requirement {
             String message = "no alternative is satisfied (%s)"
                     .formatted(
                             Rules.sentence(failed.messages().stream().distinct().toList()));
-            String expected = Clean.line(summary(), 300);
+            String expected = Clean.line(summary(), TextSize.VALUE);
             List<RuleResult.Fault> faults = failed.faults().stream()
                     .map(fault -> new RuleResult.Fault(
                             expected, fault.actual(), fault.ids(), fault.advice(), fault.observed()))

@@ -5,6 +5,7 @@ import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.base.text.TextSize;
 import holdfast.model.fact.Attribute;
 import holdfast.model.fact.FactSchema;
 import holdfast.model.fact.Observation;
@@ -161,7 +162,7 @@ final class ClusterRules {
             return result;
         }
         String actual = membersByValue.entrySet().stream()
-                .map(group -> Clean.line(group.getKey(), 200) + " on " + Plural.list(group.getValue(), 5))
+                .map(group -> Clean.line(group.getKey(), TextSize.VALUE) + " on " + Plural.list(group.getValue(), 5))
                 .collect(Collectors.joining("; "));
         List<FaultId> ids = membersByValue.values().stream()
                 .map(group -> FaultId.of("differs", id, group))

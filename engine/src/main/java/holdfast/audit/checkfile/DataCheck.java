@@ -8,6 +8,7 @@ import holdfast.base.problem.Problem;
 import holdfast.base.problem.Problems;
 import holdfast.base.problem.SourceLocation;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.base.yaml.Value.Mapping;
 import holdfast.base.yaml.Value.Scalar;
 import holdfast.model.fact.Fact;
@@ -136,7 +137,7 @@ public final class DataCheck {
         return defaults.require()
                 .requirements()
                 .map(one -> "- `%s`"
-                        .formatted(Clean.line(one.fact().shownBy(one.query()), 1000)
+                        .formatted(Clean.line(one.fact().shownBy(one.query()), TextSize.MESSAGE)
                                 .replace('`', '\'')))
                 .distinct()
                 .collect(Collectors.joining("\n"));

@@ -3,6 +3,7 @@ package holdfast.audit.checkfile;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.base.text.TextSize;
 import holdfast.model.fact.Attribute;
 import holdfast.model.fact.Condition;
 import holdfast.model.fact.Observation;
@@ -26,7 +27,7 @@ final class PassEvidence {
 
     /** Items with the same values share a line. */
     static Verdict.Pass add(Verdict.Pass pass, Requirement<?> requirement, List<Observation> items) {
-        String source = Clean.line(requirement.fact().shownBy(requirement.query()), 200);
+        String source = Clean.line(requirement.fact().shownBy(requirement.query()), TextSize.VALUE);
         if (items.isEmpty()) {
             return pass.evidence(
                     requirement.terms().filter().isEmpty()

@@ -3,6 +3,7 @@ package holdfast.audit.checkfile;
 import holdfast.audit.check.FaultId;
 import holdfast.audit.result.MessageParts;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.model.fact.Attribute;
 import holdfast.model.fact.Condition;
 import holdfast.model.fact.Deviation;
@@ -103,7 +104,7 @@ final class Requirement<S> implements CheckRule {
 
     /** The kind and subject, for messages. */
     String subject() {
-        return fact.schema().name() + " " + Clean.line(query.subject().replace('\n', ' '), 100);
+        return fact.schema().name() + " " + Clean.line(query.subject().replace('\n', ' '), TextSize.NAME);
     }
 
     @Override
@@ -229,7 +230,7 @@ final class Requirement<S> implements CheckRule {
                 Attribute attribute = violation.condition().attribute();
                 Optional<String> quoted = Optional.of(violation.value())
                         .filter(value -> attribute.type() == ValueType.CONTENT && fact.isPublic(item))
-                        .map(value -> "'%s'".formatted(Clean.line(value.strip(), 200)));
+                        .map(value -> "'%s'".formatted(Clean.line(value.strip(), TextSize.VALUE)));
                 messages.add(quoted.map(text -> item.label() + " says " + text)
                         .orElseGet(() -> fact.describe(item, violation.condition(), violation.value())));
                 String stable = attribute.type().isStable() ? violation.value() : "";
@@ -286,7 +287,7 @@ final class Requirement<S> implements CheckRule {
                     Optional<Boolean> holds = condition.test(value);
                     if (holds.isEmpty()) {
                         unknown.add("the %s of %s is not a number: %s"
-                                .formatted(words, item.label(), Clean.line(value, 100)));
+                                .formatted(words, item.label(), Clean.line(value, TextSize.NAME)));
                     } else if (!holds.get()) {
                         violations.add(new Violation(condition, value));
                     }

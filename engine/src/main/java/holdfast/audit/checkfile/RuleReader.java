@@ -2,6 +2,7 @@ package holdfast.audit.checkfile;
 
 import holdfast.base.problem.Problems;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.base.yaml.Value;
 import holdfast.base.yaml.Value.Mapping;
 import holdfast.base.yaml.Value.Sequence;
@@ -72,7 +73,7 @@ final class RuleReader {
                 .map(rule -> failure.isEmpty()
                         ? rule
                         : new CheckRule.Group(
-                                false, List.of(rule), failure.map(text -> Clean.line(text.strip(), 300))));
+                                false, List.of(rule), failure.map(text -> Clean.line(text.strip(), TextSize.VALUE))));
     }
 
     private Optional<CheckRule> withoutMessage(Value item, boolean isNegated, boolean isNested) {

@@ -6,6 +6,7 @@ import holdfast.audit.check.SkipReason;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.base.text.TextSize;
 import holdfast.base.yaml.Value;
 import holdfast.base.yaml.Value.Mapping;
 import holdfast.base.yaml.Value.Sequence;
@@ -101,7 +102,7 @@ record Rules(
                         .flatMap(value -> fields.texts(value, "warning"))
                         .orElse(List.of()),
                 Set.copyOf(fields.unset()),
-                new Verdict.Pass("as required: " + Clean.line(require.summary(), 300)));
+                new Verdict.Pass("as required: " + Clean.line(require.summary(), TextSize.VALUE)));
     }
 
     /** The rules to read; none while a variable is unset. */
@@ -212,7 +213,7 @@ record Rules(
     private Remedy.Steps warned(Remedy.Steps changes) {
         Remedy.Steps noted = changes;
         for (String warning : warnings) {
-            noted = noted.noting("%s", Clean.line(warning, 400));
+            noted = noted.noting("%s", Clean.line(warning, TextSize.SENTENCE));
         }
         return noted;
     }

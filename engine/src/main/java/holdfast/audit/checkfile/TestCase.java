@@ -4,6 +4,7 @@ import holdfast.audit.check.Verdict;
 import holdfast.base.problem.Problems;
 import holdfast.base.problem.SourceLocation;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.base.yaml.Value;
 import holdfast.base.yaml.Value.Mapping;
 import holdfast.base.yaml.Value.Sequence;
@@ -167,7 +168,7 @@ record TestCase(SourceLocation where, String name, Rules rules, Map<String, Obse
             case Verdict.NotApplicable skip -> "skip";
             case Verdict.Unknown unknown -> "unknown";
         };
-        return new CaseResult(where, name, then, actual, Clean.line(verdict.because(), 1000));
+        return new CaseResult(where, name, then, actual, Clean.line(verdict.because(), TextSize.MESSAGE));
     }
 
     private Verdict onNode(Observer node) {

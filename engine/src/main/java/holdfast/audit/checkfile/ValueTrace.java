@@ -3,6 +3,7 @@ package holdfast.audit.checkfile;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Digests;
 import holdfast.base.text.Plural;
+import holdfast.base.text.TextSize;
 import holdfast.model.fact.Attribute;
 import holdfast.model.fact.Observation;
 import holdfast.model.fact.ValueType;
@@ -26,7 +27,7 @@ final class ValueTrace {
         rules.groups()
                 .forEach(group -> lines.addAll(
                         lines(group, observer, rules.fixesAutomatically() && group.equals(rules.require()))));
-        return lines.stream().map(line -> Clean.line(line, 400)).toList();
+        return lines.stream().map(line -> Clean.line(line, TextSize.SENTENCE)).toList();
     }
 
     private static List<String> lines(CheckRule rule, Observer observer, boolean needsFix) {

@@ -11,6 +11,7 @@ import holdfast.audit.result.Run;
 import holdfast.audit.result.WaiverReview;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.base.text.TextSize;
 import holdfast.model.policy.Waiver;
 import holdfast.model.proxmox.NodeFacts;
 import java.time.Instant;
@@ -180,7 +181,9 @@ public record Drift(Baseline since, List<Difference> differences, List<String> r
                         later.name(),
                         false,
                         "the host name is now %s (before: %s); this may be a different machine"
-                                .formatted(Clean.line(name.get(), 80), Clean.line(former.get(), 80))));
+                                .formatted(
+                                        Clean.line(name.get(), TextSize.NAME),
+                                        Clean.line(former.get(), TextSize.NAME))));
             }
         }
 

@@ -20,6 +20,9 @@ import java.util.stream.Stream;
 /** Reads a framework file. A control is a list of check ids, a title, or a map with status, title, reason and checks. */
 public final class FrameworkFile {
 
+    /** A longer number of a control is an error. */
+    private static final int MAX_NUMBER_LENGTH = 40;
+
     public static final String NAME = "[a-z][a-z0-9-]{0,39}";
 
     private static final List<String> KEYS =
@@ -131,7 +134,7 @@ public final class FrameworkFile {
         if (value instanceof Scalar && titles.apply(title).isPresent()) {
             problems.add(value.where(), "a single value is a title; for a check, write [%s]".formatted(title));
         }
-        if (!number.equals(Clean.line(number, 40))) {
+        if (!number.equals(Clean.line(number, MAX_NUMBER_LENGTH))) {
             problems.add(value.where(), "a control's number must have at most 40 printable characters");
         }
         Control.Coverage coverage = !hasScore || value instanceof Scalar

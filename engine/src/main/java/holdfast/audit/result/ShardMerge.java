@@ -5,6 +5,7 @@ import holdfast.base.text.Attribution;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Digests;
 import holdfast.base.text.Plural;
+import holdfast.base.text.TextSize;
 import holdfast.inventory.discovery.InventoryComparison;
 import holdfast.model.policy.PolicySummary;
 import holdfast.model.policy.Waiver;
@@ -122,8 +123,8 @@ public record ShardMerge(Run run, List<String> split) {
                                 .formatted(
                                         first,
                                         name,
-                                        Clean.line(round, 100),
-                                        Clean.line(shard.get().round(), 100)));
+                                        Clean.line(round, TextSize.NAME),
+                                        Clean.line(shard.get().round(), TextSize.NAME)));
             }
             String duplicate = numbers.putIfAbsent(shard.get().number(), name);
             if (duplicate != null) {

@@ -3,6 +3,7 @@ package holdfast.audit.result;
 import holdfast.base.problem.Problems;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.base.text.TextSize;
 import holdfast.inventory.Assignment;
 import holdfast.model.policy.PolicyKeys;
 import holdfast.model.policy.Waiver;
@@ -189,7 +190,7 @@ public record WaiverReview(Waiver waiver, State state, int findings, String mess
                     State.UNMATCHED,
                     0,
                     "matches nothing: a policy file needs the complete subject, such as \"%s\""
-                            .formatted(Clean.line(meant.get(), 300)));
+                            .formatted(Clean.line(meant.get(), TextSize.VALUE)));
         }
         return unknown
                 ? new WaiverReview(waiver, State.UNTOLD, 0, "the waived check was not run, or its result is unknown")

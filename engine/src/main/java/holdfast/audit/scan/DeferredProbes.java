@@ -1,6 +1,7 @@
 package holdfast.audit.scan;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Phase;
 import holdfast.remote.probe.CacheMode;
@@ -51,7 +52,8 @@ final class DeferredProbes {
             }
         } catch (NodeException e) {
             Map<String, Reading<Output>> lost = new HashMap<>();
-            deferred.forEach(command -> lost.put(command.name(), Reading.unknown("%s", Clean.line(e.why(), 500))));
+            deferred.forEach(command ->
+                    lost.put(command.name(), Reading.unknown("%s", Clean.line(e.why(), TextSize.SENTENCE))));
             return first.with(lost);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

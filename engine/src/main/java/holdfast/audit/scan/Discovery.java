@@ -1,6 +1,7 @@
 package holdfast.audit.scan;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.inventory.discovery.Discovered;
 import holdfast.inventory.discovery.KeyCheck;
 import holdfast.inventory.discovery.Roster;
@@ -125,7 +126,7 @@ public final class Discovery {
                             Phase.PROBE,
                             "cannot read the cluster membership of %s: %s",
                             first.name(),
-                            Clean.line(why, 400));
+                            Clean.line(why, TextSize.SENTENCE));
             };
         }
     }
@@ -213,7 +214,7 @@ public final class Discovery {
                     KeyCheck.of(entry, scanKeys(entry, target, port))
                             .with(
                                     "using the address you specified, because the node's cluster address is unreachable from this machine: "
-                                            + Clean.line(problem.why(), 300)));
+                                            + Clean.line(problem.why(), TextSize.VALUE)));
         } catch (NodeException e) {
             return new Discovered.Member(entry, first.host(), endpoint, KeyCheck.unreachable(entry, e.why()));
         }

@@ -17,6 +17,7 @@ import holdfast.audit.result.Subjects;
 import holdfast.base.template.Templates;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.base.text.TextSize;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyKeys;
 import holdfast.model.policy.Waiver;
@@ -42,6 +43,9 @@ import java.util.function.Predicate;
  * with identical results share one instance.
  */
 final class Findings {
+
+    /** This text is stored and compared, so its limit must not change. */
+    private static final int STORED_CAUSE_LENGTH = 400;
 
     private static final int EVIDENCE = 40;
     private static final int CACHE_SIZE = 2000;
@@ -150,8 +154,8 @@ final class Findings {
                 ? "not covered by the waiver: %s; found: %s".formatted(Plural.list(open, 3), message(key))
                 : message(key);
         Finding.Observation observation = new Finding.Observation(
-                interner.intern(Clean.line(fail.expected(), 400)),
-                Clean.line(fail.actual(), 400),
+                interner.intern(Clean.line(fail.expected(), TextSize.SENTENCE)),
+                Clean.line(fail.actual(), TextSize.SENTENCE),
                 evidence(fail.evidence()));
         return new Finding(
                 key.check().id(),
@@ -186,16 +190,17 @@ final class Findings {
     private Finding.Triage triage(Check<?> check, Verdict.Fail fail) {
         List<FaultEntry> faults = FaultEntry.of(fail);
         List<String> causes = Causes.of(check.id(), faults).stream()
-                .map(cause -> Clean.line(cause, 400))
+                .map(cause -> Clean.line(cause, STORED_CAUSE_LENGTH))
                 .toList();
-        String refusal =
-                fail.remedy().orElse(null) instanceof Remedy.Refused refused ? Clean.line(refused.why(), 1000) : "";
+        String refusal = fail.remedy().orElse(null) instanceof Remedy.Refused refused
+                ? Clean.line(refused.why(), TextSize.MESSAGE)
+                : "";
         return new Finding.Triage(Resolution.of(fail), causes, isForFix ? faults : List.of(), refusal);
     }
 
     private List<String> evidence(List<String> lines) {
         return Plural.firstLines(lines, EVIDENCE).stream()
-                .map(line -> interner.intern(Clean.line(line, 400)))
+                .map(line -> interner.intern(Clean.line(line, TextSize.SENTENCE)))
                 .toList();
     }
 
@@ -243,7 +248,7 @@ final class Findings {
     }
 
     private static String message(FindingKey key) {
-        return Clean.line(key.verdict().because(), 1000).concat(key.suffix());
+        return Clean.line(key.verdict().because(), TextSize.MESSAGE).concat(key.suffix());
     }
 
     /** The error of an entire probe has the advice already. */

@@ -2,6 +2,7 @@ package holdfast.audit.scan;
 
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
+import holdfast.base.text.TextSize;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEntry;
 import holdfast.model.policy.PolicyKeys;
@@ -128,7 +129,7 @@ public final class FixObstacles {
         if (offline.isEmpty()) {
             return unreadMembers(read);
         }
-        String cluster = Shell.word(Clean.line(read.getFirst().clusterName().orElse(""), 100));
+        String cluster = Shell.word(Clean.line(read.getFirst().clusterName().orElse(""), TextSize.NAME));
         return Optional.of(Remedy.refused(
                 unverifiable(offline),
                 "bring each member online; if one stays offline, change the others now: run the same command with --ignore-quorum "
@@ -177,7 +178,7 @@ public final class FixObstacles {
                                 (lacksVoteKey ? DECLARE_VOTE + "; otherwise " : "")
                                         + "add a QDevice, or accept the risk",
                                 "fix --checks %s --ignore-quorum %s"
-                                        .formatted(check, Shell.word(Clean.line(cluster, 100))))));
+                                        .formatted(check, Shell.word(Clean.line(cluster, TextSize.NAME))))));
     }
 
     /**

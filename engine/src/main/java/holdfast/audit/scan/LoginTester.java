@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import holdfast.base.text.Clean;
 import holdfast.base.text.Digests;
+import holdfast.base.text.TextSize;
 import holdfast.remote.cached.CachedProbeResult;
 import holdfast.remote.node.Command;
 import holdfast.remote.node.Connection;
@@ -106,7 +107,7 @@ final class LoginTester {
             }
             return Optional.of(result.text());
         } catch (NodeException e) {
-            return Optional.of(new Result(Outcome.INCOMPLETE, Clean.line(e.why(), 300)).text());
+            return Optional.of(new Result(Outcome.INCOMPLETE, Clean.line(e.why(), TextSize.VALUE)).text());
         }
     }
 
@@ -153,7 +154,7 @@ final class LoginTester {
 
     private static Result outcome(Execution execution, LoginTest test) {
         if (execution.ended() != null) {
-            return new Result(Outcome.INCOMPLETE, Clean.line(execution.ended(), 300));
+            return new Result(Outcome.INCOMPLETE, Clean.line(execution.ended(), TextSize.VALUE));
         }
         String output = new String(execution.stdout(), UTF_8);
         String errors = new String(execution.stderr(), UTF_8).strip();
@@ -172,6 +173,6 @@ final class LoginTester {
     }
 
     private static String errorText(String text, Execution execution) {
-        return text.isBlank() ? "exit status " + execution.exit().orElse(-1) : Clean.line(text.strip(), 200);
+        return text.isBlank() ? "exit status " + execution.exit().orElse(-1) : Clean.line(text.strip(), TextSize.VALUE);
     }
 }

@@ -2,6 +2,7 @@ package holdfast.audit.scan;
 
 import holdfast.audit.result.NodeResult;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.inventory.Assignment;
 import holdfast.remote.node.LoginFailure;
 import holdfast.remote.node.NodeException;
@@ -144,7 +145,7 @@ public final class NodeReader {
             data = Reading.known(
                     NodeData.read(sessions, target, commands, logins, past, deferred, onPhase, ticket::scriptArrived));
         } catch (NodeException e) {
-            String why = Clean.line(e.why(), 1000);
+            String why = Clean.line(e.why(), TextSize.MESSAGE);
             data = new Reading.Unknown<>(why);
             failure = Optional.of(new NodeResult.NodeError(e.phase(), why));
             loginFailure = e.loginFailure();
@@ -154,7 +155,7 @@ public final class NodeReader {
             };
         } catch (RuntimeException e) {
             // A bug in holdfast or a library must not affect the results of other nodes.
-            String why = Clean.line("internal error in holdfast, please report it: " + e, 1000);
+            String why = Clean.line("internal error in holdfast, please report it: " + e, TextSize.MESSAGE);
             data = new Reading.Unknown<>(why);
             failure = Optional.of(new NodeResult.NodeError(Phase.PROBE, why));
             state = NodeResult.State.ERROR;

@@ -4,6 +4,7 @@ import holdfast.audit.result.ClusterResult;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.Resolution;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.Membership;
 import holdfast.model.quorum.MemberState;
@@ -81,8 +82,8 @@ final class RefusalForecast {
                                                 home,
                                                 fix.onlyEditsKeys()
                                                         || (!fix.isGuarded() && (ofCluster || fix.isShared())))))
-                                .map(refusal -> interner.intern(
-                                        finding.refusedInAdvance(Clean.line(refusal.why(), 1000), refusal.instead())))
+                                .map(refusal -> interner.intern(finding.refusedInAdvance(
+                                        Clean.line(refusal.why(), TextSize.MESSAGE), refusal.instead())))
                                 .orElse(finding))
                 .toList();
     }

@@ -48,6 +48,9 @@ import java.util.stream.Stream;
 /** Checks all selected nodes in parallel without changing anything, and evaluates each cluster as a unit. */
 public final class Scan {
 
+    /** This text is stored and compared, so its limit must not change. */
+    private static final int STORED_CLUSTER_NAME_LENGTH = 100;
+
     private static final Reading<Source> NOT_KEPT = Reading.unknown("probe output is retained only for a fix");
 
     /**
@@ -463,6 +466,6 @@ public final class Scan {
     }
 
     private static String name(Clusters.Group<ScannedNode> cluster) {
-        return Clean.line(cluster.name(), 100);
+        return Clean.line(cluster.name(), STORED_CLUSTER_NAME_LENGTH);
     }
 }

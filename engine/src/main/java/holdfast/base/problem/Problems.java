@@ -1,6 +1,7 @@
 package holdfast.base.problem;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -33,7 +34,7 @@ public final class Problems {
             add(
                     where,
                     "the name \"%s\" starts or ends with an invisible character: replace it with a regular space, or remove it"
-                            .formatted(Clean.line(name, 80)));
+                            .formatted(Clean.line(name, TextSize.NAME)));
         }
     }
 

@@ -21,7 +21,7 @@ public record BackupTarget(String text) implements Printable {
      */
     public BackupTarget {
         if (!isValid(text)) {
-            throw new IllegalArgumentException("not a valid backup destination: " + Clean.line(text, 100));
+            throw new IllegalArgumentException("not a valid backup destination: " + Clean.line(text, TextSize.NAME));
         }
     }
 

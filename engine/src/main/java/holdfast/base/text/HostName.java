@@ -14,7 +14,8 @@ public record HostName(String text) implements Printable {
      */
     public HostName {
         if (!Names.isHost(text)) {
-            throw new IllegalArgumentException("not a valid host name or IP address: " + Clean.line(text, 100));
+            throw new IllegalArgumentException(
+                    "not a valid host name or IP address: " + Clean.line(text, TextSize.NAME));
         }
     }
 

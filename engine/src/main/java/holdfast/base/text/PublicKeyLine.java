@@ -18,6 +18,15 @@ import java.util.stream.Stream;
 /** An OpenSSH public key as in a {@code .pub} file: type, key and optional comment. Restrictions can precede it. */
 public final class PublicKeyLine {
 
+    /** A longer line is not accepted as a key. */
+    private static final int MAX_LINE_LENGTH = 5000;
+
+    /** This text is stored and compared, so its limit must not change. */
+    private static final int STORED_COMMENT_LENGTH = 100;
+
+    /** This text is compared with a saved plan, so its limit must not change. */
+    private static final int SAVED_PLAN_COMMENT_LENGTH = 60;
+
     /** The syntax of a line. The comment has no control characters. */
     public static final String SYNTAX = "^(?:(" + KeyOptions.SYNTAX
             + ") )?([a-z][a-z0-9@.-]+) ([A-Za-z0-9+/]{40,4000}={0,2})( [^\\x00-\\x1f\\x7f]{0,200})?$";
@@ -49,7 +58,7 @@ public final class PublicKeyLine {
     /** Returns the key; empty if the line has an option that is no restriction, an unknown type, or a truncated key. */
     public static Optional<PublicKeyLine> parse(String text) {
         Matcher line = LINE.matcher(text);
-        if (!line.matches() || !Clean.line(text.strip(), 5000).equals(text.strip())) {
+        if (!line.matches() || !Clean.line(text.strip(), MAX_LINE_LENGTH).equals(text.strip())) {
             return Optional.empty();
         }
         try {
@@ -70,11 +79,10 @@ public final class PublicKeyLine {
         return text.lines()
                 .filter(line -> line.contains("AAAA") && !line.strip().startsWith("#"))
                 .flatMap(line -> IN_FILE.matcher(line).results().limit(1))
-                .flatMap(key ->
-                        parse("%s %s %s"
-                                        .formatted(key.group(1), key.group(2), Clean.line(key.group(3), 100))
-                                        .strip())
-                                .stream())
+                .flatMap(key -> parse("%s %s %s"
+                                .formatted(key.group(1), key.group(2), Clean.line(key.group(3), STORED_COMMENT_LENGTH))
+                                .strip())
+                        .stream())
                 .toList();
     }
 
@@ -138,7 +146,7 @@ public final class PublicKeyLine {
     /** The fingerprint, the comment and the options. */
     public String describe() {
         return fingerprint
-                + (comment().isEmpty() ? "" : " (%s)".formatted(Clean.line(comment(), 60)))
+                + (comment().isEmpty() ? "" : " (%s)".formatted(Clean.line(comment(), SAVED_PLAN_COMMENT_LENGTH)))
                 + (options.isEmpty() ? "" : " with " + options.text());
     }
 

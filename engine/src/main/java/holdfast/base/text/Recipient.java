@@ -28,7 +28,7 @@ public record Recipient(String text) implements Printable {
     public Recipient {
         if (!VALID.matcher(text).matches()) {
             throw new IllegalArgumentException(
-                    "not a valid age public key or GPG key fingerprint: " + Clean.line(text, 100));
+                    "not a valid age public key or GPG key fingerprint: " + Clean.line(text, TextSize.NAME));
         }
     }
 

@@ -21,7 +21,7 @@ public record SystemdCalendar(String text) {
         if (!EVENT.matcher(text).matches()) {
             throw new IllegalArgumentException(
                     "'%s' is not a valid schedule: use daily, 04:30, Mon 04:30, or another calendar event from systemd.time(7)"
-                            .formatted(Clean.line(text, 80)));
+                            .formatted(Clean.line(text, TextSize.NAME)));
         }
     }
 }

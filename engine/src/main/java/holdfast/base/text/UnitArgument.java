@@ -28,7 +28,7 @@ public record UnitArgument(String before, Optional<String> credential) {
         if (credential.isPresent() && !CREDENTIAL.matcher(credential.get()).matches()) {
             throw new IllegalArgumentException(
                     "invalid credential name '%s': use lowercase letters, digits, dots and hyphens"
-                            .formatted(Clean.line(credential.get(), 80)));
+                            .formatted(Clean.line(credential.get(), TextSize.NAME)));
         }
         if (before.length() > MAX_LENGTH
                 || before.codePoints()
@@ -38,7 +38,7 @@ public record UnitArgument(String before, Optional<String> credential) {
                                 || Character.getType(point) == Character.PARAGRAPH_SEPARATOR)) {
             throw new IllegalArgumentException(
                     "an argument of the scheduled command is too long or contains a control character such as a line break: "
-                            + Clean.line(before, 80));
+                            + Clean.line(before, TextSize.NAME));
         }
         if (before.equals(";") && credential.isEmpty()) {
             throw new IllegalArgumentException("an argument of a scheduled command cannot be a single semicolon");

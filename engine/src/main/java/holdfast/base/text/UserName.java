@@ -15,7 +15,7 @@ public record UserName(String text) implements Printable {
      */
     public UserName {
         if (!Names.isLinuxUser(text)) {
-            throw new IllegalArgumentException("not a valid Linux user name: " + Clean.line(text, 100));
+            throw new IllegalArgumentException("not a valid Linux user name: " + Clean.line(text, TextSize.NAME));
         }
     }
 

@@ -4,6 +4,7 @@ import holdfast.base.problem.Problems;
 import holdfast.base.problem.SourceLocation;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Names;
+import holdfast.base.text.TextSize;
 import holdfast.base.yaml.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -290,7 +291,7 @@ public record AnsibleConfig(
                 problems.add(
                         new SourceLocation(file, number, 1),
                         "\"%s\" is not a valid setting: use key = value, or ignore this file with --no-ansible-config"
-                                .formatted(Clean.line(line.strip(), 60)));
+                                .formatted(Clean.line(line.strip(), TextSize.NAME)));
             }
         }
         // Every section that exists inherits from [DEFAULT].
@@ -341,7 +342,10 @@ public record AnsibleConfig(
                     .ifPresent(wrong -> problems.add(
                             SourceLocation.in(place(variable)),
                             "%s must be %s, not \"%s\""
-                                    .formatted(key.substring(key.indexOf('.') + 1), rule, Clean.line(wrong, 80))));
+                                    .formatted(
+                                            key.substring(key.indexOf('.') + 1),
+                                            rule,
+                                            Clean.line(wrong, TextSize.NAME))));
             return text.filter(valid);
         }
 
@@ -422,7 +426,7 @@ public record AnsibleConfig(
                     problems.add(
                             SourceLocation.in(place(variable)),
                             "ignore_patterns contains the invalid or unsupported regular expression \"%s\" (%s): rewrite it"
-                                    .formatted(Clean.line(pattern, 80), e.getDescription()));
+                                    .formatted(Clean.line(pattern, TextSize.NAME), e.getDescription()));
                 }
             }
             list("ANSIBLE_INVENTORY_IGNORE", "inventory.ignore_extensions", "defaults.inventory_ignore_extensions")

@@ -3,6 +3,7 @@ package holdfast.inventory.discovery;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.base.text.TextSize;
 import holdfast.remote.node.HostKey;
 import holdfast.remote.node.HostKeyScanner;
 import java.time.Instant;
@@ -156,7 +157,8 @@ public record Discovered(Roster roster, String address, String user, List<Member
 
     private String title() {
         return roster.cluster()
-                .map(name -> "the cluster " + (name.isEmpty() ? "of " + roster.self() : Clean.line(name, 60)))
+                .map(name ->
+                        "the cluster " + (name.isEmpty() ? "of " + roster.self() : Clean.line(name, TextSize.NAME)))
                 .orElse("the node " + roster.self());
     }
 
@@ -178,7 +180,7 @@ public record Discovered(Roster roster, String address, String user, List<Member
      * @param keysIn the file with the verified keys; empty if they are not saved
      */
     public String inventory(Instant now, String version, boolean become, Optional<String> keysIn) {
-        return header(now, version, keysIn, " as " + Clean.line(user, 64))
+        return header(now, version, keysIn, " as " + Clean.line(user, TextSize.NAME))
                 + document(body(name -> name, Optional.of(user), Optional.empty(), become));
     }
 
@@ -250,7 +252,7 @@ public record Discovered(Roster roster, String address, String user, List<Member
                 text,
                 "",
                 "Written by holdfast %s on %s, read from %s%s."
-                        .formatted(version, time(now), Clean.line(address, 100), login));
+                        .formatted(version, time(now), Clean.line(address, TextSize.NAME), login));
         roster.authority().ifPresent(id -> comment(text, "", "SHA-256 fingerprint of the CA certificate: " + id));
         comment(
                 text,
@@ -259,7 +261,7 @@ public record Discovered(Roster roster, String address, String user, List<Member
                         .formatted(
                                 count(KeyCheck.State.VERIFIED),
                                 members.size(),
-                                keysIn.map(file -> ", saved in " + Clean.line(file, 300))
+                                keysIn.map(file -> ", saved in " + Clean.line(file, TextSize.VALUE))
                                         .orElse(", not saved")));
         roster.warnings().forEach(warning -> comment(text, "", "Warning: " + warning));
         return text.toString();
@@ -370,7 +372,10 @@ public record Discovered(Roster roster, String address, String user, List<Member
     }
 
     private static void comment(StringBuilder text, String indent, String line) {
-        text.append(indent).append("# ").append(Clean.line(line, 900)).append('\n');
+        text.append(indent)
+                .append("# ")
+                .append(Clean.line(line, TextSize.MESSAGE))
+                .append('\n');
     }
 
     /** Quotes a value if needed so that every YAML parser reads it as a string. */

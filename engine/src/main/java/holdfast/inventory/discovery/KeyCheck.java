@@ -1,6 +1,7 @@
 package holdfast.inventory.discovery;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.remote.node.HostKey;
 import holdfast.remote.node.ScannedHostKeys;
 import java.util.ArrayList;
@@ -48,7 +49,7 @@ public record KeyCheck(State state, List<HostKey> keys, List<String> remarks, bo
 
     /** Returns the result for a member that did not respond. */
     public static KeyCheck unreachable(Roster.Entry entry, String why) {
-        return new KeyCheck(State.UNANSWERED, entry.known(), List.of(Clean.line(why, 400)), false);
+        return new KeyCheck(State.UNANSWERED, entry.known(), List.of(Clean.line(why, TextSize.SENTENCE)), false);
     }
 
     /** Returns a copy with a remark prepended. */
@@ -69,7 +70,7 @@ public record KeyCheck(State state, List<HostKey> keys, List<String> remarks, bo
                     List<HostKey> known = ofType(entry.known(), type);
                     List<HostKey> own = ofType(entry.own(), type);
                     if (status instanceof ScannedHostKeys.Refused(var why, var isChanged)) {
-                        wrong.add(Clean.line(why, 1000));
+                        wrong.add(Clean.line(why, TextSize.MESSAGE));
                     } else if (!known.isEmpty() && !known.contains(key)) {
                         wrong.add(changed(entry, key, known));
                     } else if (!own.isEmpty() && !own.contains(key)) {
@@ -92,7 +93,7 @@ public record KeyCheck(State state, List<HostKey> keys, List<String> remarks, bo
                     }
                 }
                 case ScannedHostKeys.Unknown(var why) ->
-                    remarks.add("failed to retrieve the %s key: %s".formatted(type, Clean.line(why, 300)));
+                    remarks.add("failed to retrieve the %s key: %s".formatted(type, Clean.line(why, TextSize.VALUE)));
             }
         });
         if (!wrong.isEmpty()) {

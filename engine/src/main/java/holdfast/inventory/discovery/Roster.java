@@ -3,6 +3,7 @@ package holdfast.inventory.discovery;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Names;
+import holdfast.base.text.TextSize;
 import holdfast.model.proxmox.Certificates;
 import holdfast.model.proxmox.ClusterKeys;
 import holdfast.model.proxmox.CorosyncConf;
@@ -68,7 +69,7 @@ public record Roster(
             Membership membership, Reading<ClusterKeys> keys, Reading<Certificates.Certificate> authority) {
         String self = membership.nodeName();
         if (!Names.isNodeName(self)) {
-            return Reading.unknown("'%s' is not a valid node name", Clean.line(self, 80));
+            return Reading.unknown("'%s' is not a valid node name", Clean.line(self, TextSize.NAME));
         }
         List<String> warnings = new ArrayList<>();
         Map<String, Membership.MemberNode> seen = new LinkedHashMap<>();
@@ -76,7 +77,7 @@ public record Roster(
             case Reading.Known<Membership.Members>(var members) -> seen.putAll(members.nodes());
             case Reading.Unknown<Membership.Members>(var why) ->
                 warnings.add("using the corosync addresses because /etc/pve/.members could not be read: "
-                        + Clean.line(why, 200));
+                        + Clean.line(why, TextSize.VALUE));
         }
         Map<String, List<String>> rings = new LinkedHashMap<>();
         membership
@@ -92,7 +93,8 @@ public record Roster(
         List<String> invalid =
                 names.stream().filter(name -> !Names.isNodeName(name)).toList();
         if (!invalid.isEmpty()) {
-            warnings.add("skipped members with an invalid node name: " + Clean.line(String.join(", ", invalid), 200));
+            warnings.add("skipped members with an invalid node name: "
+                    + Clean.line(String.join(", ", invalid), TextSize.VALUE));
             names.removeAll(invalid);
         }
         if (membership.clustered() && !names.contains(self)) {
@@ -140,7 +142,7 @@ public record Roster(
                 .or(() -> rings.stream().filter(ring -> !ring.isEmpty()).findFirst());
         return switch (keys) {
             case Reading.Unknown<ClusterKeys>(var why) ->
-                new Entry(name, address, rings, List.of(), Clean.line(why, 200), List.of(), isOffline);
+                new Entry(name, address, rings, List.of(), Clean.line(why, TextSize.VALUE), List.of(), isOffline);
             case Reading.Known<ClusterKeys>(var known) -> {
                 List<HostKey> own = self ? own(known) : List.of();
                 Reading<String> pinned = known.pinned().get(name);
@@ -162,7 +164,7 @@ public record Roster(
                                 isOffline);
                     }
                     case Reading.Unknown<KnownKeys>(var why) ->
-                        new Entry(name, address, rings, List.of(), Clean.line(why, 200), own, isOffline);
+                        new Entry(name, address, rings, List.of(), Clean.line(why, TextSize.VALUE), own, isOffline);
                 };
             }
         };

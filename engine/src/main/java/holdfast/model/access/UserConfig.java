@@ -43,6 +43,12 @@ public record UserConfig(
         List<Dropped> dropped,
         SortedMap<String, String> nativeNames) {
 
+    /** This text is part of a fingerprint, so its limit must not change. */
+    private static final int FINGERPRINT_TEXT_LENGTH = 200;
+
+    /** This text is stored and compared, so its limit must not change. */
+    private static final int STORED_PRIVILEGE_LENGTH = 100;
+
     /** The user that always has all privileges. */
     public static final String ROOT = "root@pam";
 
@@ -412,9 +418,10 @@ public record UserConfig(
         @FormatMethod
         private void drop(Dropped.Kind kind, String key, @FormatString String why, Object... values) {
             List<String> names = Arrays.stream(values)
-                    .map(value -> Clean.line(value.toString(), 200))
+                    .map(value -> Clean.line(value.toString(), FINGERPRINT_TEXT_LENGTH))
                     .toList();
-            dropped.add(new Dropped(number, Clean.line(why.formatted(values), 200), kind, key, names));
+            dropped.add(
+                    new Dropped(number, Clean.line(why.formatted(values), FINGERPRINT_TEXT_LENGTH), kind, key, names));
         }
 
         private static String field(String[] fields, int index) {
@@ -566,7 +573,7 @@ public record UserConfig(
                 if (release.knows(privilege)) {
                     privileges.add(privilege);
                 } else {
-                    unknown.add(Clean.line(privilege, 100));
+                    unknown.add(Clean.line(privilege, STORED_PRIVILEGE_LENGTH));
                     drop(
                             Dropped.Kind.PRIVILEGE,
                             "unknown-privilege",

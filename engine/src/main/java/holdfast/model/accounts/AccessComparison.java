@@ -23,6 +23,13 @@ import java.util.stream.Stream;
  * @param run the parts of all targets, because a cluster's change and a node's affect the same clients
  */
 public record AccessComparison(String node, AccessEffect change, AccessEffect run, NodeUse use, SshFilter filter) {
+
+    /** This text is compared with a saved plan, so its limit must not change. */
+    private static final int SAVED_PLAN_USER_LENGTH = 400;
+
+    /** This text is compared with a saved plan, so its limit must not change. */
+    private static final int SAVED_PLAN_KEY_LENGTH = 80;
+
     private static final int SHOWN = 20;
 
     public AccessComparison within(AccessEffect all) {
@@ -216,7 +223,7 @@ public record AccessComparison(String node, AccessEffect change, AccessEffect ru
 
     private String describe(RecentClient client) {
         AccessPath path = client.path();
-        String user = Clean.line(path.user(), 400);
+        String user = Clean.line(path.user(), SAVED_PLAN_USER_LENGTH);
         String from =
                 (use.own().filter(own -> own.from().equals(client.from())).isPresent() ? "holdfast's own address " : "")
                         + client.from().shortest();
@@ -234,7 +241,11 @@ public record AccessComparison(String node, AccessEffect change, AccessEffect ru
                 .getOrDefault(path.method(), path.method())
                 .replaceFirst("^SHA256:\\S+ \\((.+)\\)$", "$1");
         return "SSH login as %s from %s (%s, %s)"
-                .formatted(user, from, client.byPassword() ? "password" : "key " + Clean.line(key, 80), last);
+                .formatted(
+                        user,
+                        from,
+                        client.byPassword() ? "password" : "key " + Clean.line(key, SAVED_PLAN_KEY_LENGTH),
+                        last);
     }
 
     /** Paths of one kind with the same sources share a line. */

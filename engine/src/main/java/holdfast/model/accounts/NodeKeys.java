@@ -1,6 +1,7 @@
 package holdfast.model.accounts;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Probe;
@@ -57,7 +58,7 @@ public record NodeKeys(
             @FieldSyntax(".*") String comment) {
         /** The fingerprint and the comment. */
         public String describe() {
-            return fingerprint + (comment.isEmpty() ? "" : " (%s)".formatted(Clean.line(comment, 60)));
+            return fingerprint + (comment.isEmpty() ? "" : " (%s)".formatted(Clean.line(comment, TextSize.NAME)));
         }
     }
 

@@ -15,7 +15,8 @@ public final class Condition {
     /** The value of an attribute that has none, such as the version of a missing package. It satisfies no condition. */
     public static final String UNSET = "(not set)";
 
-    private static final int SHOWN = 120;
+    /** This text is part of a fingerprint, so its limit must not change. */
+    private static final int FINGERPRINT_VALUE_LENGTH = 120;
 
     private final Attribute attribute;
     private final Matcher matcher;
@@ -39,7 +40,8 @@ public final class Condition {
      * @param meaning what the pattern finds, as a noun phrase; may be empty
      */
     public Condition(Attribute attribute, Matcher matcher, List<String> values, String meaning) {
-        this.meaning = meaning.isEmpty() ? "a match for the check's pattern" : Clean.line(meaning, SHOWN);
+        this.meaning =
+                meaning.isEmpty() ? "a match for the check's pattern" : Clean.line(meaning, FINGERPRINT_VALUE_LENGTH);
         this.attribute = attribute;
         this.matcher = matcher;
         this.values = List.copyOf(values);
@@ -211,7 +213,7 @@ public final class Condition {
     }
 
     private String show(String value) {
-        return Clean.line(attribute.type().show(value), SHOWN);
+        return Clean.line(attribute.type().show(value), FINGERPRINT_VALUE_LENGTH);
     }
 
     private Stream<String> parts(String value) {

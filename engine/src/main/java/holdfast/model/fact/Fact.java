@@ -1,6 +1,7 @@
 package holdfast.model.fact;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
@@ -45,7 +46,7 @@ public interface Fact<S> {
             return "%s; %s is the default"
                     .formatted(
                             condition.describe(label, value),
-                            Clean.line(condition.attribute().type().show(value), 100));
+                            Clean.line(condition.attribute().type().show(value), TextSize.NAME));
         }
         return condition.describe(label, value) + found.origin().remark();
     }

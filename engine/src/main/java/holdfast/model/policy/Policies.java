@@ -5,6 +5,7 @@ import holdfast.base.problem.SourceLocation;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Digests;
+import holdfast.base.text.TextSize;
 import holdfast.base.yaml.TextFile;
 import holdfast.base.yaml.Value;
 import holdfast.base.yaml.Value.Kind;
@@ -113,14 +114,14 @@ public final class Policies {
                 notices.add(Clean.line(
                         "%s: the empty list removes nothing from %s, because an override extends a list; to replace it, use a holdfast: map in the inventory"
                                 .formatted(own.where(), key),
-                        600));
+                        TextSize.MESSAGE));
             }
         } else if (!layer.names().isEmpty() && ofHost.contains(lower) && !ofHost.contains(own)) {
             if (differs) {
                 notices.add(Clean.line(
                         "%s: the host's %s takes precedence over the group's at %s; to confirm that, move the host's override below the group's"
                                 .formatted(lower.where(), key, own.where()),
-                        600));
+                        TextSize.MESSAGE));
             }
             return lower;
         }

@@ -2,6 +2,7 @@ package holdfast.model.policy;
 
 import holdfast.base.problem.SourceLocation;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import java.util.List;
 import java.util.Optional;
 
@@ -23,6 +24,6 @@ public record PolicyOverride(
 
     @Override
     public String toString() {
-        return Clean.line("the override '%s' (%s:%d)".formatted(key, where.file(), where.line()), 400);
+        return Clean.line("the override '%s' (%s:%d)".formatted(key, where.file(), where.line()), TextSize.SENTENCE);
     }
 }

@@ -3,6 +3,7 @@ package holdfast.model.policy;
 import holdfast.base.problem.Problems;
 import holdfast.base.problem.SourceLocation;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.base.yaml.Value;
 import holdfast.base.yaml.Value.Entry;
 import holdfast.base.yaml.Value.Kind;
@@ -161,7 +162,7 @@ final class PolicyReader {
                 try {
                     yield Optional.of(CaFile.read(scalar.text(), value.where().file()));
                 } catch (CaFile.InvalidCaFileException e) {
-                    problems.add(value.where(), prefix + path + ": " + Clean.line(e.why(), 300));
+                    problems.add(value.where(), prefix + path + ": " + Clean.line(e.why(), TextSize.VALUE));
                     yield Optional.of(CaFile.NONE);
                 }
             }
@@ -226,7 +227,7 @@ final class PolicyReader {
 
     private static String shown(Value value) {
         return value instanceof Scalar scalar && scalar.kind() != Kind.VAULT && !scalar.isNull()
-                ? "\"" + Clean.line(scalar.text(), 80) + "\""
+                ? "\"" + Clean.line(scalar.text(), TextSize.NAME) + "\""
                 : value.what();
     }
 
@@ -273,7 +274,7 @@ final class PolicyReader {
             }
             Optional<String> error = item.validationError(scalar.text());
             if (error.isPresent()) {
-                problems.add(scalar.where(), prefix + path + ": " + Clean.line(error.get(), 300));
+                problems.add(scalar.where(), prefix + path + ": " + Clean.line(error.get(), TextSize.VALUE));
             } else if (!items.add(scalar.text())) {
                 problems.add(scalar.where(), prefix + path + ": " + scalar.text() + " is listed twice");
             }

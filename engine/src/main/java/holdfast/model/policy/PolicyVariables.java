@@ -14,6 +14,9 @@ import java.util.Optional;
 /** Reads {@code vars:}, in a policy or in a check file. A single value is a list of one. */
 public final class PolicyVariables {
 
+    /** A longer value is an error. */
+    private static final int MAX_VALUE_LENGTH = 2000;
+
     /** Lowercase, so that it cannot replace a shell variable such as PATH. */
     public static final String NAME = "[a-z][a-z0-9_]{0,63}";
 
@@ -44,7 +47,7 @@ public final class PolicyVariables {
         if (item instanceof Scalar scalar
                 && scalar.kind() != Value.Kind.VAULT
                 && !scalar.isNull()
-                && scalar.text().equals(Clean.line(scalar.text(), 2000))) {
+                && scalar.text().equals(Clean.line(scalar.text(), MAX_VALUE_LENGTH))) {
             return Optional.of(scalar.text());
         }
         problems.add(

@@ -1,6 +1,7 @@
 package holdfast.model.proxmox;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Probe;
@@ -106,7 +107,7 @@ public record CorosyncStart(
     private static Reading<Optional<String>> error(String result) {
         if (result.startsWith(REJECTED)) {
             String error = result.substring(REJECTED.length()).replaceFirst("\\.$", "");
-            return Reading.known(Optional.of(Clean.line(error, 300)));
+            return Reading.known(Optional.of(Clean.line(error, TextSize.VALUE)));
         }
         return result.equals("accepted")
                 ? Reading.known(Optional.empty())

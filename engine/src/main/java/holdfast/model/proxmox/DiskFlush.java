@@ -1,6 +1,7 @@
 package holdfast.model.proxmox;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.session.RootSession;
@@ -28,6 +29,6 @@ public final class DiskFlush {
                 session.query(FUNCTIONS + "flush_files /etc/pve/", LIMIT.plusSeconds(10), 64 * 1024);
         return result.ok()
                 ? Optional.empty()
-                : Optional.of(Clean.line(result.output().strip(), 300));
+                : Optional.of(Clean.line(result.output().strip(), TextSize.VALUE));
     }
 }

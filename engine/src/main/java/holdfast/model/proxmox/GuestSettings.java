@@ -1,6 +1,7 @@
 package holdfast.model.proxmox;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Probe;
@@ -114,7 +115,8 @@ public record GuestSettings(
     private static GuestSettings guest(String line, Set<String> trunks) {
         List<String> fields = List.of(line.split("\t"));
         Size size = RowFormat.parseLeading(Size.class, fields)
-                .orElseThrow(() -> new IllegalArgumentException("unrecognized guest: " + Clean.line(line, 100)));
+                .orElseThrow(
+                        () -> new IllegalArgumentException("unrecognized guest: " + Clean.line(line, TextSize.NAME)));
         List<HostAccess> access = new ArrayList<>();
         List<Nic> nics = new ArrayList<>();
         for (String field : fields.subList(4, fields.size())) {
@@ -130,7 +132,7 @@ public record GuestSettings(
             } else if (host.isPresent()) {
                 access.add(host.get());
             } else if (!field.equals("template")) {
-                throw new IllegalArgumentException("unrecognized guest setting: " + Clean.line(field, 100));
+                throw new IllegalArgumentException("unrecognized guest setting: " + Clean.line(field, TextSize.NAME));
             }
         }
         return new GuestSettings(

@@ -1,6 +1,7 @@
 package holdfast.model.proxmox;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Probe;
@@ -82,9 +83,9 @@ public record GuestStarts(
                 read.mode(),
                 read.certainty(),
                 read.kind(),
-                Clean.line(read.option(), 40),
-                Clean.line(read.subject(), 200),
-                Clean.line(read.error(), 300));
+                Clean.line(read.option(), TextSize.NAME),
+                Clean.line(read.subject(), TextSize.VALUE),
+                Clean.line(read.error(), TextSize.VALUE));
     }
 
     public List<StartObstacle> of(String guest, StartObstacle.Mode mode) {

@@ -21,6 +21,9 @@ import java.util.stream.Stream;
  */
 public record MemberAddresses(List<Member> read) {
 
+    /** This text is compared with a saved plan, so its limit must not change. */
+    private static final int SAVED_PLAN_NAME_LENGTH = 64;
+
     public static final MemberAddresses NONE = new MemberAddresses(List.of());
 
     private static final String ADDRESS = "[0-9a-fA-F.:]+(/\\d{1,3})?";
@@ -96,7 +99,7 @@ public record MemberAddresses(List<Member> read) {
                         .flatMap(member -> member.membership().memberNames().stream())
                         .distinct()
                         .filter(name -> !known.contains(name))
-                        .map(name -> Clean.line(name, 64))
+                        .map(name -> Clean.line(name, SAVED_PLAN_NAME_LENGTH))
                         .toList())
                 .filter(names -> !names.isEmpty())
                 .map(names -> Plural.list(names, 5));

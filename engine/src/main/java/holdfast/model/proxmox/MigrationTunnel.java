@@ -15,6 +15,9 @@ import java.util.Set;
  */
 public record MigrationTunnel(String from, String to, boolean isKnown, Set<Fault> faults, List<String> settings) {
 
+    /** The settings of the members are compared, so this limit is not one for display. */
+    private static final int COMPARED_SETTING_LENGTH = 100;
+
     /** The fingerprint key of a tunnel that fails. Its values are the two members. */
     public static final String FAULT = "migration-tunnel-failed";
 
@@ -45,7 +48,8 @@ public record MigrationTunnel(String from, String to, boolean isKnown, Set<Fault
         String prefix = "tunnel setting ";
         List<String> settings = lines.stream()
                 .filter(line -> line.startsWith(prefix))
-                .map(line -> Clean.line(line.substring(prefix.length()), 100).toLowerCase(Locale.ROOT))
+                .map(line -> Clean.line(line.substring(prefix.length()), COMPARED_SETTING_LENGTH)
+                        .toLowerCase(Locale.ROOT))
                 .toList();
         return new MigrationTunnel(from, to, !faults.isEmpty(), faults, settings);
     }

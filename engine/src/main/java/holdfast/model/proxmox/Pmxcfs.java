@@ -1,6 +1,7 @@
 package holdfast.model.proxmox;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.ScriptFile;
@@ -38,7 +39,8 @@ public record Pmxcfs(State state, String refusal, Optional<PmxcfsDiagnosis> diag
 
     private static Pmxcfs parse(Sections sections) {
         String text = sections.required("state");
-        String refusal = text.matches("refuses .+") ? Clean.line(text.substring("refuses ".length()), 100) : "";
+        String refusal =
+                text.matches("refuses .+") ? Clean.line(text.substring("refuses ".length()), TextSize.NAME) : "";
         State state = switch (text) {
             case "works" -> State.WORKS;
             case "no-quorum", "unconnected" -> State.NO_QUORUM;
@@ -46,7 +48,8 @@ public record Pmxcfs(State state, String refusal, Optional<PmxcfsDiagnosis> diag
             case "hung" -> State.HUNG;
             default -> {
                 if (refusal.isEmpty()) {
-                    throw new IllegalArgumentException("unrecognized state of pmxcfs: " + Clean.line(text, 100));
+                    throw new IllegalArgumentException(
+                            "unrecognized state of pmxcfs: " + Clean.line(text, TextSize.NAME));
                 }
                 yield State.REFUSES_WRITES;
             }

@@ -2,6 +2,7 @@ package holdfast.model.proxmox;
 
 import holdfast.base.text.Clean;
 import holdfast.base.text.Manual;
+import holdfast.base.text.TextSize;
 import holdfast.remote.probe.Sections;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,8 +36,8 @@ public record PmxcfsDiagnosis(String unit, String error, String ha, List<String>
 
     static PmxcfsDiagnosis parse(Sections sections) {
         return new PmxcfsDiagnosis(
-                Clean.line(sections.required("unit"), 20),
-                Clean.line(sections.required("log"), 300),
+                Clean.line(sections.required("unit"), TextSize.NAME),
+                Clean.line(sections.required("log"), TextSize.VALUE),
                 sections.required("ha"),
                 List.of(sections.required("failed").split(" ")),
                 List.of(sections.required("obstacles").split(" ")));

@@ -25,6 +25,9 @@ import java.util.TreeSet;
 /** Derives the accesses that a run has ended and granted from the attributes of each subject, before and after the run. */
 public final class AccessEvents {
 
+    /** This text is stored and compared, so its limit must not change. */
+    private static final int STORED_TEXT_LENGTH = 2000;
+
     // The prefixes of subjects, and their attributes. Nodes store these names, so they must not change.
     public static final String ACCOUNT = "account ";
     public static final String USER = "user ";
@@ -87,8 +90,8 @@ public final class AccessEvents {
             }
             AttributeRow row = parsed.get();
             (row.isAfter() ? after : before)
-                    .computeIfAbsent(Clean.line(row.subject(), 2000), subject -> new TreeMap<>())
-                    .put(Clean.line(row.attribute(), 2000), row.value());
+                    .computeIfAbsent(Clean.line(row.subject(), STORED_TEXT_LENGTH), subject -> new TreeMap<>())
+                    .put(Clean.line(row.attribute(), STORED_TEXT_LENGTH), row.value());
         }
         return of(run.id(), cause(run.command()), before, after);
     }

@@ -1,6 +1,7 @@
 package holdfast.model.record;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Sections;
@@ -59,7 +60,7 @@ public record MaintenanceHold(
         return new MaintenanceHold(
                 directory.startsWith("/etc/pve/") ? SHARED : LOCAL,
                 holder.stream().findFirst().filter(run -> run.matches("[\\w-]{1,64}")),
-                Clean.line(holder.stream().skip(1).findFirst().orElse("?"), 200),
+                Clean.line(holder.stream().skip(1).findFirst().orElse("?"), TextSize.VALUE),
                 since,
                 elapsed(since, now),
                 elapsed(time(sections, "maintenance-times", 1), now),

@@ -3,6 +3,7 @@ package holdfast.model.record;
 import holdfast.base.text.Attribution;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
+import holdfast.base.text.TextSize;
 import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Probe;
@@ -48,6 +49,12 @@ public record NodeRecord(
         List<String> changes,
         List<String> files,
         List<String> lastChanged) {
+
+    /** This text is stored and compared, so its limit must not change. */
+    private static final int STORED_OPERATOR_LENGTH = 100;
+
+    /** This text is stored and compared, so its limit must not change. */
+    private static final int STORED_USER_LENGTH = 40;
 
     /** How the run ended on the node. */
     public enum State {
@@ -129,7 +136,7 @@ public record NodeRecord(
     public List<String> missed() {
         return changes.stream()
                 .filter(entry -> entry.startsWith(MISSED))
-                .map(entry -> Clean.line(entry.substring(MISSED.length()).replace('+', ' '), 60))
+                .map(entry -> Clean.line(entry.substring(MISSED.length()).replace('+', ' '), TextSize.NAME))
                 .toList();
     }
 
@@ -209,14 +216,14 @@ public record NodeRecord(
                     case "open" -> State.OPEN;
                     default -> State.NONE;
                 },
-                Clean.line(row.command(), 20),
+                Clean.line(row.command(), TextSize.NAME),
                 new Attribution(
-                        Clean.line(row.person().isEmpty() ? row.operator() : row.person(), 100),
-                        Clean.line(row.operator(), 40),
+                        Clean.line(row.person().isEmpty() ? row.operator() : row.person(), STORED_OPERATOR_LENGTH),
+                        Clean.line(row.operator(), STORED_USER_LENGTH),
                         Optional.of(row.commit()),
                         Optional.of(row.job())),
-                Clean.line(row.why(), 200),
-                Clean.line(row.controller(), 60),
+                Clean.line(row.why(), TextSize.VALUE),
+                Clean.line(row.controller(), TextSize.NAME),
                 Optional.of(row.undoes()).filter(NodeRecord::isRunId),
                 List.of(row.changes().split(" ")),
                 List.of(row.files().split(" ")),
@@ -242,7 +249,7 @@ public record NodeRecord(
     /** Returns the text of a holder file. No value can add a line. */
     public static String holder(Map<String, String> lines) {
         StringBuilder text = new StringBuilder();
-        lines.forEach((key, value) -> text.append("%s=%s\n".formatted(key, Clean.line(value, 300))));
+        lines.forEach((key, value) -> text.append("%s=%s\n".formatted(key, Clean.line(value, TextSize.VALUE))));
         return text.toString();
     }
 
@@ -257,8 +264,9 @@ public record NodeRecord(
     /** As {@link #note(String, String, Map, String)}, with the words of {@link #changes}. */
     public static String note(
             String run, String command, Map<String, String> author, String controller, List<String> changes) {
-        String holder = "command=%s\n%scontroller=%s".formatted(command, holder(author), Clean.line(controller, 200))
-                + (changes.isEmpty() ? "" : "\nchanges=" + String.join(" ", changes));
+        String holder =
+                "command=%s\n%scontroller=%s".formatted(command, holder(author), Clean.line(controller, TextSize.VALUE))
+                        + (changes.isEmpty() ? "" : "\nchanges=" + String.join(" ", changes));
         return """
                 (umask 077; b=/var/lib/holdfast; d=$b/other/%s; mkdir -p "$b" && [ ! -L "$b" ] && [ -O "$b" ] && mkdir -p "$d" || exit
                 [ -s "$d/holder" ] || printf '%%s\\nsince=%%s\\n' %s "$(date +%%s)" >"$d/holder"; touch "$d/ended") 2>/dev/null || :

@@ -1,6 +1,7 @@
 package holdfast.model.record;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.model.proxmox.Membership;
 import holdfast.model.record.PendingChange.State;
 import holdfast.remote.probe.CacheMode;
@@ -83,7 +84,7 @@ public record NodeWork(
     /** The node that was read, and the controller's time at that moment. */
     private record Observer(Reading<Membership> membership, Instant now) {
         String name() {
-            return Clean.line(membership.map(Membership::nodeName).orElse("this node"), 100);
+            return Clean.line(membership.map(Membership::nodeName).orElse("this node"), TextSize.NAME);
         }
 
         boolean hasQuorumWith(String member) {
@@ -151,9 +152,9 @@ public record NodeWork(
         String run = holder.getOrDefault("run", "");
         return new PendingChange(
                 run.matches("[A-Za-z0-9-]{1,64}") ? run : "?",
-                Clean.line(holder.getOrDefault("person", holder.getOrDefault("operator", "?")), 100),
-                Clean.line(holder.getOrDefault("controller", "?"), 100),
-                Clean.line(member, 100),
+                Clean.line(holder.getOrDefault("person", holder.getOrDefault("operator", "?")), TextSize.NAME),
+                Clean.line(holder.getOrDefault("controller", "?"), TextSize.NAME),
+                Clean.line(member, TextSize.NAME),
                 state,
                 deadline,
                 observer.hasQuorumWith(member),

@@ -14,6 +14,9 @@ import java.util.TreeMap;
  */
 public record UnfinishedOffboarding(String user, List<String> accounts, List<String> keys) {
 
+    /** This text is part of a fingerprint, so its limit must not change. */
+    private static final int FINGERPRINT_NAME_LENGTH = 200;
+
     // Nodes store these prefixes, so they must not change.
     private static final String USER = "offboard-user:";
     private static final String ACCOUNT = "offboard-account:";
@@ -55,7 +58,7 @@ public record UnfinishedOffboarding(String user, List<String> accounts, List<Str
     private static List<String> values(NodeRecord record, String prefix) {
         return record.changes().stream()
                 .filter(word -> word.startsWith(prefix))
-                .map(word -> Clean.line(word.substring(prefix.length()), 200))
+                .map(word -> Clean.line(word.substring(prefix.length()), FINGERPRINT_NAME_LENGTH))
                 .toList();
     }
 }

@@ -1,6 +1,7 @@
 package holdfast.model.retention;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.model.retention.RetentionSetting.Location;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Phase;
@@ -42,7 +43,7 @@ public record HigherRetention(String path, String defaults) {
                     Phase.PROBE,
                     "cannot read the limits of the journal, so restoring %s could delete logs: %s; correct this on the node, and try again",
                     path,
-                    Clean.line(limits.output().strip(), 200));
+                    Clean.line(limits.output().strip(), TextSize.VALUE));
         }
         return new HigherRetention(path, limits.output());
     }

@@ -26,6 +26,12 @@ import java.util.stream.Stream;
  */
 public final class AccessState {
 
+    /** This text is stored and compared, so its limit must not change. */
+    private static final int STORED_TEXT_LENGTH = 2000;
+
+    /** This text is compared with a saved plan, so its limit must not change. */
+    private static final int SAVED_PLAN_COMMENT_LENGTH = 60;
+
     static final String ACCOUNT = AccessEvents.ACCOUNT;
     static final String USER = AccessEvents.USER;
     static final String TOKEN = AccessEvents.TOKEN;
@@ -114,7 +120,7 @@ public final class AccessState {
     }
 
     private static String clean(String text) {
-        return Clean.line(text.replace('\t', ' '), 2000).strip();
+        return Clean.line(text.replace('\t', ' '), STORED_TEXT_LENGTH).strip();
     }
 
     AccessState withoutKeys(Set<String> fingerprints) {
@@ -173,6 +179,7 @@ public final class AccessState {
     /** Returns the fingerprint and the comment. */
     public String describe(String account, String fingerprint) {
         String comment = of(ACCOUNT + account).getOrDefault(KEY + fingerprint, "");
-        return fingerprint + (comment.isEmpty() ? "" : " (%s)".formatted(Clean.line(comment, 60)));
+        return fingerprint
+                + (comment.isEmpty() ? "" : " (%s)".formatted(Clean.line(comment, SAVED_PLAN_COMMENT_LENGTH)));
     }
 }

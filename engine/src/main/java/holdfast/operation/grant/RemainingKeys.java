@@ -2,6 +2,7 @@ package holdfast.operation.grant;
 
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.base.text.TextSize;
 import holdfast.model.accounts.NodeKeys;
 import holdfast.model.accounts.NodeKeys.KeyLine;
 import holdfast.model.accounts.NodeKeys.Kind;
@@ -114,7 +115,7 @@ final class RemainingKeys {
             found.agents()
                     .forEach(agent -> all.add(FollowUp.review(
                             "%s on %s may accept logins by its own access rules. Remove the person there too"
-                                    .formatted(Clean.line(agent, 80), node.name()),
+                                    .formatted(Clean.line(agent, TextSize.NAME), node.name()),
                             "")));
         }
         return all;

@@ -32,6 +32,12 @@ import java.util.Map;
  */
 record WritableCluster(String name, ClusterAccess access, List<Member> members, Map<String, String> others) {
 
+    /** This text is stored and compared, so its limit must not change. */
+    private static final int STORED_CLUSTER_NAME_LENGTH = 100;
+
+    /** This text is stored and compared, so its limit must not change. */
+    private static final int STORED_PURPOSE_LENGTH = 300;
+
     /** pveum waits up to ten seconds for a lock, and a step may run it several times. */
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -82,7 +88,7 @@ record WritableCluster(String name, ClusterAccess access, List<Member> members, 
                         .filter(other -> other.name().equals(cluster.name()))
                         .count()
                 > 1;
-        String name = Clean.line(cluster.name(), 100)
+        String name = Clean.line(cluster.name(), STORED_CLUSTER_NAME_LENGTH)
                 + (ambiguous ? " of " + cluster.members().getFirst() : "");
         return ClusterAccess.of(files)
                 .then(access -> access.others().values().stream().anyMatch(differing -> differing.contains("user.cfg"))
@@ -111,7 +117,7 @@ record WritableCluster(String name, ClusterAccess access, List<Member> members, 
     static PlannedCommand step(String purpose, String command, String undoPurpose, String undo) {
         return new PlannedCommand(
                 command,
-                Clean.line(purpose, 300),
+                Clean.line(purpose, STORED_PURPOSE_LENGTH),
                 undo.isEmpty() ? "" : new UndoScript(undoPurpose, undo).text(),
                 List.of(),
                 TIMEOUT,

@@ -1,6 +1,7 @@
 package holdfast.operation.maintenance;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.model.quorum.RunActivity;
 import holdfast.model.record.MaintenanceHold;
 import holdfast.remote.probe.Probe;
@@ -30,7 +31,7 @@ public final class MaintenanceActivity {
         if (progress.isEmpty()) {
             return activity(hold, new Reading.Unknown<>(LockProgress.whyUnreadable(hold.progress())), "");
         }
-        String member = Clean.line(progress.get().member(), 100);
+        String member = Clean.line(progress.get().member(), TextSize.NAME);
         Checkpoint state = progress.get().checkpoint();
         return activity(
                 hold,

@@ -10,6 +10,7 @@ import holdfast.base.text.Attribution;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Reasons;
 import holdfast.base.text.Shell;
+import holdfast.base.text.TextSize;
 import holdfast.inventory.Assignment;
 import holdfast.model.proxmox.ClusterFiles;
 import holdfast.model.proxmox.Guest;
@@ -85,7 +86,7 @@ public final class SshOperations implements Operations {
             Path directory) {
         /** The second line of the lock's holder file. */
         String holder() {
-            return Clean.line(by.operator() + " on " + machine, 200);
+            return Clean.line(by.operator() + " on " + machine, TextSize.VALUE);
         }
     }
 
@@ -380,7 +381,7 @@ public final class SshOperations implements Operations {
     private static List<String> after(String prefix, String output) {
         return output.lines()
                 .filter(line -> line.startsWith(prefix))
-                .map(line -> Clean.line(line.substring(prefix.length()), 300))
+                .map(line -> Clean.line(line.substring(prefix.length()), TextSize.VALUE))
                 .toList();
     }
 

@@ -4,6 +4,7 @@ import holdfast.audit.scan.NodeReader;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
+import holdfast.base.text.TextSize;
 import holdfast.inventory.Assignment;
 import holdfast.model.netfilter.TrafficObservation;
 import holdfast.model.proxmox.Membership;
@@ -64,7 +65,7 @@ public record ObservationPlan(List<TargetPlan> targets, Map<String, String> coun
                 case Reading.Known<State>(var state) ->
                     state.run()
                             .ifPresentOrElse(
-                                    earlier -> plan.counting.put(name, Clean.line(earlier, 70)),
+                                    earlier -> plan.counting.put(name, Clean.line(earlier, TextSize.NAME)),
                                     () -> plan.targets.add(
                                             DirectPlans.onNode(node.assignment(), state.membership(), steps)));
             }

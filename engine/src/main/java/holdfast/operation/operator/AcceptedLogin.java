@@ -14,6 +14,10 @@ import java.util.regex.Pattern;
  * @param port the client's port
  */
 public record AcceptedLogin(AccessPath path, Cidr source, int port) {
+
+    /** This text is compared with a saved plan, so its limit must not change. */
+    static final int SAVED_PLAN_USER_LENGTH = 64;
+
     /** A method other than a key or a password, or one that is not known. */
     public static final String OTHER_METHOD = "-";
 
@@ -35,7 +39,7 @@ public record AcceptedLogin(AccessPath path, Cidr source, int port) {
         } else if (key.matches()) {
             method = key.group(1);
         }
-        AccessPath path = AccessPath.login(Clean.line(fields.group(2), 64), method);
+        AccessPath path = AccessPath.login(Clean.line(fields.group(2), SAVED_PLAN_USER_LENGTH), method);
         int port = Integer.parseInt(fields.group(4));
         return address(fields.group(3)).map(source -> new AcceptedLogin(path, source, port));
     }

@@ -82,7 +82,9 @@ record SessionTrace(
         Optional<AcceptedLogin> announced = AcceptedLogin.address(connection.source())
                 .filter(source -> connection.sourcePort().matches("\\d{1,5}"))
                 .map(source -> new AcceptedLogin(
-                        AccessPath.login(Clean.line(row.user(), 64), AcceptedLogin.OTHER_METHOD),
+                        AccessPath.login(
+                                Clean.line(row.user(), AcceptedLogin.SAVED_PLAN_USER_LENGTH),
+                                AcceptedLogin.OTHER_METHOD),
                         source,
                         Integer.parseInt(connection.sourcePort())));
         Optional<AcceptedLogin> accepted = AcceptedLogin.parse(row.logged())

@@ -4,6 +4,7 @@ import holdfast.base.text.Clean;
 import holdfast.base.text.Manual;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
+import holdfast.base.text.TextSize;
 import holdfast.model.access.AccessFiles;
 import holdfast.model.access.ClusterAccess;
 import holdfast.model.access.PermissionDecision;
@@ -159,14 +160,15 @@ public final class Diagnosis {
         Step step(String name, String summary, String... next) {
             List<String> evidence = Stream.of(failed, unknown, passed)
                     .flatMap(List::stream)
-                    .map(line -> Clean.line(line, 300))
+                    .map(line -> Clean.line(line, TextSize.VALUE))
                     .toList();
             if (!failed.isEmpty()) {
-                return new Step(name, State.WRONG, Clean.line(failed.get(0), 300), evidence, List.of(next));
+                return new Step(name, State.WRONG, Clean.line(failed.get(0), TextSize.VALUE), evidence, List.of(next));
             }
             return unknown.isEmpty()
                     ? new Step(name, State.RIGHT, summary, evidence, List.of())
-                    : new Step(name, State.UNKNOWN, Clean.line(unknown.get(0), 300), evidence, List.of(next));
+                    : new Step(
+                            name, State.UNKNOWN, Clean.line(unknown.get(0), TextSize.VALUE), evidence, List.of(next));
         }
     }
 
@@ -238,7 +240,7 @@ public final class Diagnosis {
 
     private Step unread(String name) {
         String why = access instanceof Reading.Unknown<ClusterAccess>(var reason) ? reason : "";
-        return new Step(name, State.UNKNOWN, Clean.line(why, 300), List.of(), List.of());
+        return new Step(name, State.UNKNOWN, Clean.line(why, TextSize.VALUE), List.of(), List.of());
     }
 
     private String quoted() {

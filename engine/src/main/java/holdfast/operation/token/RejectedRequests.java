@@ -1,6 +1,7 @@
 package holdfast.operation.token;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Reading;
@@ -35,7 +36,7 @@ public record RejectedRequests(String address, int calls, String last) {
                         member.session().run(script(stamp), TokenOperator.READ, TokenOperator.OUTPUT);
                 return response.ok()
                         ? Reading.known(parse(response.output()))
-                        : Reading.unknown("%s", Clean.line(response.output().strip(), 200));
+                        : Reading.unknown("%s", Clean.line(response.output().strip(), TextSize.VALUE));
             } catch (NodeException e) {
                 return new Reading.Unknown<>(e.why());
             }
@@ -63,7 +64,7 @@ public record RejectedRequests(String address, int calls, String last) {
 
     static List<RejectedRequests> parse(String output) {
         return RowFormat.tabs(Row.class).recognized(output).stream()
-                .map(row -> new RejectedRequests(row.address(), row.count(), Clean.line(row.last(), 40)))
+                .map(row -> new RejectedRequests(row.address(), row.count(), Clean.line(row.last(), TextSize.NAME)))
                 .toList();
     }
 }

@@ -2,6 +2,7 @@ package holdfast.operation.token;
 
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
+import holdfast.base.text.TextSize;
 import holdfast.model.access.Principal;
 import holdfast.operation.token.TokenOperator.Member;
 import holdfast.remote.node.NodeException;
@@ -57,7 +58,8 @@ public final class RevokedSecrets implements AutoCloseable {
                 member -> run(member, script.toString(), TokenOperator.READ)
                         .then(output -> DIRECTORY.matcher(output).matches()
                                 ? Reading.known(output)
-                                : Reading.unknown("the secrets could not be read: %s", Clean.line(output, 200))));
+                                : Reading.unknown(
+                                        "the secrets could not be read: %s", Clean.line(output, TextSize.VALUE))));
     }
 
     /** Makes all calls at once, because Proxmox VE delays each rejection by three seconds. */
@@ -91,7 +93,7 @@ public final class RevokedSecrets implements AutoCloseable {
                     .orElse("the API did not respond");
             statuses.add(ApiCall.status(response)
                     .<Reading<ApiCall.Status>>map(Reading::known)
-                    .orElseGet(() -> Reading.unknown("%s", Clean.line(response, 200))));
+                    .orElseGet(() -> Reading.unknown("%s", Clean.line(response, TextSize.VALUE))));
         }
         return new Responses(statuses, output.substring(output.lastIndexOf('\n') + 1));
     }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import holdfast.base.text.Clean;
 import holdfast.base.text.Digests;
+import holdfast.base.text.TextSize;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Secret;
 import holdfast.remote.probe.Reading;
@@ -54,7 +55,7 @@ public final class SecretLookup {
     static Reading<Map<String, String>> parse(boolean ok, String output) {
         List<String> lines = output.strip().lines().toList();
         if (!ok || lines.isEmpty() || !lines.getLast().equals("complete")) {
-            return Reading.unknown("the secrets could not be compared: %s", Clean.line(output.strip(), 200));
+            return Reading.unknown("the secrets could not be compared: %s", Clean.line(output.strip(), TextSize.VALUE));
         }
         Map<String, String> ids = new HashMap<>();
         for (String line : lines.subList(0, lines.size() - 1)) {

@@ -4,6 +4,7 @@ import holdfast.audit.query.WritableMember;
 import holdfast.audit.scan.Progress;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
+import holdfast.base.text.TextSize;
 import holdfast.inventory.Assignment;
 import holdfast.model.access.AccessEdits;
 import holdfast.model.access.AccessFiles;
@@ -115,7 +116,7 @@ public final class TokenOperator implements AutoCloseable {
                 progress.reached(assignment.target().name(), Phase.DONE);
                 return Reading.known(session);
             } catch (NodeException e) {
-                return new Reading.Unknown<>(Clean.line(e.why(), 500));
+                return new Reading.Unknown<>(Clean.line(e.why(), TextSize.SENTENCE));
             }
         });
         for (int i = 0; i < assignments.size(); i++) {
@@ -184,7 +185,7 @@ public final class TokenOperator implements AutoCloseable {
         throw new TokenException(
                 false,
                 "nothing was changed: no member of %s is currently writable: %s"
-                        .formatted(cluster, Clean.line(String.join("; ", why), 900)));
+                        .formatted(cluster, Clean.line(String.join("; ", why), TextSize.MESSAGE)));
     }
 
     /** Makes the changed member record how this run changes access, so that an undo can detect later changes. */
@@ -232,7 +233,7 @@ public final class TokenOperator implements AutoCloseable {
             keepChanges.ifPresent(Runnable::run);
         }
         try {
-            journal.add(new Entry.Finished(time.instant(), cluster, state, Clean.line(message, 500)));
+            journal.add(new Entry.Finished(time.instant(), cluster, state, Clean.line(message, TextSize.SENTENCE)));
         } catch (JournalException e) {
             // The change is complete and reported on screen. The journal will show an interrupted run.
             return;
@@ -244,7 +245,7 @@ public final class TokenOperator implements AutoCloseable {
      * leave the node, because they quote those lines, whatever they contain.
      */
     static String run(Member member, String command) throws NodeException, TokenException {
-        String logLine = Clean.line(command.replaceFirst("^LC_ALL=\\S+ ", ""), 300);
+        String logLine = Clean.line(command.replaceFirst("^LC_ALL=\\S+ ", ""), TextSize.VALUE);
         RootSession.ScriptResult response = member.session()
                 .run(
                         """
@@ -275,7 +276,10 @@ public final class TokenOperator implements AutoCloseable {
             throw new TokenException(
                     false,
                     "%s failed on %s: %s"
-                            .formatted(logLine, member.name(), Clean.line(errorMessage(response.output()), 400)));
+                            .formatted(
+                                    logLine,
+                                    member.name(),
+                                    Clean.line(errorMessage(response.output()), TextSize.SENTENCE)));
         }
         return response.output();
     }
@@ -316,7 +320,7 @@ public final class TokenOperator implements AutoCloseable {
                                                 + Clean.line(
                                                         withoutSecrets(response.output())
                                                                 .strip(),
-                                                        200)));
+                                                        TextSize.VALUE)));
             } catch (NodeException e) {
                 return new Reading.Unknown<>(e.why());
             }

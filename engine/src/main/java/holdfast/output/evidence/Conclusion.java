@@ -4,6 +4,7 @@ import holdfast.audit.check.Severity;
 import holdfast.audit.result.Finding;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.base.text.TextSize;
 import holdfast.model.policy.Waiver;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -159,7 +160,7 @@ public final class Conclusion {
                                 waiver.nodes().equals(List.of("*")) ? "all" : Plural.list(waiver.nodes(), NAMES),
                                 waiver.scope(),
                                 waiver.owner(),
-                                Clean.line(waiver.reason(), 200),
+                                Clean.line(waiver.reason(), TextSize.VALUE),
                                 waiver.expires())));
     }
 

@@ -3,6 +3,7 @@ package holdfast.output.evidence;
 import holdfast.audit.framework.Framework;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Digests;
+import holdfast.base.text.TextSize;
 import holdfast.remote.probe.ScriptFile;
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -104,8 +105,9 @@ public final class EvidenceArchive {
                         "exported: %s by %s".formatted(export.at().truncatedTo(ChronoUnit.SECONDS), export.by()),
                         "history head: " + export.history().head().orElse("none"),
                         "history verification: " + (export.history().intact() ? "intact" : "FAILED"))
-                .forEach(
-                        line -> text.append("# ").append(Clean.line(line, 1000)).append('\n'));
+                .forEach(line -> text.append("# ")
+                        .append(Clean.line(line, TextSize.MESSAGE))
+                        .append('\n'));
         digests.forEach(
                 (name, digest) -> text.append(digest).append("  ").append(name).append('\n'));
         return text.toString();

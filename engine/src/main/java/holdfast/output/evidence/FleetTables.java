@@ -4,6 +4,7 @@ import holdfast.audit.check.Severity;
 import holdfast.audit.result.Finding;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.base.text.TextSize;
 import holdfast.model.policy.Waiver;
 import java.time.Duration;
 import java.time.ZoneOffset;
@@ -167,7 +168,7 @@ record FleetTables(Evidence evidence) {
                             waiver.check(),
                             String.join(", ", waiver.nodes()),
                             waiver.owner(),
-                            Clean.line(waiver.reason(), 2000),
+                            Clean.line(waiver.reason(), TextSize.PARAGRAPH),
                             waiver.expires(),
                             days.from(),
                             days.to(),
@@ -185,7 +186,7 @@ record FleetTables(Evidence evidence) {
                                 MINUTE.format(approval.at()),
                                 approval.run(),
                                 approval.who() + approval.by().source(),
-                                Clean.line(approval.why(), 2000),
+                                Clean.line(approval.why(), TextSize.PARAGRAPH),
                                 approval.until()
                                         .map(end -> Period.day(end).toString())
                                         .orElse(""))));

@@ -1,6 +1,7 @@
 package holdfast.output.evidence;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -23,7 +24,7 @@ public record Table(String name, List<String> columns, List<List<String>> rows) 
     /** Joins untrusted texts as the items of a cell. */
     static String items(Stream<String> texts) {
         return texts.filter(text -> !text.isEmpty())
-                .map(text -> Clean.line(text, 600))
+                .map(text -> Clean.line(text, TextSize.MESSAGE))
                 .collect(Collectors.joining("\n"));
     }
 

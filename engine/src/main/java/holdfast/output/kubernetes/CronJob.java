@@ -2,6 +2,7 @@ package holdfast.output.kubernetes;
 
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
+import holdfast.base.text.TextSize;
 import holdfast.base.text.UnitArgument;
 import holdfast.base.yaml.YamlWriter;
 import holdfast.output.schedule.Schedule;
@@ -61,7 +62,8 @@ public record CronJob(
         sshDirectory = Map.copyOf(sshDirectory);
         secrets = Map.copyOf(secrets);
         if (!image.matches("[a-z0-9][A-Za-z0-9._:/@-]{0,250}")) {
-            throw new IllegalArgumentException("'%s' is not a valid image name".formatted(Clean.line(image, 80)));
+            throw new IllegalArgumentException(
+                    "'%s' is not a valid image name".formatted(Clean.line(image, TextSize.NAME)));
         }
         if (program.isPresent() && !program.get().isAbsolute()) {
             throw new IllegalArgumentException("%s is not an absolute path".formatted(program.get()));
@@ -69,8 +71,8 @@ public record CronJob(
         List<String> keys = new ArrayList<>(sshDirectory.keySet());
         keys.addAll(secrets.keySet());
         keys.stream().filter(key -> !isKey(key)).findFirst().ifPresent(key -> {
-            throw new IllegalArgumentException(
-                    "'%s' is not a valid Secret key; use only letters, digits and -._".formatted(Clean.line(key, 80)));
+            throw new IllegalArgumentException("'%s' is not a valid Secret key; use only letters, digits and -._"
+                    .formatted(Clean.line(key, TextSize.NAME)));
         });
     }
 
@@ -112,7 +114,7 @@ public record CronJob(
                 .forEach(file -> words.append(" --from-file=")
                         .append(file.getKey())
                         .append('=')
-                        .append(Clean.line(Shell.quote(file.getValue().toString()), 500)));
+                        .append(Clean.line(Shell.quote(file.getValue().toString()), TextSize.SENTENCE)));
         return words.toString();
     }
 

@@ -31,6 +31,9 @@ import java.util.stream.Stream;
 public record AlertCondition(
         Kind kind, Scope subject, String check, Optional<Severity> severity, String state, String message) {
 
+    /** This text is stored and compared, so its limit must not change. */
+    private static final int STORED_SCOPE_LENGTH = 200;
+
     /** The type of a condition. */
     public enum Kind {
         /** A check fails and is not waived. */
@@ -164,7 +167,7 @@ public record AlertCondition(
         return new Scope(
                 "waiver",
                 "%s for %s".formatted(waiver.check(), String.join(", ", waiver.nodes()))
-                        + (waiver.isEntire() ? "" : " (" + Clean.line(waiver.scope(), 200) + ")"));
+                        + (waiver.isEntire() ? "" : " (" + Clean.line(waiver.scope(), STORED_SCOPE_LENGTH) + ")"));
     }
 
     /** Returns the findings of a subject. */

@@ -2,6 +2,7 @@ package holdfast.output.notify;
 
 import holdfast.base.process.Subprocess;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -33,7 +34,8 @@ final class DeliveryProcess {
                 String last =
                         output.text().lines().reduce((one, other) -> other).orElse("");
                 throw new NotifyException(
-                        "%s exited with status %d%s", name, status, last.isBlank() ? "" : ": " + Clean.line(last, 300));
+                        "%s exited with status %d%s",
+                        name, status, last.isBlank() ? "" : ": " + Clean.line(last, TextSize.VALUE));
             }
         } catch (TimeoutException e) {
             throw new NotifyException(
@@ -41,7 +43,7 @@ final class DeliveryProcess {
                     name, limit.toSeconds());
         } catch (IOException e) {
             throw new NotifyException(
-                    "%s could not be started: %s", name, Clean.line(String.valueOf(e.getMessage()), 300));
+                    "%s could not be started: %s", name, Clean.line(String.valueOf(e.getMessage()), TextSize.VALUE));
         }
     }
 }

@@ -6,6 +6,7 @@ import holdfast.audit.result.MessageParts;
 import holdfast.audit.result.Run;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.base.text.TextSize;
 import holdfast.output.notify.Notification.Event;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -114,7 +115,7 @@ record EventLines(List<Event> events, Map<Event, Event> causes, TextFormat forma
 
     private String changesOf(Event event, int room) {
         List<String> all = event.news().lines(format == TextFormat.PLAIN && event.isWorse()).stream()
-                .map(line -> "    " + format.quote(Clean.line(line, 400)))
+                .map(line -> "    " + format.quote(Clean.line(line, TextSize.SENTENCE)))
                 .toList();
         List<String> lines = first(all, room - COUNT_LINE);
         if (!lines.isEmpty() && lines.size() < all.size()) {
@@ -156,7 +157,7 @@ record EventLines(List<Event> events, Map<Event, Event> causes, TextFormat forma
                 .toList();
         List<String> consequences = same.stream()
                 .filter(causes::containsKey)
-                .map(one -> "%s (%s)".formatted(Clean.line(one.check(), 80), one.description()))
+                .map(one -> "%s (%s)".formatted(Clean.line(one.check(), TextSize.NAME), one.description()))
                 .distinct()
                 .toList();
         boolean isExample = same.stream().anyMatch(one -> !key(root(one), false).equals(key(event, false)));
@@ -167,13 +168,15 @@ record EventLines(List<Event> events, Map<Event, Event> causes, TextFormat forma
         return "%s%s: %s%s%s%s"
                 .formatted(
                         severity(event),
-                        Clean.line(Plural.list(names, isShort ? 3 : 12), 400),
+                        Clean.line(Plural.list(names, isShort ? 3 : 12), TextSize.SENTENCE),
                         event.description(),
-                        event.check().isEmpty() ? "" : ": " + Clean.line(event.check(), 80),
+                        event.check().isEmpty() ? "" : ": " + Clean.line(event.check(), TextSize.NAME),
                         (isShort && !isComplete) || message.isEmpty()
                                 ? ""
-                                : (isExample ? ": on %s: ".formatted(Clean.line(names.getFirst(), 80)) : ": ")
-                                        + Clean.line(message, isComplete ? 900 : 300),
+                                : (isExample
+                                                ? ": on %s: ".formatted(Clean.line(names.getFirst(), TextSize.NAME))
+                                                : ": ")
+                                        + Clean.line(message, isComplete ? TextSize.MESSAGE : TextSize.VALUE),
                         consequences.isEmpty() ? "" : relation + Plural.list(consequences, 12));
     }
 

@@ -1,6 +1,7 @@
 package holdfast.output.notify;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import jakarta.mail.MessagingException;
 import jakarta.mail.Session;
 import jakarta.mail.internet.MimeMessage;
@@ -36,7 +37,7 @@ final class MailMessage {
      */
     static String checked(String address) {
         if (!isAddress(address)) {
-            throw new IllegalArgumentException("not a valid email address: " + Clean.line(address, 100));
+            throw new IllegalArgumentException("not a valid email address: " + Clean.line(address, TextSize.NAME));
         }
         return address;
     }
@@ -58,7 +59,7 @@ final class MailMessage {
             message.setHeader("From", "holdfast <%s>".formatted(checked(from.get())));
         }
         message.setHeader("To", checked(to));
-        message.setSubject(Clean.line(notice.headline(), 200), "utf-8");
+        message.setSubject(Clean.line(notice.headline(), TextSize.VALUE), "utf-8");
         message.setHeader(
                 "Date", DateTimeFormatter.RFC_1123_DATE_TIME.format(notice.at().atOffset(ZoneOffset.UTC)));
         message.setHeader("Auto-Submitted", "auto-generated");

@@ -12,6 +12,7 @@ import holdfast.base.text.Digests;
 import holdfast.base.text.LocalPaths;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
+import holdfast.base.text.TextSize;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
@@ -199,7 +200,7 @@ public record Notice(
                 undelivered.stream().map(Notification.Event::withoutMessage).toList(),
                 ConfigFindings.notes(run).entrySet().stream()
                         .flatMap(notes -> notes.getValue().accepted().stream()
-                                .map(change -> Clean.line(notes.getKey() + ": " + change, 300)))
+                                .map(change -> Clean.line(notes.getKey() + ": " + change, TextSize.VALUE)))
                         .toList(),
                 Optional.empty());
     }
@@ -264,7 +265,8 @@ public record Notice(
         if (worst.kind() == AlertCondition.Kind.RUN_FAILED || worst.kind() == AlertCondition.Kind.MAINTENANCE) {
             return what;
         }
-        return what + ": " + (worst.check().isEmpty() ? "" : Clean.line(worst.check(), 80) + " on ") + places(same);
+        return what + ": " + (worst.check().isEmpty() ? "" : Clean.line(worst.check(), TextSize.NAME) + " on ")
+                + places(same);
     }
 
     /** The severity comes first, because a mail client cuts a long subject. */
@@ -278,13 +280,13 @@ public record Notice(
                         EventLines.severity(first).strip(),
                         Plural.count(all.size(), noun),
                         places(all),
-                        Clean.line(worst.getFirst().check(), 80),
+                        Clean.line(worst.getFirst().check(), TextSize.NAME),
                         places(worst).equals(places(all)) ? "" : " on " + places(worst));
     }
 
     private static String places(List<Notification.Event> events) {
         List<String> names = events.stream()
-                .map(event -> Clean.line(event.subject().displayName(), 60))
+                .map(event -> Clean.line(event.subject().displayName(), TextSize.NAME))
                 .distinct()
                 .toList();
         return Plural.list(names, names.size() > MAX_PLACES ? 2 : MAX_PLACES);
@@ -298,7 +300,7 @@ public record Notice(
     private String text(int limit, TextFormat format) {
         if (events.isEmpty() && counts.isEmpty()) {
             return "%s\n\nNotifications about changes will be delivered here. Sent from %s.\n"
-                    .formatted(headline(), Clean.line(controller, 80));
+                    .formatted(headline(), Clean.line(controller, TextSize.NAME));
         }
         String head = format.quote(headline()) + "\n\n";
         if (events.isEmpty()) {
@@ -377,7 +379,7 @@ public record Notice(
                 .filter(id -> hasDrift && options.proposal().isEmpty())
                 .map(id ->
                         "\nTo see this run's details of config.drift, run this where its history is:\nholdfast report show %s -v%s\n"
-                                .formatted(Clean.line(id, 64), Clean.line(options.approve())))
+                                .formatted(Clean.line(id, TextSize.NAME), Clean.line(options.approve())))
                 .orElse("");
     }
 
@@ -396,14 +398,14 @@ public record Notice(
     private String approval() {
         if (options.proposal().isPresent() && events.stream().anyMatch(Notification.Event::isWorse)) {
             return "\nTo accept what this run found, commit its file %s as the project's baseline file.\n"
-                    .formatted(Clean.line(options.proposal().get(), 200));
+                    .formatted(Clean.line(options.proposal().get(), TextSize.VALUE));
         }
         boolean hasDrift = events.stream().anyMatch(event -> !event.news().isEmpty());
         return storedRun()
                 .filter(id -> hasDrift)
                 .map(id ->
                         "\nTo accept this run's changes of the configuration (other checks still fail), run this where its history is:\nholdfast approve %s --why 'changes reviewed'%s\n"
-                                .formatted(Clean.line(id, 64), Clean.line(options.approve())))
+                                .formatted(Clean.line(id, TextSize.NAME), Clean.line(options.approve())))
                 .orElse("");
     }
 
@@ -421,17 +423,17 @@ public record Notice(
 
         text.append("series %s, sent from %s%s\n"
                 .formatted(
-                        Clean.line(series.text(), 300),
-                        Clean.line(controller, 80),
-                        run.map(id -> ", run " + Clean.line(id, 64)).orElse("")));
+                        Clean.line(series.text(), TextSize.VALUE),
+                        Clean.line(controller, TextSize.NAME),
+                        run.map(id -> ", run " + Clean.line(id, TextSize.NAME)).orElse("")));
         return text.toString();
     }
 
     /** The local user alone is not worth a line. */
     private String startedBy(TextFormat format) {
         return by.filter(known -> !known.equals(Attribution.of(known.user())))
-                .map(known ->
-                        "started by %s%s\n".formatted(format.quote(Clean.line(known.operator(), 100)), known.source()))
+                .map(known -> "started by %s%s\n"
+                        .formatted(format.quote(Clean.line(known.operator(), TextSize.NAME)), known.source()))
                 .orElse("");
     }
 
@@ -450,9 +452,9 @@ public record Notice(
         root.put("text", text(textLimit, format));
         root.put("chatText", text(WebhookChannel.MAX_TEXT, TextFormat.CHAT));
         root.put("headline", headline());
-        root.put("series", Clean.line(series.text(), 1000));
+        root.put("series", Clean.line(series.text(), TextSize.MESSAGE));
         root.put("run", run.orElse(null));
-        root.put("controller", Clean.line(controller, 255));
+        root.put("controller", Clean.line(controller, TextSize.VALUE));
         by.ifPresent(known -> known.labels().forEach(root::put));
         if (counts.isPresent()) {
             ObjectNode summary = root.putObject("summary");
@@ -473,10 +475,10 @@ public record Notice(
             ArrayNode topics = json.putArray("topics");
             event.topics().forEach(topic -> topics.add(topic.label()));
             json.put("scope", event.subject().scope());
-            json.put("subject", Clean.line(event.subject().name(), 400));
-            json.put("check", event.check().isEmpty() ? null : Clean.line(event.check(), 100));
+            json.put("subject", Clean.line(event.subject().name(), TextSize.SENTENCE));
+            json.put("check", event.check().isEmpty() ? null : Clean.line(event.check(), TextSize.NAME));
             json.put("severity", event.severity().map(Severity::label).orElse(null));
-            json.put("message", Clean.line(event.message(), 1200));
+            json.put("message", Clean.line(event.message(), TextSize.PARAGRAPH));
         });
         root.put("eventsLeftOut", Math.max(0, events.size() - MAX_JSON_EVENTS));
         return JsonMapper.shared().writeValueAsString(root);

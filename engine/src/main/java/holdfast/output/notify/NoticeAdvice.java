@@ -4,6 +4,7 @@ import holdfast.audit.result.Run;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
+import holdfast.base.text.TextSize;
 import holdfast.output.notify.Notification.Event;
 import holdfast.remote.remedy.Advice;
 import java.util.ArrayList;
@@ -83,13 +84,15 @@ public record NoticeAdvice(List<String> checks, List<String> places, List<Advice
         List<String> lines = new ArrayList<>();
         lines.add(format.quote("For %s on %s:"
                 .formatted(
-                        Clean.line(String.join(", ", checks), 400), Clean.line(Plural.list(places, MAX_PLACES), 400))));
+                        Clean.line(String.join(", ", checks), TextSize.SENTENCE),
+                        Clean.line(Plural.list(places, MAX_PLACES), TextSize.SENTENCE))));
         Advice fix = Advice.holdfast("", "fix --checks " + Shell.word(String.join(",", checks)));
         for (Advice step : steps.isEmpty() ? List.of(fix) : steps) {
             String instruction = step.layout().instruction();
             String command = step.layout().command();
             if (!instruction.isEmpty()) {
-                lines.add("  " + format.quote(Clean.line(instruction, 600)) + (command.isEmpty() ? "" : ":"));
+                lines.add("  " + format.quote(Clean.line(instruction, TextSize.MESSAGE))
+                        + (command.isEmpty() ? "" : ":"));
             }
             boolean takesOptions =
                     step.action() instanceof Advice.Holdfast(var arguments) && arguments.matches("(scan|fix)( .*)?");

@@ -1,6 +1,7 @@
 package holdfast.output.notify;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.remote.node.Secret;
 import jakarta.mail.Address;
 import jakarta.mail.MessagingException;
@@ -173,7 +174,7 @@ public final class SmtpChannel implements Channel {
     }
 
     private static String reason(Throwable problem) {
-        return Clean.line(String.valueOf(problem.getMessage()).strip(), 200);
+        return Clean.line(String.valueOf(problem.getMessage()).strip(), TextSize.VALUE);
     }
 
     private static void close(SmtpSession session) {

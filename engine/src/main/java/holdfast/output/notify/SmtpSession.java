@@ -1,6 +1,7 @@
 package holdfast.output.notify;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import jakarta.mail.MessagingException;
 import jakarta.mail.Session;
 import java.net.SocketTimeoutException;
@@ -96,7 +97,7 @@ final class SmtpSession extends SMTPTransport {
                     rejection = code < 400
                             ? Optional.empty()
                             : Optional.of(new Rejection(
-                                    step, Clean.line(getLastServerResponse().strip(), 300)));
+                                    step, Clean.line(getLastServerResponse().strip(), TextSize.VALUE)));
                 }
                 return code;
             } catch (MessagingException e) {

@@ -1,6 +1,7 @@
 package holdfast.output.notify;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -76,7 +77,7 @@ public final class TlsTrust {
      * @param withoutTls the advice for a port that does not begin with TLS
      */
     static String explain(SSLException problem, String withoutTls) {
-        String reason = Clean.line(String.valueOf(problem.getMessage()), 200);
+        String reason = Clean.line(String.valueOf(problem.getMessage()), TextSize.VALUE);
         if (isCausedBy(problem, CertificateExpiredException.class)
                 || isCausedBy(problem, CertificateNotYetValidException.class)) {
             return "the server's certificate has expired or is not valid yet; renew it, or correct this machine's clock";

@@ -1,6 +1,7 @@
 package holdfast.output.notify;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.output.download.ProxySettings;
 import holdfast.remote.node.Secret;
 import java.io.ByteArrayOutputStream;
@@ -292,7 +293,7 @@ public final class WebhookChannel implements Channel {
         for (String word : secrets) {
             text = text.replace(word, "***");
         }
-        return text.isBlank() ? "" : ": " + Clean.line(text.strip().replaceAll("\\s+", " "), 200);
+        return text.isBlank() ? "" : ": " + Clean.line(text.strip().replaceAll("\\s+", " "), TextSize.VALUE);
     }
 
     private static Attempt failedAttempt(Throwable problem) {
@@ -308,7 +309,7 @@ public final class WebhookChannel implements Channel {
                         problem instanceof ConnectException
                                 ? "cannot connect to the server"
                                 : problem.getMessage() == null ? "the connection was lost" : problem.getMessage(),
-                        200));
+                        TextSize.VALUE));
     }
 
     /** Parses Retry-After in seconds. The date form is ignored. */

@@ -11,6 +11,7 @@ import holdfast.audit.query.AccessPoll;
 import holdfast.audit.query.AccessRun;
 import holdfast.audit.query.WhatIf;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.base.yaml.YamlWriter;
 import holdfast.model.access.AccessDiff;
 import holdfast.model.access.AccessImpact;
@@ -131,8 +132,8 @@ public final class AccessReport {
                     lines(result.reasons()),
                     i < impacts.size() ? Optional.of(ImpactReport.json(impacts.get(i))) : Optional.empty()));
         }
-        CanQuestion question =
-                new CanQuestion(Clean.line(query.subject().toString(), 300), query.privilege(), query.path());
+        CanQuestion question = new CanQuestion(
+                Clean.line(query.subject().toString(), TextSize.VALUE), query.privilege(), query.path());
         return JsonOutput.render(new Document(
                 head(run, "can", run.complete()),
                 Optional.of(question),
@@ -174,7 +175,7 @@ public final class AccessReport {
 
     private static RowJson row(AccessMatrix.Row row, List<String> privileges) {
         return new RowJson(
-                Clean.line(row.subject().toString(), 300),
+                Clean.line(row.subject().toString(), TextSize.VALUE),
                 row.subject().kind().label(),
                 word(row.state()),
                 row.path(),
@@ -248,9 +249,9 @@ public final class AccessReport {
         return new DifferenceJson(
                 difference.kind().label(),
                 difference.what().label(),
-                Clean.line(difference.id(), 1500),
-                difference.expected().isEmpty() ? null : Clean.line(difference.expected(), 4000),
-                difference.actual().isEmpty() ? null : Clean.line(difference.actual(), 4000),
+                Clean.line(difference.id(), TextSize.PARAGRAPH),
+                difference.expected().isEmpty() ? null : Clean.line(difference.expected(), TextSize.PARAGRAPH),
+                difference.actual().isEmpty() ? null : Clean.line(difference.actual(), TextSize.PARAGRAPH),
                 difference.line() == 0 ? null : difference.line(),
                 difference.administrative());
     }
@@ -301,7 +302,7 @@ public final class AccessReport {
 
     private static ClusterJson cluster(AccessPoll.OfCluster cluster, List<String> notes) {
         return new ClusterJson(
-                Clean.line(cluster.name(), 100),
+                Clean.line(cluster.name(), TextSize.NAME),
                 cluster.id(),
                 cluster.standalone(),
                 lines(cluster.members()),

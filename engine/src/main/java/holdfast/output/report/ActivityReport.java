@@ -1,6 +1,7 @@
 package holdfast.output.report;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.model.access.Activity;
 import java.util.Collection;
 import java.util.List;
@@ -36,7 +37,7 @@ public final class ActivityReport {
         ObjectNode json = JsonMapper.shared().createObjectNode();
         List<String> values = values(cluster, entry);
         for (int i = 0; i < FIELDS.size(); i++) {
-            json.put(FIELDS.get(i), values.get(i).isEmpty() ? null : Clean.line(values.get(i), 1000));
+            json.put(FIELDS.get(i), values.get(i).isEmpty() ? null : Clean.line(values.get(i), TextSize.MESSAGE));
         }
         return (first ? "\n" : ",\n") + JsonMapper.shared().writeValueAsString(json);
     }
@@ -47,8 +48,9 @@ public final class ActivityReport {
 
     private static String array(Collection<String> texts) {
         return JsonMapper.shared()
-                .writeValueAsString(
-                        texts.stream().map(text -> Clean.line(text, 1000)).toList());
+                .writeValueAsString(texts.stream()
+                        .map(text -> Clean.line(text, TextSize.MESSAGE))
+                        .toList());
     }
 
     private static List<String> values(String cluster, Activity entry) {

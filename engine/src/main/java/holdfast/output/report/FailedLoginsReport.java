@@ -4,6 +4,7 @@ import static holdfast.output.report.json.JsonOutput.word;
 
 import holdfast.audit.query.FailedLoginsPoll;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.model.access.FailedLogins;
 import holdfast.output.report.json.JsonOutput;
 import holdfast.remote.probe.Reading;
@@ -51,7 +52,8 @@ public final class FailedLoginsReport {
 
     private static Record node(FailedLoginsPoll.OfNode one) {
         return switch (one.logins()) {
-            case Reading.Unknown<FailedLogins>(var why) -> new UnreadNode(one.node(), Clean.line(why, 500));
+            case Reading.Unknown<FailedLogins>(var why) ->
+                new UnreadNode(one.node(), Clean.line(why, TextSize.SENTENCE));
             case Reading.Known<FailedLogins>(var logins) -> node(one.node(), logins);
         };
     }
@@ -73,6 +75,6 @@ public final class FailedLoginsReport {
     }
 
     private static @Nullable String known(String text) {
-        return text.equals(FailedLogins.UNKNOWN) ? null : Clean.line(text, 200);
+        return text.equals(FailedLogins.UNKNOWN) ? null : Clean.line(text, TextSize.VALUE);
     }
 }

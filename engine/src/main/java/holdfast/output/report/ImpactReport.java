@@ -2,6 +2,7 @@ package holdfast.output.report;
 
 import holdfast.audit.query.WhatIf;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.model.access.AccessImpact;
 import holdfast.model.access.Principal;
 import java.util.Collection;
@@ -28,7 +29,7 @@ public final class ImpactReport {
     private static AffectedJson json(AccessImpact.Affected some) {
         AccessImpact.Effect effect = some.effect();
         List<String> subjects = some.subjects().stream()
-                .map(subject -> Clean.line(subject.toString(), 300))
+                .map(subject -> Clean.line(subject.toString(), TextSize.VALUE))
                 .toList();
         return new AffectedJson(
                 subjects, effect.activeBefore(), effect.activeAfter(), json(effect.gains()), json(effect.losses()));

@@ -3,6 +3,7 @@ package holdfast.output.report;
 import holdfast.audit.result.PlanDocument;
 import holdfast.audit.result.Run;
 import holdfast.base.text.Plural;
+import holdfast.base.text.TextSize;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -127,7 +128,11 @@ final class MarkdownPlan {
         body.append(section("Notes", notes, room - body.length()));
         return "## holdfast plan: %s\n\n%s%sRun %s%s.\n"
                 .formatted(
-                        headline(), warnings(), body, MarkdownText.code(run.id(), 100), MarkdownReport.startedBy(run));
+                        headline(),
+                        warnings(),
+                        body,
+                        MarkdownText.code(run.id(), TextSize.NAME),
+                        MarkdownReport.startedBy(run));
     }
 
     /** A change is the fix of one check on one node or cluster. */
@@ -210,7 +215,8 @@ final class MarkdownPlan {
 
     private static String markdown(Item item) {
         String line = "- %s: %s"
-                .formatted(MarkdownText.inline(item.label(), 200), MarkdownText.inline(item.text(), MAX_TEXT))
+                .formatted(
+                        MarkdownText.inline(item.label(), TextSize.VALUE), MarkdownText.inline(item.text(), MAX_TEXT))
                 .stripTrailing();
         return line + "\n"
                 + (item.block().isBlank()

@@ -36,6 +36,9 @@ import tools.jackson.databind.node.ObjectNode;
  */
 final class OscalReport {
 
+    /** A token identifies an item across reports, so its limit must not change. */
+    private static final int STORED_TOKEN_LENGTH = 200;
+
     /** The OSCAL model version. */
     static final String VERSION = "1.1.2";
 
@@ -574,7 +577,7 @@ final class OscalReport {
      * ids are valid tokens.
      */
     private static String token(String text) {
-        String clean = Clean.line(text, 200).replaceAll("[^\\p{L}\\p{N}._-]", "_");
+        String clean = Clean.line(text, STORED_TOKEN_LENGTH).replaceAll("[^\\p{L}\\p{N}._-]", "_");
         return clean.matches("(?s)[\\p{L}_].*") ? clean : "_" + clean;
     }
 

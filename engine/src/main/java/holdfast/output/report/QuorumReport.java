@@ -10,6 +10,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import holdfast.audit.query.QuorumRun;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.model.proxmox.Guest;
 import holdfast.model.proxmox.HighAvailability;
 import holdfast.model.quorum.Forecast;
@@ -199,7 +200,7 @@ public final class QuorumReport {
         return new Device(
                 view.votes(),
                 name(view.algorithm()),
-                Clean.line(view.host(), 300),
+                Clean.line(view.host(), TextSize.VALUE),
                 lines(view.counting()),
                 lines(view.notCounting()));
     }
@@ -249,7 +250,7 @@ public final class QuorumReport {
 
     private static List<GuestJson> guests(List<Guest> guests) {
         return guests.stream()
-                .map(guest -> new GuestJson(guest.id(), Clean.line(guest.type(), 20)))
+                .map(guest -> new GuestJson(guest.id(), Clean.line(guest.type(), TextSize.NAME)))
                 .toList();
     }
 
@@ -280,6 +281,6 @@ public final class QuorumReport {
     }
 
     private static String name(String text) {
-        return Clean.line(text, 100);
+        return Clean.line(text, TextSize.NAME);
     }
 }

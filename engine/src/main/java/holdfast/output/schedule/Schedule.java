@@ -1,6 +1,7 @@
 package holdfast.output.schedule;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.base.text.UnitArgument;
 import holdfast.base.text.UserName;
 import java.nio.file.Path;
@@ -167,7 +168,7 @@ public record Schedule(
         if (!NAME.matcher(name).matches()) {
             throw new IllegalArgumentException(
                     "a schedule name must consist of at most 41 lowercase letters, digits and hyphens, not '%s'"
-                            .formatted(Clean.line(name, 80)));
+                            .formatted(Clean.line(name, TextSize.NAME)));
         }
         return name;
     }

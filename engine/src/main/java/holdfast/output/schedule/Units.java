@@ -5,6 +5,7 @@ import holdfast.base.text.Clean;
 import holdfast.base.text.Printable;
 import holdfast.base.text.Shell;
 import holdfast.base.text.SystemdCalendar;
+import holdfast.base.text.TextSize;
 import holdfast.base.text.UnitArgument;
 import holdfast.base.text.UserName;
 import java.nio.file.Path;
@@ -143,7 +144,7 @@ public final class Units {
                 .ifPresent(argument -> {
                     throw new IllegalArgumentException(
                             "a crontab entry cannot contain a backslash before a percent sign: "
-                                    + Clean.line(argument, 200));
+                                    + Clean.line(argument, TextSize.VALUE));
                 });
         long delay = schedule.delay().toSeconds();
         List<String> words = new ArrayList<>();

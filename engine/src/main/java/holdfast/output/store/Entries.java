@@ -4,6 +4,7 @@ import holdfast.audit.result.Counts;
 import holdfast.audit.result.Run;
 import holdfast.audit.result.Series;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.operation.journal.JournalEnd;
 import holdfast.output.report.json.JsonParts;
 import holdfast.output.report.json.JsonReader;
@@ -137,7 +138,7 @@ final class Entries {
         return new StoreException(
                 problem,
                 "run %s in %s is corrupt: %s; to check the rest of the history, run 'holdfast history verify'",
-                Clean.line(link.run(), 80),
+                Clean.line(link.run(), TextSize.NAME),
                 database.where(),
                 problem.why());
     }
@@ -189,7 +190,7 @@ final class Entries {
     void validateId(String id) throws StoreException {
         if (!ID.matcher(id).matches()) {
             throw new StoreException(
-                    "'%s' is not a valid run ID (example: 20261122T045259Z-a1b2c3)", Clean.line(id, 100));
+                    "'%s' is not a valid run ID (example: 20261122T045259Z-a1b2c3)", Clean.line(id, TextSize.NAME));
         }
     }
 }

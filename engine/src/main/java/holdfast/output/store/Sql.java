@@ -1,6 +1,7 @@
 package holdfast.output.store;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -123,6 +124,6 @@ final class Sql {
 
     /** Returns the driver's error message on one line. */
     static String reason(SQLException problem) {
-        return Clean.line(String.valueOf(problem.getMessage()).strip(), 300);
+        return Clean.line(String.valueOf(problem.getMessage()).strip(), TextSize.VALUE);
     }
 }

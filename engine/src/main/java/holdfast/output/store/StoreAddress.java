@@ -1,6 +1,7 @@
 package holdfast.output.store;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -71,17 +72,19 @@ public sealed interface StoreAddress {
         if (text.toLowerCase(Locale.ROOT).startsWith("jdbc:") || text.contains("://")) {
             throw new StoreException(
                     "the history location '%s' is neither a file nor a PostgreSQL URL such as jdbc:postgresql://db.example.com/holdfast",
-                    Clean.line(text, 60).replaceAll("//[^/@]*@", "//…@"));
+                    Clean.line(text, TextSize.NAME).replaceAll("//[^/@]*@", "//…@"));
         }
         try {
             Path path = Path.of(text).toAbsolutePath().normalize();
             // The driver would treat anything after a question mark as settings.
             if (text.isBlank() || path.toString().indexOf('?') >= 0 || path.getFileName() == null) {
-                throw new StoreException("the history location '%s' is not a valid file name", Clean.line(text, 200));
+                throw new StoreException(
+                        "the history location '%s' is not a valid file name", Clean.line(text, TextSize.VALUE));
             }
             return new File(path);
         } catch (InvalidPathException e) {
-            throw new StoreException(e, "the history location '%s' is not a valid file name", Clean.line(text, 200));
+            throw new StoreException(
+                    e, "the history location '%s' is not a valid file name", Clean.line(text, TextSize.VALUE));
         }
     }
 

@@ -3,6 +3,7 @@ package holdfast.output.store;
 import holdfast.audit.result.Run;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.base.text.TextSize;
 import holdfast.format.history.Patch;
 import holdfast.operation.journal.JournalEnd;
 import holdfast.operation.journal.JournalException;
@@ -147,7 +148,7 @@ final class Verifier implements AutoCloseable {
             fault(
                     "end of history",
                     "no entry has the digest %s"
-                            .formatted(Clean.line(claims.head().get(), 80)));
+                            .formatted(Clean.line(claims.head().get(), TextSize.NAME)));
         }
         int intact = claims.journals().isPresent() ? journals(claims.journals().get()) : 0;
         return new Verification(
@@ -258,7 +259,7 @@ final class Verifier implements AutoCloseable {
     }
 
     private static String where(ChainEntry link) {
-        String run = Clean.line(link.run(), 80);
+        String run = Clean.line(link.run(), TextSize.NAME);
         return switch (link.kind()) {
             case RUN, OPERATION -> "run " + run;
             case APPROVAL -> "approval of run %s (entry %d)".formatted(run, link.seq());
@@ -373,12 +374,12 @@ final class Verifier implements AutoCloseable {
         CorruptRange series = broken.remove(name);
         if (series != null) {
             fault(
-                    "run " + Clean.line(series.first, 80),
+                    "run " + Clean.line(series.first, TextSize.NAME),
                     "the stored findings do not match the run's digest"
                             + (series.count == 1
                                     ? ""
                                     : "; later runs of the same series are also affected (%d, up to %s)"
-                                            .formatted(series.count - 1, Clean.line(series.last, 80))));
+                                            .formatted(series.count - 1, Clean.line(series.last, TextSize.NAME))));
         }
     }
 
@@ -462,7 +463,7 @@ final class Verifier implements AutoCloseable {
                     || !expected.controller.equals(claim.controller())) {
                 continue;
             }
-            String where = "journal of run " + Clean.line(one.getKey(), 80);
+            String where = "journal of run " + Clean.line(one.getKey(), TextSize.NAME);
             if (!localIds.contains(one.getKey())) {
                 fault(where, "not found in %s".formatted(claim.runs().directory()));
                 continue;

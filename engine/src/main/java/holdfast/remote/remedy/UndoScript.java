@@ -11,11 +11,14 @@ import java.util.Optional;
  */
 public record UndoScript(String purpose, String command) {
 
+    /** This text is compared with a saved plan, so its limit must not change. */
+    private static final int SAVED_PLAN_PURPOSE_LENGTH = 400;
+
     private static final String PREFIX = "# purpose: ";
 
     /** Returns the shell text for {@link Change.Run#undo}. */
     public String text() {
-        return PREFIX + Clean.line(purpose.replace('\n', ' '), 400) + "\n" + command;
+        return PREFIX + Clean.line(purpose.replace('\n', ' '), SAVED_PLAN_PURPOSE_LENGTH) + "\n" + command;
     }
 
     /** Returns empty if the text states no purpose. */

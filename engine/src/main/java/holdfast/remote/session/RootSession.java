@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import holdfast.base.text.Clean;
 import holdfast.base.text.PublicKeyLine;
+import holdfast.base.text.TextSize;
 import holdfast.remote.node.Command;
 import holdfast.remote.node.Connection;
 import holdfast.remote.node.Execution;
@@ -176,7 +177,7 @@ public final class RootSession implements AutoCloseable {
                     "the script on %s did not finish: %s",
                     target.name(),
                     execution.ended() != null
-                            ? Clean.line(execution.ended(), 200)
+                            ? Clean.line(execution.ended(), TextSize.VALUE)
                             : "timed out after %d s, or its output was lost".formatted(limit.toSeconds()));
         }
         // The newline before our last line is not part of the output.
@@ -229,7 +230,7 @@ public final class RootSession implements AutoCloseable {
                     Phase.PROBE,
                     "%s%s",
                     frames.failure(),
-                    execution.ended() == null ? "" : " (" + Clean.line(execution.ended(), 200) + ")");
+                    execution.ended() == null ? "" : " (" + Clean.line(execution.ended(), TextSize.VALUE) + ")");
         }
         Reading<ClockOffset> clock = NodeClock.offset(frames.clock(), execution, start, before);
         return new Readings(frames.outputs(), NodeClock.refined(clock, connection, time), before, login())
@@ -380,7 +381,7 @@ public final class RootSession implements AutoCloseable {
             return new NodeException(
                     Phase.PROBE,
                     "%s; try again when %s is reachable",
-                    Clean.line(execution.ended(), 200),
+                    Clean.line(execution.ended(), TextSize.VALUE),
                     target.name());
         }
         String stderr = new String(execution.stderr(), UTF_8).replace(Become.PROMPT, "");
@@ -413,8 +414,8 @@ public final class RootSession implements AutoCloseable {
                 Phase.PROBE,
                 "the script did not start on %s (%s%s): %s",
                 target.name(),
-                Clean.line(reason, 200),
-                firstLine.isEmpty() ? "" : "; output: " + Clean.line(firstLine, 200),
+                Clean.line(reason, TextSize.VALUE),
+                firstLine.isEmpty() ? "" : "; output: " + Clean.line(firstLine, TextSize.VALUE),
                 advice.formatted(connection.user()));
     }
 
@@ -520,6 +521,6 @@ public final class RootSession implements AutoCloseable {
         }
         String firstLine =
                 stderr.lines().filter(line -> !line.isBlank()).findFirst().orElse("no output");
-        return new NodeException(Phase.BECOME, "sudo failed for %s: %s", user, Clean.line(firstLine, 200));
+        return new NodeException(Phase.BECOME, "sudo failed for %s: %s", user, Clean.line(firstLine, TextSize.VALUE));
     }
 }

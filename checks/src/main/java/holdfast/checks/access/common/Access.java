@@ -6,6 +6,7 @@ import holdfast.audit.check.Verdict;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.base.text.TextSize;
 import holdfast.model.access.AccessFiles;
 import holdfast.model.access.AccessList;
 import holdfast.model.access.AccessLog;
@@ -56,6 +57,9 @@ import org.jspecify.annotations.Nullable;
  * reports the difference.
  */
 public final class Access {
+
+    /** This text is compared with a saved plan, so its limit must not change. */
+    private static final int SAVED_PLAN_NAME_LENGTH = 120;
 
     /** The maximum number of violations named in a message. */
     private static final int MAX_NAMES = 10;
@@ -643,7 +647,7 @@ public final class Access {
         if (step.length() <= MAX_COMMAND_LENGTH) {
             return step;
         }
-        String start = "%s… (%d characters)".formatted(Clean.line(step.toString(), 80), step.length());
+        String start = "%s… (%d characters)".formatted(Clean.line(step.toString(), TextSize.NAME), step.length());
         return new Advice(step.role(), start, new Advice.None(), step.loads());
     }
 
@@ -668,7 +672,7 @@ public final class Access {
     }
 
     private static String name(String text) {
-        return Clean.line(text, 120);
+        return Clean.line(text, SAVED_PLAN_NAME_LENGTH);
     }
 
     private static String abbreviate(Stream<String> names) {

@@ -34,6 +34,9 @@ import java.util.stream.Stream;
  */
 public final class PveumFix {
 
+    /** This text is compared with a saved plan, so its limit must not change. */
+    private static final int SAVED_PLAN_PURPOSE_LENGTH = 200;
+
     /** One Perl process takes half a second on an idle node; each change starts several. */
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -155,7 +158,7 @@ public final class PveumFix {
                         HAS
                                 + "! has token %1$s 3 %2$d || [ \"$(date +%%s)\" -le %2$d ] || {\n  %3$s; }"
                                         .formatted(Shell.quote(token.id()), token.expires(), remove),
-                        Clean.line("remove the expired token " + token.id(), 200),
+                        Clean.line("remove the expired token " + token.id(), SAVED_PLAN_PURPOSE_LENGTH),
                         new UndoScript(
                                         "recreate the expired token %s, without its former secret"
                                                 .formatted(token.id()),
@@ -335,7 +338,11 @@ public final class PveumFix {
 
     private static Change.Run run(String command, String purpose, String undo) {
         return new Change.Run(
-                withHasFunction(command), Clean.line(purpose, 200), withHasFunction(undo), List.of(), TIMEOUT);
+                withHasFunction(command),
+                Clean.line(purpose, SAVED_PLAN_PURPOSE_LENGTH),
+                withHasFunction(undo),
+                List.of(),
+                TIMEOUT);
     }
 
     private static String withHasFunction(String command) {

@@ -25,6 +25,9 @@ import java.util.regex.Pattern;
 /** The exit code and output of a shell command, or the values at a path in its JSON output. */
 public final class CommandFact implements Fact<Rows> {
 
+    /** This text is part of a fingerprint, so its limit must not change. */
+    private static final int FINGERPRINT_COMMAND_LENGTH = 100;
+
     private static final String OUTPUT = "output";
     private static final String EXIT_CODE = "exit_code";
     private static final int MAX_SECONDS = 60;
@@ -143,7 +146,7 @@ public final class CommandFact implements Fact<Rows> {
     }
 
     private static String name(Query query) {
-        return "'" + Clean.line(query.subject().strip().replace('\n', ' '), 100) + "'";
+        return "'" + Clean.line(query.subject().strip().replace('\n', ' '), FINGERPRINT_COMMAND_LENGTH) + "'";
     }
 
     @Override

@@ -7,6 +7,7 @@ import holdfast.audit.scan.FixObstacles;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
+import holdfast.base.text.TextSize;
 import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.DiskFlush;
 import holdfast.model.record.NodeRecord;
@@ -175,7 +176,7 @@ final class Applier {
                                 Rollback.incomplete(left, Rollback.failures(rolled.output())));
             }
         } catch (NodeException e) {
-            return new Outcome(attempt.plan, State.UNCONFIRMED, Clean.line(e.why(), 900));
+            return new Outcome(attempt.plan, State.UNCONFIRMED, Clean.line(e.why(), TextSize.MESSAGE));
         } catch (StepFailedException e) {
             return new Outcome(attempt.plan, State.REFUSED, e.why());
         }
@@ -231,10 +232,11 @@ final class Applier {
                 return notTouched(plan);
             }
             if (!attempt.begun) {
-                return new Outcome(plan, State.REFUSED, "%s: %s".formatted(attempt.step, Clean.line(e.why(), 900)));
+                return new Outcome(
+                        plan, State.REFUSED, "%s: %s".formatted(attempt.step, Clean.line(e.why(), TextSize.MESSAGE)));
             }
             attempt.causes = List.of();
-            why = attempt.reason(Clean.line(e.why(), 900));
+            why = attempt.reason(Clean.line(e.why(), TextSize.MESSAGE));
         } catch (InterruptedException e) {
             if (!attempt.begun) {
                 Thread.currentThread().interrupt();
@@ -308,10 +310,11 @@ final class Applier {
                 && QuorumGuard.blocked(source, QuorumImpact.SERVICE).isEmpty();
         throw new StepFailedException(
                 true,
-                Clean.line(blocked.get(), 400)
+                Clean.line(blocked.get(), TextSize.SENTENCE)
                         + (keyHelps ? "; %s: %s".formatted(Plural.list(undeclared, 3), FixObstacles.DECLARE_VOTE) : "")
                         + cluster.filter(name -> !settings.restartsNothing())
-                                .map(name -> "; to override: --ignore-quorum " + Shell.quote(Clean.line(name, 100)))
+                                .map(name -> "; to override: --ignore-quorum "
+                                        + Shell.quote(Clean.line(name, TextSize.NAME)))
                                 .orElse(""));
     }
 
@@ -393,7 +396,7 @@ final class Applier {
         result.output()
                 .lines()
                 .filter(line -> line.startsWith("@note "))
-                .forEach(line -> watcher.note(plan.target(), Clean.line(line.substring(6), 400)));
+                .forEach(line -> watcher.note(plan.target(), Clean.line(line.substring(6), TextSize.SENTENCE)));
         if (!result.ok()) {
             String failure = NodeScript.value(result.output(), "failed").orElse("");
             attempt.isPlanOutdated = failure.startsWith("changed ");
@@ -532,7 +535,7 @@ final class Applier {
                     throw new StepFailedException(
                             false,
                             "%s would still fail with the new files: %s"
-                                    .formatted(check.id(), Clean.line(fail.because(), 500)));
+                                    .formatted(check.id(), Clean.line(fail.because(), TextSize.SENTENCE)));
                 }
             }
         }

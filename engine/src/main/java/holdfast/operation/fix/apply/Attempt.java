@@ -1,6 +1,7 @@
 package holdfast.operation.fix.apply;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.model.proxmox.DiskFlush;
 import holdfast.operation.fix.node.ApiState;
 import holdfast.operation.fix.node.NodeScript;
@@ -154,7 +155,7 @@ final class Attempt {
         result.output()
                 .lines()
                 .filter(line -> line.startsWith("@note "))
-                .forEach(line -> watcher.note(plan.target(), Clean.line(line.substring(6), 400)));
+                .forEach(line -> watcher.note(plan.target(), Clean.line(line.substring(6), TextSize.SENTENCE)));
         if (result.ok()) {
             return result;
         }

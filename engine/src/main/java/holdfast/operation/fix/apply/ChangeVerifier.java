@@ -5,6 +5,7 @@ import holdfast.audit.check.Evaluator;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.base.text.TextSize;
 import holdfast.inventory.Assignment;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyKeys;
@@ -103,7 +104,8 @@ final class ChangeVerifier {
             try {
                 Logins.requireRoot(round.on(attempt.target));
             } catch (NodeException e) {
-                throw new StepFailedException(false, true, "a new login failed: " + Clean.line(e.why(), 500));
+                throw new StepFailedException(
+                        false, true, "a new login failed: " + Clean.line(e.why(), TextSize.SENTENCE));
             }
         }
     }
@@ -137,7 +139,8 @@ final class ChangeVerifier {
 
     /** The same credentials worked before the change, so neither they nor advice about them would help. */
     static String loginError(NodeException e) {
-        return Clean.line(e.getCause() instanceof LoginRefused refused ? refused.summary() : e.why(), 500);
+        return Clean.line(
+                e.getCause() instanceof LoginRefused refused ? refused.summary() : e.why(), TextSize.SENTENCE);
     }
 
     /** Returns an error if this run's user or a break-glass user cannot log in to the node. */
@@ -165,7 +168,7 @@ final class ChangeVerifier {
             Optional<String> denied = logins.breakGlass(tested, user, login.user(), attempt.connectDeadline);
             if (denied.isPresent()) {
                 return Optional.of("break-glass user %s cannot log in to %s: %s"
-                        .formatted(user, target.name(), Clean.line(denied.get(), 500)));
+                        .formatted(user, target.name(), Clean.line(denied.get(), TextSize.SENTENCE)));
             }
         }
         return Optional.empty();
@@ -331,7 +334,8 @@ final class ChangeVerifier {
                     results.computeIfAbsent(verify, any -> error(session, verify))
                             .ifPresent(error -> errors.put(
                                     planned.check().id(),
-                                    "the change is not active on %s: %s".formatted(node, Clean.line(error, 500))));
+                                    "the change is not active on %s: %s"
+                                            .formatted(node, Clean.line(error, TextSize.SENTENCE))));
                 }
             }
         }
@@ -352,7 +356,7 @@ final class ChangeVerifier {
         try {
             return Reading.known(read(session, checks, policy));
         } catch (NodeException e) {
-            return Reading.unknown("%s", Clean.line(e.why(), 500));
+            return Reading.unknown("%s", Clean.line(e.why(), TextSize.SENTENCE));
         }
     }
 
@@ -413,10 +417,11 @@ final class ChangeVerifier {
                     var advice,
                     var fix,
                     var identity) ->
-                Optional.of("%s still fails on %s: %s".formatted(check.id(), where, Clean.line(because, 500)));
+                Optional.of("%s still fails on %s: %s"
+                        .formatted(check.id(), where, Clean.line(because, TextSize.SENTENCE)));
             case Verdict.Unknown(var because, var evidence, var loads, var causes) ->
-                Optional.of(
-                        "%s could not be evaluated on %s: %s".formatted(check.id(), where, Clean.line(because, 500)));
+                Optional.of("%s could not be evaluated on %s: %s"
+                        .formatted(check.id(), where, Clean.line(because, TextSize.SENTENCE)));
         };
     }
 

@@ -1,6 +1,7 @@
 package holdfast.operation.fix.apply;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.inventory.Assignment;
 import holdfast.model.proxmox.DiskFlush;
 import holdfast.operation.fix.login.LoginRound;
@@ -48,7 +49,8 @@ final class Confirmer {
     /** Records the error with which a node has confirmed a revocation, if there is one. */
     static void noteUnflushed(Attempt attempt, String output) {
         NodeScript.value(output, "unflushed")
-                .ifPresent(error -> attempt.flushErrors.add(attempt.target.name() + ": " + Clean.line(error, 300)));
+                .ifPresent(error ->
+                        attempt.flushErrors.add(attempt.target.name() + ": " + Clean.line(error, TextSize.VALUE)));
     }
 
     /**

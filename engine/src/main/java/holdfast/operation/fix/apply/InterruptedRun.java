@@ -2,6 +2,7 @@ package holdfast.operation.fix.apply;
 
 import holdfast.audit.check.Check;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.inventory.Assignment;
 import holdfast.model.policy.PolicyKeys;
 import holdfast.model.proxmox.DiskFlush;
@@ -131,7 +132,7 @@ public record InterruptedRun(
         } catch (StepFailedException e) {
             why = e.certain ? e.why() : attempt.reason(e.why());
         } catch (NodeException e) {
-            why = attempt.reason(Clean.line(e.why(), 900));
+            why = attempt.reason(Clean.line(e.why(), TextSize.MESSAGE));
         }
         attempt.recordRollback(why);
         return new Settled(new Rollback(sessions, health, watcher, attempt).run(session, why), List.of());

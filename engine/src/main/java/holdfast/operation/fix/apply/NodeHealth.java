@@ -1,6 +1,7 @@
 package holdfast.operation.fix.apply;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.model.proxmox.Membership;
 import holdfast.operation.fix.login.LoginRound;
 import holdfast.operation.fix.login.Logins;
@@ -138,7 +139,8 @@ final class NodeHealth {
             } catch (NodeException e) {
                 // A rejected login is not repeated: sshd and fail2ban count it.
                 if (tries == ATTEMPTS_BEFORE || attempt.plan.isUndo() || e.phase() == Phase.AUTHENTICATE) {
-                    return new Tested(new Baseline(node, List.of()), List.of(), Optional.of(Clean.line(e.why(), 300)));
+                    return new Tested(
+                            new Baseline(node, List.of()), List.of(), Optional.of(Clean.line(e.why(), TextSize.VALUE)));
                 }
                 Thread.sleep(PAUSE.toMillis());
             }
@@ -216,7 +218,7 @@ final class NodeHealth {
                             "%s no longer works: %s".formatted(failure.item().what(), failure.why()));
         } catch (NodeException e) {
             return Optional.of(
-                    "%s could not be checked: %s".formatted(before.node().name(), Clean.line(e.why(), 300)));
+                    "%s could not be checked: %s".formatted(before.node().name(), Clean.line(e.why(), TextSize.VALUE)));
         }
     }
 

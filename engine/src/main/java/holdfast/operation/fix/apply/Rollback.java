@@ -1,6 +1,7 @@
 package holdfast.operation.fix.apply;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.operation.fix.login.Logins;
 import holdfast.operation.fix.node.NodeScript;
 import holdfast.operation.fix.plan.Outcome;
@@ -143,14 +144,14 @@ public final class Rollback {
         for (String line : output.lines().toList()) {
             if (line.startsWith(FLUSH_ERROR)) {
                 failures.add("the files are restored, but could not be written to disk: "
-                        + Clean.line(line.substring(FLUSH_ERROR.length()), 200));
+                        + Clean.line(line.substring(FLUSH_ERROR.length()), TextSize.VALUE));
             } else if (line.startsWith("@failed-to-")) {
-                failures.add(Clean.line(line.substring(1).replaceFirst("-to-", " to "), 200));
+                failures.add(Clean.line(line.substring(1).replaceFirst("-to-", " to "), TextSize.VALUE));
             } else if (line.startsWith(UNDO_ERROR)) {
-                failures.add(Clean.line(line.substring(UNDO_ERROR.length()).strip(), 700));
+                failures.add(Clean.line(line.substring(UNDO_ERROR.length()).strip(), TextSize.MESSAGE));
             }
         }
-        return Clean.line(String.join("; ", failures), 1200);
+        return Clean.line(String.join("; ", failures), TextSize.PARAGRAPH);
     }
 
     private Outcome unreachable(String why, NodeException problem) {
@@ -190,7 +191,7 @@ public final class Rollback {
         rolled.output()
                 .lines()
                 .filter(line -> line.startsWith("@note "))
-                .forEach(line -> watcher.note(attempt.plan.target(), Clean.line(line.substring(6), 400)));
+                .forEach(line -> watcher.note(attempt.plan.target(), Clean.line(line.substring(6), TextSize.SENTENCE)));
         String reported = failures(rolled.output());
         // While another attempt is in progress, the script reports nothing.
         if (!reported.isEmpty()) {

@@ -2,6 +2,7 @@ package holdfast.operation.fix.apply;
 
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
+import holdfast.base.text.TextSize;
 import holdfast.model.record.NodeRecord;
 import holdfast.operation.fix.login.InventoryLogins;
 import holdfast.operation.fix.login.LoginSwitch;
@@ -235,7 +236,7 @@ public final class Rollout {
         boolean isClusterUnchanged = outcomes.stream()
                 .filter(outcome -> outcome.plan().stage() == Stage.CLUSTER)
                 .noneMatch(outcome -> outcome.state() == State.APPLIED || outcome.state() == State.UNCONFIRMED);
-        String changes = Clean.line(changes(plan), 200);
+        String changes = Clean.line(changes(plan), TextSize.VALUE);
         Lanes.run(settings.forks(), List.copyOf(latest.values()), TargetPlan::target, lane -> {
             TargetPlan target = lane.getFirst();
             close(target, changes, isClusterUnchanged ? preparations(target) : List.of());
@@ -263,7 +264,9 @@ public final class Rollout {
                                 .formatted(isReverted ? "reverted" : "could not revert", command.purpose()));
             }
         } catch (NodeException e) {
-            watcher.note(target.target(), "could not record that the run is incomplete: " + Clean.line(e.why(), 400));
+            watcher.note(
+                    target.target(),
+                    "could not record that the run is incomplete: " + Clean.line(e.why(), TextSize.SENTENCE));
         }
     }
 

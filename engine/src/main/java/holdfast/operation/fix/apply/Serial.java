@@ -1,6 +1,7 @@
 package holdfast.operation.fix.apply;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -30,7 +31,7 @@ public record Serial(List<Share> steps) {
             Share share = Share.parse(step.strip());
             if (share.of(100) < 1 && !share.percent()) {
                 throw new IllegalArgumentException(
-                        "invalid batch size '%s': must be at least 1".formatted(Clean.line(step, 40)));
+                        "invalid batch size '%s': must be at least 1".formatted(Clean.line(step, TextSize.NAME)));
             }
             steps.add(share);
         }

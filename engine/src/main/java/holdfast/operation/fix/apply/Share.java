@@ -1,6 +1,7 @@
 package holdfast.operation.fix.apply;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 
 /**
  * A number or a percentage: {@code 3} or {@code 20%}.
@@ -22,7 +23,7 @@ public record Share(int number, boolean percent) {
         String digits = percent ? text.substring(0, text.length() - 1) : text;
         if (!digits.matches("\\d{1,6}") || (percent && Integer.parseInt(digits) > 100)) {
             throw new IllegalArgumentException(
-                    "'%s' is not a valid number or percentage".formatted(Clean.line(text, 40)));
+                    "'%s' is not a valid number or percentage".formatted(Clean.line(text, TextSize.NAME)));
         }
         return new Share(Integer.parseInt(digits), percent);
     }

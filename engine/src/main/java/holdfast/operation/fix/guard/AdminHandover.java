@@ -3,6 +3,7 @@ package holdfast.operation.fix.guard;
 import holdfast.audit.result.Finding;
 import holdfast.audit.scan.Scan;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.inventory.Assignment;
 import holdfast.model.accounts.Accounts;
 import holdfast.model.policy.Admin;
@@ -129,7 +130,8 @@ public record AdminHandover(Optional<String> ready, Optional<TargetPlan> invento
             if (problem.isPresent()) {
                 return blocked(
                         Optional.empty(),
-                        "%s cannot log in and become root: %s".formatted(admin, Clean.line(problem.get(), 400)),
+                        "%s cannot log in and become root: %s"
+                                .formatted(admin, Clean.line(problem.get(), TextSize.SENTENCE)),
                         "add one of this machine's SSH keys to host.admins or host.admin_keys, then try again");
             }
         }

@@ -6,6 +6,7 @@ import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.PublicKeyLine;
 import holdfast.base.text.Shell;
+import holdfast.base.text.TextSize;
 import holdfast.inventory.Assignment;
 import holdfast.model.accounts.NodeKeys;
 import holdfast.model.accounts.NodeKeys.KeyLine;
@@ -182,7 +183,7 @@ public record KeyRemovals(Sessions sessions, int forks, List<String> ignoreQuoru
                     .ifPresent(cluster -> found.remains()
                             .add(
                                     "the quorum check will refuse this change; to remove the key now, run this command again with: --ignore-quorum "
-                                            + Shell.word(Clean.line(cluster, 100))));
+                                            + Shell.word(Clean.line(cluster, TextSize.NAME))));
         } catch (NodeException e) {
             found.remains().add(unknown(name, e.why()));
         }
@@ -190,7 +191,7 @@ public record KeyRemovals(Sessions sessions, int forks, List<String> ignoreQuoru
     }
 
     private static String unknown(String node, String why) {
-        return "a removed key may still work on %s: %s".formatted(node, Clean.line(why, 300));
+        return "a removed key may still work on %s: %s".formatted(node, Clean.line(why, TextSize.VALUE));
     }
 
     private static List<String> elsewhere(KeyLine line, List<KeyLine> removed, NodeKeys keys, Assignment node) {
@@ -201,7 +202,11 @@ public record KeyRemovals(Sessions sessions, int forks, List<String> ignoreQuoru
         keys.authorized()
                 .filter(other -> other.fingerprint().equals(fingerprint) && !removed.contains(other))
                 .forEach(other -> lines.add("%s is still accepted for %s on %s, in %s"
-                        .formatted(key, Plural.list(other.accounts(), 5), name, Clean.line(other.path(), 200))));
+                        .formatted(
+                                key,
+                                Plural.list(other.accounts(), 5),
+                                name,
+                                Clean.line(other.path(), TextSize.VALUE))));
         List<String> places = approvals(node.policy(), fingerprint);
         if (!places.isEmpty()) {
             lines.add("%s is still approved in the policy; if it is lost, %s"
@@ -210,7 +215,7 @@ public record KeyRemovals(Sessions sessions, int forks, List<String> ignoreQuoru
         keys.sessions().stream()
                 .filter(session -> session.fingerprint().equals(fingerprint))
                 .forEach(session -> lines.add("%s has an open session as %s on %s; to end it, run as root there: %s"
-                        .formatted(key, Clean.line(session.account(), 40), name, session.endCommand())));
+                        .formatted(key, Clean.line(session.account(), TextSize.NAME), name, session.endCommand())));
         return lines;
     }
 
@@ -241,7 +246,7 @@ public record KeyRemovals(Sessions sessions, int forks, List<String> ignoreQuoru
                 .filter(isCovered.negate())
                 .collect(Collectors.groupingBy(isOnline::test, TreeMap::new, Collectors.toList()))
                 .forEach((online, members) -> {
-                    String names = Clean.line(Plural.list(members, 32), 2000);
+                    String names = Clean.line(Plural.list(members, 32), TextSize.PARAGRAPH);
                     lines.add(
                             online
                                     ? "this run does not change %s, where a removed key works until a fix removes it there"

@@ -1,6 +1,7 @@
 package holdfast.operation.fix.guard;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.inventory.Assignment;
 import holdfast.model.accounts.RecentClient;
 import holdfast.model.policy.PolicyKeys;
@@ -202,7 +203,7 @@ public final class OperatorGuard {
                 }
                 case Reading.Unknown<AdminLogins>(var why) -> {
                     if (AccessPart.needTestLogin(parts)) {
-                        objections.add(lockouts.ofUnknownLogins(Clean.line(why, 300)));
+                        objections.add(lockouts.ofUnknownLogins(Clean.line(why, TextSize.VALUE)));
                     }
                 }
             }

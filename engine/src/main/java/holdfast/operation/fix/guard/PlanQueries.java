@@ -2,6 +2,7 @@ package holdfast.operation.fix.guard;
 
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
+import holdfast.base.text.TextSize;
 import holdfast.model.accounts.PlannedLoss;
 import holdfast.operation.fix.node.NodeScript;
 import holdfast.operation.fix.plan.PlanException.RefusalReason;
@@ -17,6 +18,9 @@ import java.util.Optional;
 
 /** Runs the {@link Change.Precondition}s of one fix on its node. */
 public final class PlanQueries {
+
+    /** This text is compared with a saved plan, so its limit must not change. */
+    private static final int SAVED_PLAN_LINE_LENGTH = 300;
 
     private static final String FUNCTIONS = "mentions_text=%s\n%s"
             .formatted(
@@ -55,7 +59,7 @@ public final class PlanQueries {
                                 "%s: the users could not be determined: %s"
                                         .formatted(
                                                 query.why(),
-                                                Clean.line(result.output().strip(), 300)),
+                                                Clean.line(result.output().strip(), TextSize.VALUE)),
                                 query.instead());
             }
         }
@@ -104,7 +108,7 @@ public final class PlanQueries {
         return result.output()
                 .lines()
                 .filter(line -> !line.isBlank())
-                .map(line -> Clean.line(line.strip(), 300))
+                .map(line -> Clean.line(line.strip(), SAVED_PLAN_LINE_LENGTH))
                 .toList();
     }
 

@@ -2,6 +2,7 @@ package holdfast.operation.fix.guard;
 
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.base.text.TextSize;
 import holdfast.model.policy.Policy;
 import holdfast.model.service.LoadFault;
 import holdfast.model.service.LoadScope;
@@ -149,7 +150,7 @@ public final class ReloadGuard {
         }
         if (load.faults().isEmpty() && !load.changed().isEmpty()) {
             notes.add("%s will also load earlier changes to %s"
-                    .formatted(service.label(), Clean.line(Plural.list(load.changed(), 5), 600)));
+                    .formatted(service.label(), Clean.line(Plural.list(load.changed(), 5), TextSize.MESSAGE)));
         }
     }
 
@@ -272,7 +273,7 @@ public final class ReloadGuard {
     private static RefusalReason unexamined(Service service, String why) {
         return new RefusalReason(
                 "could not determine whether %s would work with its present files: %s"
-                        .formatted(service.label(), Clean.line(why, 300)),
+                        .formatted(service.label(), Clean.line(why, TextSize.VALUE)),
                 List.of("resolve that error, and try again"));
     }
 

@@ -1,6 +1,7 @@
 package holdfast.operation.fix.login;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.inventory.Assignment;
 import holdfast.operation.fix.login.InventoryLogins.HostEntry;
 import holdfast.operation.fix.login.InventoryLogins.Variables;
@@ -94,12 +95,13 @@ public final class LoginSwitch {
                 return new Outcome(
                         plan,
                         State.REFUSED,
-                        "a new login as %s failed: %s".formatted(wanted.login(), Clean.line(problem.get(), 500)));
+                        "a new login as %s failed: %s"
+                                .formatted(wanted.login(), Clean.line(problem.get(), TextSize.SENTENCE)));
             }
             inventory.write(target.name(), wanted);
             return new Outcome(plan, State.APPLIED, "the inventory now uses " + wanted.login());
         } catch (EditException e) {
-            return new Outcome(plan, State.REFUSED, Clean.line(e.why(), 900));
+            return new Outcome(plan, State.REFUSED, Clean.line(e.why(), TextSize.MESSAGE));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return new Outcome(plan, State.REFUSED, "interrupted before anything was changed");

@@ -23,6 +23,9 @@ import java.util.stream.Stream;
  */
 public record HealthItem(String what, Method method, List<String> arguments) {
 
+    /** This text is stored and compared, so its limit must not change. */
+    private static final int STORED_LINE_LENGTH = 200;
+
     /** How an item is tested. */
     public enum Method {
         QUORUM,
@@ -261,7 +264,7 @@ public record HealthItem(String what, Method method, List<String> arguments) {
 
     private static Stream<List<String>> lines(String output, String key) {
         return output.lines()
-                .map(line -> List.of(Clean.line(line, 200).split(" ")))
+                .map(line -> List.of(Clean.line(line, STORED_LINE_LENGTH).split(" ")))
                 .filter(words -> !words.isEmpty() && words.getFirst().equals("@" + key))
                 .map(words -> words.subList(1, words.size()));
     }

@@ -2,6 +2,7 @@ package holdfast.operation.fix.node;
 
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
+import holdfast.base.text.TextSize;
 import holdfast.model.netfilter.Nat;
 import holdfast.model.proxmox.MemberLogins;
 import holdfast.model.proxmox.PmxcfsMount;
@@ -120,7 +121,7 @@ public record HealthTester(Sessions sessions, Target node, RootSession session) 
             throw new NodeException(
                     Phase.PROBE,
                     "the health check did not run: %s",
-                    Clean.line(result.output().strip(), 200));
+                    Clean.line(result.output().strip(), TextSize.VALUE));
         }
         return result.output();
     }
@@ -131,14 +132,14 @@ public record HealthTester(Sessions sessions, Target node, RootSession session) 
         for (int i = 0; i < items.size(); i++) {
             String printed = NodeScript.value(output, "result " + i).orElse("124");
             Result result = RowFormat.words(Result.class).parse(printed).orElseThrow();
-            String why = Clean.line(result.message().strip(), 300);
+            String why = Clean.line(result.message().strip(), TextSize.VALUE);
             if (result.status().matches("124|137")) {
                 failures.add(new Failure(items.get(i), true, "timed out"));
             } else if (!result.status().equals("0")) {
                 failures.add(new Failure(
                         items.get(i),
                         TIMEOUT.matcher(why).find(),
-                        why.isEmpty() ? "exit status " + Clean.line(result.status(), 5) : why));
+                        why.isEmpty() ? "exit status " + Clean.line(result.status(), TextSize.NAME) : why));
             }
         }
         return failures;
@@ -165,7 +166,7 @@ public record HealthTester(Sessions sessions, Target node, RootSession session) 
                             phase -> {});
             return Optional.empty();
         } catch (NodeException e) {
-            return Optional.of(new Failure(item, false, Clean.line(e.why(), 300)));
+            return Optional.of(new Failure(item, false, Clean.line(e.why(), TextSize.VALUE)));
         }
     }
 }

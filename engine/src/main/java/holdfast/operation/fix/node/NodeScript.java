@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
+import holdfast.base.text.TextSize;
 import holdfast.model.proxmox.DiskFlush;
 import holdfast.model.proxmox.PmxcfsMount;
 import holdfast.model.record.NodeWork;
@@ -234,6 +235,6 @@ public final class NodeScript {
                 .orElse("");
         String what = failed.orElse("a step failed");
         String tail = details.length() > 600 ? "…" + details.substring(details.length() - 600) : details;
-        return Clean.line(tail.isEmpty() ? what : what + ": " + tail, 900);
+        return Clean.line(tail.isEmpty() ? what : what + ": " + tail, TextSize.MESSAGE);
     }
 }

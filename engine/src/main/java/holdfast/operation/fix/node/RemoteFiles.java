@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import holdfast.base.text.Clean;
 import holdfast.base.text.Digests;
+import holdfast.base.text.TextSize;
 import holdfast.operation.fix.plan.PlanException;
 import holdfast.operation.fix.plan.PlannedFile;
 import holdfast.remote.node.NodeException;
@@ -66,7 +67,7 @@ public final class RemoteFiles {
         if (!PATH.matcher(real).matches()) {
             throw new PlanException(
                     "%s resolves to %s, which holdfast is not allowed to write to"
-                            .formatted(path, Clean.line(real, 200)),
+                            .formatted(path, Clean.line(real, TextSize.VALUE)),
                     "check the symbolic link");
         }
         if (kind.equals("absent")) {
@@ -74,7 +75,7 @@ public final class RemoteFiles {
         }
         if (!kind.equals("file")) {
             throw new PlanException(
-                    "%s is not a file that can be replaced: %s".formatted(path, Clean.line(kind, 100)),
+                    "%s is not a file that can be replaced: %s".formatted(path, Clean.line(kind, TextSize.NAME)),
                     "inspect the file on the node");
         }
         String content = NodeScript.value(block, "content").orElse("");

@@ -7,6 +7,7 @@ import holdfast.audit.result.NodeResult;
 import holdfast.audit.scan.Alias;
 import holdfast.audit.scan.Scan;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.inventory.Assignment;
 import holdfast.inventory.ClusterHosts;
 import holdfast.inventory.Host;
@@ -157,7 +158,7 @@ public final class Disputes {
                         Clean.line(
                                 "%s %s, so the node's policy may be incomplete"
                                         .formatted(gap.override(), gap.problem()),
-                                1000),
+                                TextSize.MESSAGE),
                         Advice.of("extend or correct the override", Advice.SYNC)));
             }
         }
@@ -204,7 +205,7 @@ public final class Disputes {
                 disputes.getFirst().target(),
                 disputes.getFirst().check(),
                 entries.entrySet().stream()
-                        .map(one -> Clean.line(one.getKey().why(one.getValue()), 1000))
+                        .map(one -> Clean.line(one.getKey().why(one.getValue()), TextSize.MESSAGE))
                         .toList(),
                 entries.keySet().stream()
                         .flatMap(origin -> origin.instead().stream())

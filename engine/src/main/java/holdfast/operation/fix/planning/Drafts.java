@@ -7,6 +7,7 @@ import holdfast.audit.result.NodeResult;
 import holdfast.audit.scan.FixObstacles;
 import holdfast.audit.scan.Scan;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.inventory.Assignment;
 import holdfast.model.accounts.PlannedLoss;
 import holdfast.model.policy.Admin;
@@ -267,7 +268,7 @@ public final class Drafts {
                                             .formatted(
                                                     node.name(),
                                                     finding.remedy().orElse(null) instanceof Remedy.Refused refused
-                                                            ? Clean.line(refused.why(), 800)
+                                                            ? Clean.line(refused.why(), TextSize.MESSAGE)
                                                             : finding.message()),
                                     List.of(
                                             finding.undetermined()
@@ -352,7 +353,7 @@ public final class Drafts {
     }
 
     private static List<String> printable(List<String> reasons) {
-        return reasons.stream().map(why -> Clean.line(why, 1000)).toList();
+        return reasons.stream().map(why -> Clean.line(why, TextSize.MESSAGE)).toList();
     }
 
     /** An inquiry that is part of the cluster's draft refuses the change there. */

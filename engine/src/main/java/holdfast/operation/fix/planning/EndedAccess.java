@@ -12,6 +12,7 @@ import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.PublicKeyLine;
 import holdfast.base.text.Shell;
+import holdfast.base.text.TextSize;
 import holdfast.inventory.Assignment;
 import holdfast.model.policy.Admin;
 import holdfast.model.policy.GuardedEntry;
@@ -116,7 +117,7 @@ public record EndedAccess(
             members.forEach((member, host) -> host.map(
                             one -> read.get(one.target().name()))
                     .flatMap(other -> other.recorded().toOptional())
-                    .ifPresentOrElse(known::add, () -> unread.add(Clean.line(member, 64))));
+                    .ifPresentOrElse(known::add, () -> unread.add(Clean.line(member, TextSize.NAME))));
             Map<String, RefusalReason> held = held(seen.assignment().policy(), own, known, fleet);
             held.values()
                     .forEach(reason -> refusals.add(
@@ -200,7 +201,7 @@ public record EndedAccess(
                         case Reading.Unknown<Node>(var why) ->
                             Optional.of(new RefusalReason(
                                     "could not determine whether a run has ended the access of an administrator: "
-                                            + Clean.line(why, 300),
+                                            + Clean.line(why, TextSize.VALUE),
                                     List.of("resolve the error, then try again")));
                     })
                     .ifPresent(reason -> held.put(admin.name(), reason));

@@ -6,6 +6,7 @@ import holdfast.audit.check.PresentFiles.Origin;
 import holdfast.base.template.Templates;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.base.text.TextSize;
 import holdfast.operation.fix.plan.LineMask;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.EditException;
@@ -137,6 +138,9 @@ record FileComparison(List<OwnFile> ownFiles, PresentFiles present, Templates te
 
     private static String quoted(List<String> lines) {
         return Plural.list(
-                lines.stream().map(line -> "'" + Clean.line(line, 200) + "'").toList(), 3);
+                lines.stream()
+                        .map(line -> "'" + Clean.line(line, TextSize.VALUE) + "'")
+                        .toList(),
+                3);
     }
 }

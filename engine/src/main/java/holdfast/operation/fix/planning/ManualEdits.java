@@ -5,6 +5,7 @@ import holdfast.audit.check.Evaluator;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.base.text.TextSize;
 import holdfast.model.policy.Policy;
 import holdfast.operation.fix.node.FileOverlay;
 import holdfast.operation.fix.plan.Disclosure;
@@ -144,7 +145,7 @@ public final class ManualEdits {
         List<String> masked = LineMask.apply(edit.path(), edit.text().lines().toList());
         for (Line line : edit.added()) {
             if (!line.isComment()) {
-                keywords.add(Clean.line(masked.get(line.number()).strip().split("[\\s=(]", 2)[0], 60));
+                keywords.add(Clean.line(masked.get(line.number()).strip().split("[\\s=(]", 2)[0], TextSize.NAME));
             }
         }
         return keywords;
@@ -175,7 +176,7 @@ public final class ManualEdits {
                     throw refusal(
                             path,
                             "lines were added to %s by hand, and the check would not pass with them: %s"
-                                    .formatted(path, Clean.line(problem.get(), 400)));
+                                    .formatted(path, Clean.line(problem.get(), TextSize.SENTENCE)));
                 }
             }
         }

@@ -4,6 +4,7 @@ import holdfast.audit.result.Finding;
 import holdfast.audit.scan.Scan;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
+import holdfast.base.text.TextSize;
 import holdfast.operation.access.AccessHistory;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.remedy.Change;
@@ -64,7 +65,7 @@ public record OffboardedUsers(FleetRecords records) {
             if (members.contains(node.name()) && node.history() instanceof Reading.Unknown<AccessHistory>(var why)) {
                 return finding.withRemedy(Remedy.refused(
                         "could not determine whether a run on %s has offboarded a listed user: %s"
-                                .formatted(node.name(), Clean.line(why, 300)),
+                                .formatted(node.name(), Clean.line(why, TextSize.VALUE)),
                         "resolve the error, then try again"));
             }
         }

@@ -2,6 +2,7 @@ package holdfast.operation.fix.planning;
 
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
+import holdfast.base.text.TextSize;
 import holdfast.model.policy.GuardedEntry;
 import holdfast.operation.access.AccessHistory;
 import holdfast.operation.fix.plan.Refusal;
@@ -34,7 +35,7 @@ record OutdatedChange(PlannedEntries planned, GuardedEntry entry, boolean isRemo
                                 selection,
                                 isRemoval ? "--remove-entry" : "--restore-entry",
                                 Shell.word(entry.name()))));
-        return new Refusal(planned.place(), planned.check().check().id(), Clean.line(why(), 1000), advice);
+        return new Refusal(planned.place(), planned.check().check().id(), Clean.line(why(), TextSize.MESSAGE), advice);
     }
 
     private String why() {

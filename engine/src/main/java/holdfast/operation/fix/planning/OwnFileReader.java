@@ -5,6 +5,7 @@ import holdfast.audit.check.OwnFile;
 import holdfast.audit.check.PresentFiles;
 import holdfast.audit.check.PresentFiles.Origin;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.operation.fix.node.NodeScript;
 import holdfast.operation.fix.node.RemoteFiles;
 import holdfast.operation.fix.node.RemoteFiles.RemoteFile;
@@ -66,7 +67,8 @@ final class OwnFileReader {
         RootSession.ScriptResult result = session.query(script, NodeScript.STEP_LIMIT, OUTPUT_LIMIT);
         if (!result.ok()) {
             throw new PlanException(
-                    "the query failed: " + Clean.line(NodeScript.failureMessage(result.output()), 300), "try again");
+                    "the query failed: " + Clean.line(NodeScript.failureMessage(result.output()), TextSize.VALUE),
+                    "try again");
         }
         return result.output();
     }

@@ -8,6 +8,7 @@ import holdfast.base.problem.ProblemsException;
 import holdfast.base.template.Templates;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
+import holdfast.base.text.TextSize;
 import holdfast.inventory.Assignment;
 import holdfast.model.access.AccessEdits;
 import holdfast.model.accounts.AccessEffect;
@@ -211,7 +212,7 @@ public final class Planner {
                     refusals,
                     new RefusalReason(
                             "failed to query %s for the plan: %s"
-                                    .formatted(executor.target().name(), Clean.line(e.why(), 500)),
+                                    .formatted(executor.target().name(), Clean.line(e.why(), TextSize.SENTENCE)),
                             List.of("scan again")));
         } catch (ProblemsException e) {
             // An error in the user's templates affects every node.
@@ -235,8 +236,8 @@ public final class Planner {
         return blocked.map(why -> plan.noting(
                         "this change will be REFUSED unless the cluster recovers first: %s; to override: --ignore-quorum %s"
                                 .formatted(
-                                        Clean.line(why, 400),
-                                        Shell.word(Clean.line(plan.inCluster().orElseThrow(), 100)))))
+                                        Clean.line(why, TextSize.SENTENCE),
+                                        Shell.word(Clean.line(plan.inCluster().orElseThrow(), TextSize.NAME)))))
                 .orElse(plan);
     }
 

@@ -10,6 +10,7 @@ import holdfast.audit.result.NodeResult;
 import holdfast.audit.scan.Scan;
 import holdfast.base.template.Templates;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.inventory.Inventory;
 import holdfast.model.policy.Policy;
 import holdfast.operation.fix.plan.PlanException;
@@ -137,7 +138,7 @@ public final class PolicyDifferences {
                     inventory.host(node.name()).map(inventory::userKeys).orElse(Set.of());
             present = OwnFileReader.read(session, List.copyOf(evaluated.keySet()), userKeys);
         } catch (NodeException e) {
-            found.unknown().add(new Unknown(node.name(), Clean.line(e.why(), 300)));
+            found.unknown().add(new Unknown(node.name(), Clean.line(e.why(), TextSize.VALUE)));
             return found;
         } catch (PlanException e) {
             found.unknown().add(new Unknown(node.name(), e.reason().why()));
@@ -155,9 +156,10 @@ public final class PolicyDifferences {
                 found.unknown()
                         .add(new Unknown(
                                 node.name(),
-                                Clean.line(check.id() + ": " + e.reason().why(), 600)));
+                                Clean.line(check.id() + ": " + e.reason().why(), TextSize.MESSAGE)));
             } catch (EditException | IllegalArgumentException e) {
-                found.unknown().add(new Unknown(node.name(), Clean.line(check.id() + ": " + e.getMessage(), 300)));
+                found.unknown()
+                        .add(new Unknown(node.name(), Clean.line(check.id() + ": " + e.getMessage(), TextSize.VALUE)));
             }
         });
         return found;
@@ -195,7 +197,7 @@ public final class PolicyDifferences {
             steps = (Remedy.Steps) remedy;
         }
         Map<String, String> changes = new FileComparison(check.ownFiles(), present, templates).differences(steps);
-        changes.replaceAll((path, change) -> Clean.line(change, 900));
+        changes.replaceAll((path, change) -> Clean.line(change, TextSize.MESSAGE));
         Optional<Remedy.Steps> fix = Reconciliation.fixOf(finding);
         List<String> removed = Reconciliation.removed(steps);
         // A file that the check's own fix writes is no difference, unless the policy no longer wants it.

@@ -4,6 +4,7 @@ import holdfast.audit.scan.FixObstacles;
 import holdfast.audit.scan.OwnCluster;
 import holdfast.audit.scan.Scan;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.model.policy.Admin;
 import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.Membership;
@@ -218,7 +219,7 @@ public final class Preconditions {
                 return Optional.empty();
             }
         } catch (NodeException e) {
-            why = Clean.line(e.why(), 400);
+            why = Clean.line(e.why(), TextSize.SENTENCE);
         }
         return Optional.of(new RefusalReason(
                 "a login as %s could not be verified: %s".formatted(user, why), List.of(LIST_OWN_KEY)));
@@ -270,7 +271,7 @@ public final class Preconditions {
             if (problem.isPresent()) {
                 return Optional.of(new RefusalReason(
                         "no break-glass login was verified on %s: %s cannot log in with a key and become root: %s"
-                                .formatted(target.name(), user, Clean.line(problem.get(), 400)),
+                                .formatted(target.name(), user, Clean.line(problem.get(), TextSize.SENTENCE)),
                         List.of(breakGlassAdvice(user, Logins.usedBy(seen)))));
             }
         }
@@ -309,6 +310,6 @@ public final class Preconditions {
                 ? steps
                 : steps.noting(
                         "unverified on %s, which is offline: its addresses keep their access, and it loads the new rules when it returns; scan it then",
-                        Clean.line(String.join(", ", offline), 400));
+                        Clean.line(String.join(", ", offline), TextSize.SENTENCE));
     }
 }

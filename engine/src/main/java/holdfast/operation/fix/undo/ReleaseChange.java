@@ -2,6 +2,7 @@ package holdfast.operation.fix.undo;
 
 import holdfast.base.text.Clean;
 import holdfast.base.text.Manual;
+import holdfast.base.text.TextSize;
 import holdfast.model.proxmox.NodeFacts;
 import holdfast.operation.fix.plan.PlanException;
 import holdfast.operation.journal.Entry;
@@ -39,7 +40,7 @@ record ReleaseChange(String node, String former, String present) {
             case Reading.Unknown<NodeFacts>(var why) ->
                 throw new PlanException(
                         "the release of %s could not be read, so its files may be of another one: %s"
-                                .formatted(entry.node(), Clean.line(why, 300)),
+                                .formatted(entry.node(), Clean.line(why, TextSize.VALUE)),
                         "resolve the error, then try again");
         };
     }

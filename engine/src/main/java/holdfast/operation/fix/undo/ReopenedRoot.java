@@ -1,6 +1,7 @@
 package holdfast.operation.fix.undo;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.inventory.Assignment;
 import holdfast.operation.access.AccessState;
 import holdfast.operation.fix.login.Logins;
@@ -58,7 +59,7 @@ public record ReopenedRoot(String node, boolean hasFailed, String text) {
                 name,
                 problem.isPresent(),
                 problem.map(why -> "root still cannot log in, so keep the inventory's present login: "
-                                + Clean.line(why, 600))
+                                + Clean.line(why, TextSize.MESSAGE))
                         .orElse("root's login is open again, and was verified with a new login"));
     }
 

@@ -3,6 +3,7 @@ package holdfast.operation.fix.undo;
 import holdfast.audit.query.RecordsPoll;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Names;
+import holdfast.base.text.TextSize;
 import holdfast.inventory.Assignment;
 import holdfast.model.policy.Admin;
 import holdfast.model.policy.Policy;
@@ -44,6 +45,9 @@ import java.util.stream.Stream;
  * for the node that holds it: the target, the node and the members in it are replaced.
  */
 public final class UndoFromNodes {
+
+    /** This text is stored and compared, so its limit must not change. */
+    private static final int STORED_CLUSTER_NAME_LENGTH = 100;
 
     private static final Duration LIMIT = Duration.ofSeconds(40);
     private static final int OUTPUT_LIMIT = 24 << 20;
@@ -90,7 +94,7 @@ public final class UndoFromNodes {
         found.unread()
                 .forEach((node, why) -> refuse(
                         node,
-                        "its records could not be read: " + Clean.line(why, 400),
+                        "its records could not be read: " + Clean.line(why, TextSize.SENTENCE),
                         "make sure that the node is reachable, then try again"));
         boolean hasAccountsLeft = found.nodes().stream().anyMatch(this::hasAccounts);
         for (RecordsPoll.OfNode node : found.nodes()) {
@@ -163,7 +167,7 @@ public final class UndoFromNodes {
         if (!record.isOfCluster()) {
             return record.isOfAccounts() ? "accounts on " + node.name() : node.name();
         }
-        String cluster = "cluster " + Clean.line(node.cluster().name(), 100);
+        String cluster = "cluster " + Clean.line(node.cluster().name(), STORED_CLUSTER_NAME_LENGTH);
         return plans.containsKey(cluster) ? cluster + " on " + node.name() : cluster;
     }
 
@@ -192,7 +196,10 @@ public final class UndoFromNodes {
         } catch (PlanException e) {
             refuse(target, e.reason().why(), e.reason().instead().toArray(CharSequence[]::new));
         } catch (NodeException e) {
-            refuse(target, "failed to query %s: %s".formatted(node.name(), Clean.line(e.why(), 400)), "try again");
+            refuse(
+                    target,
+                    "failed to query %s: %s".formatted(node.name(), Clean.line(e.why(), TextSize.SENTENCE)),
+                    "try again");
         }
     }
 
@@ -262,7 +269,7 @@ public final class UndoFromNodes {
                 && !node.cluster().notQueried().isEmpty()) {
             throw new PlanException(
                     "the run includes a cluster-wide change, which cannot be verified on "
-                            + Clean.line(String.join(", ", node.cluster().notQueried()), 300),
+                            + Clean.line(String.join(", ", node.cluster().notQueried()), TextSize.VALUE),
                     "select all cluster members and make sure that each is reachable");
         }
     }
@@ -281,7 +288,7 @@ public final class UndoFromNodes {
         if (modified.isPresent() && plan.files().stream().anyMatch(Entry.FileChange::keptOnNode)) {
             throw new PlanException(
                     "%s has been modified since run %s and will not be overwritten"
-                            .formatted(Clean.line(modified.get(), 200), run),
+                            .formatted(Clean.line(modified.get(), TextSize.VALUE), run),
                     "resolve the conflict manually");
         }
         return plan;

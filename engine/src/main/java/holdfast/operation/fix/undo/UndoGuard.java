@@ -2,6 +2,7 @@ package holdfast.operation.fix.undo;
 
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.base.text.TextSize;
 import holdfast.inventory.Assignment;
 import holdfast.model.access.Principal;
 import holdfast.model.accounts.AccessRule;
@@ -171,7 +172,7 @@ final class UndoGuard {
             if (!later.isEmpty()) {
                 throw new PlanException(
                         "the undo would delete %s, which has gained since run %s: %s"
-                                .formatted(Clean.line(account.toString(), 100), run, Plural.list(later, 5)),
+                                .formatted(Clean.line(account.toString(), TextSize.NAME), run, Plural.list(later, 5)),
                         "reverse those additions first if they are no longer needed");
             }
         }
@@ -195,7 +196,7 @@ final class UndoGuard {
             case Reading.Unknown<T>(var why) ->
                 throw new PlanException(
                         "%s on %s could not be read, so later changes are unknown: %s"
-                                .formatted(what, entry.node(), Clean.line(why, 300)),
+                                .formatted(what, entry.node(), Clean.line(why, TextSize.VALUE)),
                         "resolve the error, then try again");
         };
     }

@@ -4,6 +4,7 @@ import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.PublicKeyLine;
+import holdfast.base.text.TextSize;
 import holdfast.inventory.Assignment;
 import holdfast.model.proxmox.Membership;
 import holdfast.operation.fix.plan.Peers;
@@ -158,7 +159,7 @@ final class UndoMembers {
                     .filter(member -> member.getValue().stream()
                             .flatMap(address -> Cidr.parse(address).stream())
                             .anyMatch(address -> admits(file.before(), address) && !admits(file.after(), address)))
-                    .map(member -> Clean.line(member.getKey(), 64))
+                    .map(member -> Clean.line(member.getKey(), TextSize.NAME))
                     .toList();
             if (!lost.isEmpty()) {
                 throw new PlanException(

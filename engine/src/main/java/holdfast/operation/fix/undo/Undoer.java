@@ -6,6 +6,7 @@ import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.PublicKeyLine;
 import holdfast.base.text.Shell;
+import holdfast.base.text.TextSize;
 import holdfast.inventory.Assignment;
 import holdfast.model.proxmox.Membership;
 import holdfast.model.proxmox.Reissue;
@@ -168,7 +169,7 @@ public final class Undoer {
             } catch (NodeException e) {
                 refusals.add(refused(
                         entry,
-                        "failed to query %s: %s".formatted(entry.node(), Clean.line(e.why(), 400)),
+                        "failed to query %s: %s".formatted(entry.node(), Clean.line(e.why(), TextSize.SENTENCE)),
                         "make sure that the node is reachable, then try again"));
             } catch (PlanException e) {
                 refusals.add(
@@ -506,7 +507,7 @@ public final class Undoer {
         if (later.isPresent() && !outcome.equals("confirmed")) {
             throw new PlanException(
                     "run %s has since changed %s, and its verified changes will not be overwritten"
-                            .formatted(Clean.line(later.get(), 70), entry.node()),
+                            .formatted(Clean.line(later.get(), TextSize.NAME), entry.node()),
                     "undo the later run first if you no longer need its changes");
         }
         if (!status.ok() || outcome.isEmpty()) {

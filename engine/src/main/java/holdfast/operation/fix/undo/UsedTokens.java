@@ -2,6 +2,7 @@ package holdfast.operation.fix.undo;
 
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.base.text.TextSize;
 import holdfast.inventory.Assignment;
 import holdfast.model.access.AccessList;
 import holdfast.model.access.AccessLog;
@@ -80,7 +81,7 @@ record UsedTokens(Sessions sessions, boolean revokes) {
 
     /** Returns why a token is or may be in use. */
     private Optional<String> use(Principal token, TargetPlan undo, Creation creation) {
-        String name = Clean.line(token.id(), 200);
+        String name = Clean.line(token.id(), TextSize.VALUE);
         boolean isMarked = undo.executor().policy().get(PolicyKeys.ACCESS_LISTS).stream()
                 .flatMap(list -> list.token(token.id()).stream())
                 .anyMatch(AccessList.TokenEntry::inUse);
@@ -95,13 +96,14 @@ record UsedTokens(Sessions sessions, boolean revokes) {
             Instant readAt = sessions.time().instant();
             switch (read(node, token)) {
                 case Reading.Unknown<Log>(var why) ->
-                    gaps.add("the API log of %s could not be read (%s)".formatted(host, Clean.line(why, 200)));
+                    gaps.add("the API log of %s could not be read (%s)"
+                            .formatted(host, Clean.line(why, TextSize.VALUE)));
                 case Reading.Known<Log>(var log) -> {
                     Optional<String> client =
                             client(token, log, creation).or(() -> localClient(token, log, creation, readAt));
                     if (client.isPresent()) {
-                        return Optional.of(
-                                "%s is in use, from %s on %s".formatted(name, Clean.line(client.get(), 50), host));
+                        return Optional.of("%s is in use, from %s on %s"
+                                .formatted(name, Clean.line(client.get(), TextSize.NAME), host));
                     }
                     members.addAll(log.member().memberNames());
                     read.add(log.member().nodeName());
@@ -113,7 +115,8 @@ record UsedTokens(Sessions sessions, boolean revokes) {
         }
         members.removeAll(read);
         if (!members.isEmpty() && gaps.isEmpty()) {
-            gaps.add("the API log of %s was not read".formatted(Clean.line(Plural.list(members, 5), 400)));
+            gaps.add(
+                    "the API log of %s was not read".formatted(Clean.line(Plural.list(members, 5), TextSize.SENTENCE)));
         }
         return gaps.isEmpty()
                 ? Optional.empty()

@@ -4,6 +4,7 @@ import holdfast.audit.check.Severity;
 import holdfast.audit.drift.Drift;
 import holdfast.audit.result.Finding;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import java.io.StringWriter;
 import java.time.temporal.ChronoUnit;
 
@@ -62,7 +63,7 @@ public final class DriftReport {
                             .map(Finding::status)
                             .map(Finding.Status::label)
                             .orElse(null));
-            one.put("message", Clean.line(difference.message(), 2400));
+            one.put("message", Clean.line(difference.message(), TextSize.PARAGRAPH));
         });
         JsonArray remarks = json.putArray("remarks");
         drift.remarks().forEach(remarks::add);

@@ -1,6 +1,7 @@
 package holdfast.output.report.json;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -28,7 +29,7 @@ public final class JsonOutput {
 
     /** Sanitizes untrusted text, because the output may go to a terminal. */
     public static String line(String text) {
-        return Clean.line(text, 1000);
+        return Clean.line(text, TextSize.MESSAGE);
     }
 
     public static List<String> lines(Collection<String> texts) {

@@ -16,6 +16,7 @@ import holdfast.audit.result.Shard;
 import holdfast.audit.result.WaiverReview;
 import holdfast.base.text.Attribution;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.base.yaml.Json;
 import holdfast.format.history.FindingUpgrade;
 import holdfast.format.history.HeaderUpgrade;
@@ -133,7 +134,7 @@ public final class JsonReader {
                 // The library's message names one of its methods.
                 throw new InvalidReportException("a value is too long or nested too deeply");
             } catch (JacksonException e) {
-                throw new InvalidReportException("invalid JSON: " + Clean.line(Json.explain(e), 200));
+                throw new InvalidReportException("invalid JSON: " + Clean.line(Json.explain(e), TextSize.VALUE));
             }
             String schema = head.path("schema").asString("");
             if (!schema.equals(JsonReport.SCHEMA)) {
@@ -141,7 +142,7 @@ public final class JsonReader {
                         schema.isEmpty()
                                 ? "the 'schema' field is missing"
                                 : "unsupported schema %s (expected %s)"
-                                        .formatted(Clean.line(schema, 60), JsonReport.SCHEMA));
+                                        .formatted(Clean.line(schema, TextSize.NAME), JsonReport.SCHEMA));
             }
             try {
                 if (missing.isPresent()) {
@@ -461,7 +462,7 @@ public final class JsonReader {
         private static final long serialVersionUID = 1L;
 
         InvalidFieldException(String where, String what) {
-            super("%s is not %s".formatted(where.isEmpty() ? "the document" : Clean.line(where, 200), what));
+            super("%s is not %s".formatted(where.isEmpty() ? "the document" : Clean.line(where, TextSize.VALUE), what));
         }
 
         @Override

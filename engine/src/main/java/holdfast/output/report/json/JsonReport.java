@@ -14,6 +14,7 @@ import holdfast.audit.result.PlanDocument;
 import holdfast.audit.result.Run;
 import holdfast.audit.result.WaiverReview;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.inventory.discovery.InventoryComparison;
 import holdfast.model.policy.Waiver;
 import holdfast.model.proxmox.NodeFacts;
@@ -121,13 +122,13 @@ public final class JsonReport {
             node.put("node", nonMember.host());
             node.put("reason", nonMember.reason().label());
             node.put("cluster", fact(nonMember.cluster()));
-            node.put("message", Clean.line(nonMember.message(), 1000));
+            node.put("message", Clean.line(nonMember.message(), TextSize.MESSAGE));
         });
         JsonArray unknown = json.putArray("notTold");
         found.unknown().forEach(host -> {
             JsonObject node = unknown.addObject();
             node.put("node", host.host());
-            node.put("message", Clean.line(host.why(), 1000));
+            node.put("message", Clean.line(host.why(), TextSize.MESSAGE));
         });
     }
 
@@ -336,7 +337,7 @@ public final class JsonReport {
      * bidirectional marks.
      */
     private static String fact(String text) {
-        return Clean.line(text, 200);
+        return Clean.line(text, TextSize.VALUE);
     }
 
     private static void strings(JsonArray array, List<String> values) {

@@ -2,6 +2,7 @@ package holdfast.output.report.json;
 
 import holdfast.audit.result.PlanDocument;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.base.yaml.Value;
 import holdfast.format.SavedPlanFormat;
 import java.io.StringWriter;
@@ -80,7 +81,8 @@ public final class PlanJson {
         String schema = text(json, "schema");
         if (!schema.equals(SCHEMA)) {
             throw new IllegalArgumentException(SavedPlanFormat.refusal(schema)
-                    .orElse("its schema is '%s', and this version reads %s".formatted(Clean.line(schema, 60), SCHEMA)));
+                    .orElse("its schema is '%s', and this version reads %s"
+                            .formatted(Clean.line(schema, TextSize.NAME), SCHEMA)));
         }
         return new PlanDocument(
                 text(json, "run"),

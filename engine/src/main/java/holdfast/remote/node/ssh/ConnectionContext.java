@@ -1,6 +1,7 @@
 package holdfast.remote.node.ssh;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.remote.node.LoginFailure;
 import holdfast.remote.node.Secret;
 import holdfast.remote.node.ssh.config.HostSettings;
@@ -120,7 +121,7 @@ final class ConnectionContext {
     }
 
     synchronized void serverAccepts(String methods, boolean isPartialSuccess) {
-        serverMethods = Clean.line(methods, 200);
+        serverMethods = Clean.line(methods, TextSize.VALUE);
         needsSecondFactor |= isPartialSuccess;
     }
 

@@ -1,6 +1,7 @@
 package holdfast.remote.node.ssh;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.nio.channels.ClosedChannelException;
@@ -37,10 +38,10 @@ final class Failures {
         if (cause.getMessage() == null) {
             return cause.getClass().getSimpleName();
         }
-        return Clean.line(message, 300);
+        return Clean.line(message, TextSize.VALUE);
     }
 
     private static String lower(String message) {
-        return Clean.line(Character.toLowerCase(message.charAt(0)) + message.substring(1), 300);
+        return Clean.line(Character.toLowerCase(message.charAt(0)) + message.substring(1), TextSize.VALUE);
     }
 }

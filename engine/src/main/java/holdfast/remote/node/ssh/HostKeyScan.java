@@ -1,6 +1,7 @@
 package holdfast.remote.node.ssh;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import java.io.IOException;
 import java.security.PublicKey;
 import java.util.Arrays;
@@ -52,6 +53,6 @@ final class HostKeyScan {
 
     /** The host key algorithms that the server advertised. */
     String offered() {
-        return Clean.line(offered, 300);
+        return Clean.line(offered, TextSize.VALUE);
     }
 }

@@ -4,6 +4,7 @@ import holdfast.base.text.Clean;
 import holdfast.base.text.Glob;
 import holdfast.base.text.Reasons;
 import holdfast.base.text.Shell;
+import holdfast.base.text.TextSize;
 import holdfast.remote.node.ProjectKeyFile;
 import holdfast.remote.node.ScannedHostKeys;
 import holdfast.remote.node.ssh.config.HostKeys;
@@ -423,7 +424,7 @@ final class HostKeyVerifier {
     }
 
     private static void verify(HostSettings host, OpenSshCertificate certificate) throws UntrustedKeyException {
-        String id = Clean.line(String.valueOf(certificate.getId()), 80);
+        String id = Clean.line(String.valueOf(certificate.getId()), TextSize.NAME);
         if (certificate.getType() != OpenSshCertificate.Type.HOST) {
             throw new UntrustedKeyException(
                     "%s presented certificate '%s', which is not a host certificate".formatted(host.alias(), id));
@@ -446,7 +447,7 @@ final class HostKeyVerifier {
         }
         if (principals.stream().noneMatch(principal -> Glob.matches(principal, name))) {
             throw new UntrustedKeyException("the host certificate '%s' of %s is valid for %s, not for %s"
-                    .formatted(id, host.alias(), Clean.line(String.join(", ", principals), 200), name));
+                    .formatted(id, host.alias(), Clean.line(String.join(", ", principals), TextSize.VALUE), name));
         }
     }
 

@@ -1,6 +1,7 @@
 package holdfast.remote.node.ssh;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.remote.node.KeyChoice;
 import holdfast.remote.node.ssh.config.HostSettings;
 import holdfast.remote.probe.LoginTest;
@@ -32,6 +33,9 @@ import org.apache.sshd.common.config.keys.OpenSshCertificate;
  * certificate precedes its key.
  */
 final class Identities {
+
+    /** This name can become the comment of an authorized key, so its limit must not change. */
+    private static final int STORED_KEY_NAME_LENGTH = 60;
 
     /** {@code MaxAuthTries} defaults to 6, and Debian 13 blocks a source address after a few failures. */
     static final int OFFER_LIMIT = 5;
@@ -362,7 +366,7 @@ final class Identities {
                 hung.add(host.agent().get());
             }
             notices.accept("cannot use the ssh-agent at %s: %s"
-                    .formatted(host.agent().get(), Clean.line(String.valueOf(e.getMessage()), 200)));
+                    .formatted(host.agent().get(), Clean.line(String.valueOf(e.getMessage()), TextSize.VALUE)));
             return new Agent(Optional.empty(), List.of());
         } finally {
             notice.cancel(false);
@@ -384,7 +388,7 @@ final class Identities {
         Optional<Identity> identity(AgentClient.Key key) {
             try {
                 PublicKey decoded = Blobs.decode(key.blob());
-                String name = key.comment().isEmpty() ? "agent key" : Clean.line(key.comment(), 60);
+                String name = key.comment().isEmpty() ? "agent key" : Clean.line(key.comment(), STORED_KEY_NAME_LENGTH);
                 return Optional.of(Identity.ofAgent(client(), name, key.blob(), decoded));
             } catch (GeneralSecurityException | RuntimeException e) {
                 return Optional.empty();

@@ -1,6 +1,7 @@
 package holdfast.remote.node.ssh;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import java.security.PublicKey;
 import java.util.Iterator;
 import java.util.List;
@@ -73,7 +74,7 @@ final class PublicKeyLogin extends UserAuthPublicKey {
                         e instanceof KeyFile.Unusable unusable
                                 ? unusable.why()
                                 : "signing with %s failed: %s"
-                                        .formatted(key, Clean.line(String.valueOf(e.getMessage()), 200)));
+                                        .formatted(key, Clean.line(String.valueOf(e.getMessage()), TextSize.VALUE)));
                 session.close(true);
             }
         });

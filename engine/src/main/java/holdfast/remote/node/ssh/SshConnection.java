@@ -1,6 +1,8 @@
 package holdfast.remote.node.ssh;
 
+import holdfast.base.text.Clean;
 import holdfast.base.text.PublicKeyLine;
+import holdfast.base.text.TextSize;
 import holdfast.remote.node.Command;
 import holdfast.remote.node.Connection;
 import holdfast.remote.node.Execution;
@@ -65,8 +67,7 @@ final class SshConnection implements Connection {
                 connectionLost = channel.getExitSignal() == null;
                 ended = connectionLost
                         ? "the connection to %s was lost: %s".formatted(address(), lost())
-                        : "the command was terminated by signal "
-                                + holdfast.base.text.Clean.line(channel.getExitSignal(), 20);
+                        : "the command was terminated by signal " + Clean.line(channel.getExitSignal(), TextSize.NAME);
             }
         } catch (TimeoutException e) {
             ended = "the command timed out after " + Timeouts.seconds(command.deadline());

@@ -1,6 +1,7 @@
 package holdfast.remote.node.ssh;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.model.netfilter.Endpoint;
 import holdfast.remote.node.Connection;
 import holdfast.remote.node.Connector;
@@ -352,7 +353,7 @@ public final class SshConnector implements Connector, HostKeyScanner {
         return HostKey.of(type, blob)
                 .<ScannedHostKeys.HostKeyResult>map(known -> new ScannedHostKeys.Shown(known, trust.status(host, key)))
                 .orElseGet(() -> new ScannedHostKeys.Unknown("%s presented the wrong host key type: expected %s, got %s"
-                        .formatted(host.alias(), type, Clean.line(Blobs.typeOf(blob), 40))));
+                        .formatted(host.alias(), type, Clean.line(Blobs.typeOf(blob), TextSize.NAME))));
     }
 
     /** A completed scan, and the remote address that responded. */

@@ -1,6 +1,7 @@
 package holdfast.remote.node.ssh;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.remote.node.ssh.config.HostSettings;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -247,7 +248,7 @@ final class SshTransport extends SshClient {
         @Override
         public void sessionDisconnect(Session session, int reason, String message, String language, boolean initiator) {
             if (!initiator) {
-                end(session, "disconnected by the server: " + Clean.line(String.valueOf(message), 200));
+                end(session, "disconnected by the server: " + Clean.line(String.valueOf(message), TextSize.VALUE));
             }
         }
 

@@ -1,6 +1,7 @@
 package holdfast.remote.node.ssh.config;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -263,7 +264,7 @@ record SshArguments(
         }
 
         private SshConfigException error(String word, String problem) {
-            return new SshConfigException("%s: %s %s".formatted(place, Clean.line(word, 60), problem));
+            return new SshConfigException("%s: %s %s".formatted(place, Clean.line(word, TextSize.NAME), problem));
         }
     }
 }

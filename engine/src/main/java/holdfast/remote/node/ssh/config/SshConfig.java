@@ -1,6 +1,7 @@
 package holdfast.remote.node.ssh.config;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +43,8 @@ final class SshConfig {
      */
     HostSettings resolve(SshDestination destination) throws SshConfigException, InterruptedException {
         if (!HOST.matcher(destination.host()).matches()) {
-            throw new SshConfigException("'%s' is not a valid host name".formatted(Clean.line(destination.host(), 80)));
+            throw new SshConfigException(
+                    "'%s' is not a valid host name".formatted(Clean.line(destination.host(), TextSize.NAME)));
         }
         SshConfigValues values = new SshConfigValues();
         String place = "the inventory";
@@ -58,7 +60,8 @@ final class SshConfig {
         }
         Optional<String> user = values.text("user");
         if (user.isPresent() && !USER.matcher(user.get()).matches()) {
-            throw new SshConfigException("'%s' is not a valid user name".formatted(Clean.line(user.get(), 80)));
+            throw new SshConfigException(
+                    "'%s' is not a valid user name".formatted(Clean.line(user.get(), TextSize.NAME)));
         }
         String host = new SshConfigSearch(destination.host(), values, context).read(files);
         return new HostSettingsReader(destination, host, values, context).read();

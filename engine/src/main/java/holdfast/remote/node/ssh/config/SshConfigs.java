@@ -1,5 +1,7 @@
 package holdfast.remote.node.ssh.config;
 
+import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.remote.node.Target;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -99,10 +101,7 @@ public final class SshConfigs {
         if (!read.operands().isEmpty()) {
             throw new SshConfigException(
                     "%s: ssh would treat '%s' as the destination host: check for a missing dash or quote"
-                            .formatted(
-                                    PLACE,
-                                    holdfast.base.text.Clean.line(
-                                            read.operands().get(0), 60)));
+                            .formatted(PLACE, Clean.line(read.operands().get(0), TextSize.NAME)));
         }
         if (read.forward().isPresent()) {
             throw new SshConfigException(

@@ -1,6 +1,7 @@
 package holdfast.remote.node.ssh.config;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.remote.node.local.ThisMachine;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -95,7 +96,7 @@ record Tokens(
                 if (checked.indexOf(token) >= 0 && !SAFE.matcher(meaning(token)).matches()) {
                     throw line.error(
                             "cannot use '%s' for %%%s, because it has a shell character, white space or a leading dash: correct the name"
-                                    .formatted(Clean.line(meaning(token), 80), token));
+                                    .formatted(Clean.line(meaning(token), TextSize.NAME), token));
                 }
                 out.append(token == '%' ? "%" : meaning(token));
             } else {
