@@ -3,6 +3,7 @@ package holdfast.cli;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.checks.Library;
 import holdfast.checks.TemplatesIndex;
 import holdfast.cli.console.Commands;
@@ -59,7 +60,7 @@ record Completion(String kind, Map<String, String> words) {
                 .limit(MAX_CANDIDATES)
                 .forEach(word -> text.append(word.getKey())
                         .append('\t')
-                        .append(Clean.line(word.getValue(), 100))
+                        .append(Clean.line(word.getValue(), TextSize.NAME))
                         .append('\n'));
         return text.toString();
     }

@@ -62,13 +62,13 @@ final class CompletionCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (candidates) {
-            terminal.out().print(Completion.of(environment, words).text());
+            terminal.out().document(Completion.of(environment, words).text());
             return ExitCode.OK;
         }
         if (words.size() != 1) {
             throw new ParameterException(spec.commandLine(), "specify exactly one shell: bash, zsh or fish");
         }
-        terminal.out().print(script(new Shells().convert(words.get(0))));
+        terminal.out().document(script(new Shells().convert(words.get(0))));
         return ExitCode.OK;
     }
 

@@ -2,6 +2,7 @@ package holdfast.cli;
 
 import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
@@ -86,7 +87,7 @@ final class ConfigCommand implements Callable<Integer> {
             return ExitCode.OK;
         }
         if (format.json()) {
-            terminal.out().print(json(settings));
+            terminal.out().document(json(settings));
             return ExitCode.OK;
         }
         List<Row> rows = new ArrayList<>();
@@ -103,22 +104,23 @@ final class ConfigCommand implements Callable<Integer> {
                 .orElse(0);
         for (Row row : rows) {
             terminal.out()
-                    .println("%s  %s%s"
-                            .formatted(
-                                    padded(row.key(), keys),
-                                    row.source().isEmpty() ? row.value() : padded(row.value(), values),
-                                    row.source().isEmpty() ? "" : "  " + row.source()));
+                    .line(
+                            "%s  %s%s",
+                            padded(row.key(), keys),
+                            row.source().isEmpty() ? row.value() : padded(row.value(), values),
+                            row.source().isEmpty() ? "" : "  " + row.source());
         }
-        terminal.out().println();
-        settings.userFile().ifPresent(file -> terminal.out().println("user:     " + file(file)));
+        terminal.out().blankLine();
+        settings.userFile().ifPresent(file -> terminal.out().line("user:     %s", file(file)));
         terminal.out()
-                .println("project:  "
-                        + settings.project()
+                .line(
+                        "project:  %s",
+                        settings.project()
                                 .map(Path::toString)
                                 .orElse("no holdfast.yml in this directory or its parents"));
-        CheckDirectories.standard(settings).forEach(directory -> terminal.out().println("checks:   " + directory));
+        CheckDirectories.standard(settings).forEach(directory -> terminal.out().line("checks:   %s", directory));
         terminal.out()
-                .println(
+                .line(
                         "Precedence: command-line options, HOLDFAST_… variables, holdfast.local.yml, project file, user file.");
         settings.notices(List.of()).forEach(new Notices(environment, false));
         return ExitCode.OK;
@@ -129,19 +131,21 @@ final class ConfigCommand implements Callable<Integer> {
             throw new UsageError("--user: '%s' is not a valid user name".formatted(user));
         }
         if (trust) {
-            terminal.out().println(Trust.covers(project) ? project + " is already trusted" : Trust.add(project));
+            terminal.out().line(Trust.covers(project) ? project + " is already trusted" : Trust.add(project));
         }
         if (user != null) {
             PersonalFile personal = PersonalFile.of(project);
             personal.set(Map.of(SettingKey.USER, user));
-            terminal.out().println("set user to %s in %s".formatted(user, personal.file()));
+            terminal.out().line("set user to %s in %s", user, personal.file());
         }
     }
 
     private static String source(Setting setting) {
         List<String> missing = setting.missing();
         return setting.source()
-                + (missing.isEmpty() ? "" : " (not found: %s)".formatted(Clean.line(String.join(", ", missing), 300)));
+                + (missing.isEmpty()
+                        ? ""
+                        : " (not found: %s)".formatted(Clean.line(String.join(", ", missing), TextSize.VALUE)));
     }
 
     private static String file(Path file) {

@@ -86,8 +86,8 @@ final class DemoCommand implements Callable<Integer> {
                     .run()) {
                 return ExitCode.INCOMPLETE;
             }
-            terminal.out().println("To try your own commands on these nodes: %s demo --keep".formatted(program));
-            terminal.out().println("To scan a real node, which changes nothing: %s scan root@HOST".formatted(program));
+            terminal.out().line("To try your own commands on these nodes: %s demo --keep", program);
+            terminal.out().line("To scan a real node, which changes nothing: %s scan root@HOST", program);
             return ExitCode.OK;
         }
     }
@@ -95,8 +95,8 @@ final class DemoCommand implements Callable<Integer> {
     private int keepRunning(
             String program, List<String> where, List<String> options, EmbeddedCluster<EmbeddedNode> cluster)
             throws InterruptedException {
-        terminal.out().println("This is a real scan, over SSH, of three simulated nodes with deliberate faults.");
-        terminal.out().println();
+        terminal.out().line("This is a real scan, over SSH, of three simulated nodes with deliberate faults.");
+        terminal.out().blankLine();
         String scanCommand = program + " scan " + String.join(" ", where);
         // Keep simulated nodes out of the user's history.
         List<String> words =
@@ -105,7 +105,7 @@ final class DemoCommand implements Callable<Integer> {
         int code = Main.run(environment, words.toArray(String[]::new));
         // On a busy machine a check may time out, but the nodes are still usable.
         if (code <= ExitCode.NEGATIVE || code == ExitCode.INCOMPLETE) {
-            terminal.out().println();
+            terminal.out().blankLine();
             suggest(program, scanCommand, where, cluster);
             terminal.out().flush();
             Thread.currentThread().join();
@@ -128,27 +128,31 @@ final class DemoCommand implements Callable<Integer> {
 
     private void suggest(
             String program, String scanCommand, List<String> where, EmbeddedCluster<EmbeddedNode> cluster) {
-        terminal.out().println("The nodes keep running until you press Ctrl-C. Try these in another terminal:");
-        terminal.out().println("  %s -v".formatted(scanCommand));
+        terminal.out().line("The nodes keep running until you press Ctrl-C. Try these in another terminal:");
+        terminal.out().line("  %s -v", scanCommand);
 
         String fix = "%s fix %s -u ops -b".formatted(program, String.join(" ", where));
-        terminal.out().println("  %s --check --diff     # preview the changes".formatted(fix));
-        terminal.out().println("  %s                    # apply them after confirmation".formatted(fix));
+        terminal.out().line("  %s --check --diff     # preview the changes", fix);
+        terminal.out().line("  %s                    # apply them after confirmation", fix);
         terminal.out()
-                .println("  %s quorum %s --without pve2    # is it safe to take pve2 down?"
-                        .formatted(program, String.join(" ", where)));
+                .line(
+                        "  %s quorum %s --without pve2    # is it safe to take pve2 down?",
+                        program, String.join(" ", where));
         terminal.out()
-                .println("  %s access matrix %s    # effective permissions and their ACL entries"
-                        .formatted(program, String.join(" ", where)));
+                .line(
+                        "  %s access matrix %s    # effective permissions and their ACL entries",
+                        program, String.join(" ", where));
         terminal.out()
-                .println("  %s token list %s    # API tokens with owner, purpose and age"
-                        .formatted(program, String.join(" ", where)));
+                .line(
+                        "  %s token list %s    # API tokens with owner, purpose and age",
+                        program, String.join(" ", where));
         terminal.out()
-                .println("  %s inventory discover pve1 -F %s    # discover the cluster from one node"
-                        .formatted(program, cluster.sshConfig()));
-        terminal.out().println("  %s --since last    # run twice to see what changed".formatted(scanCommand));
-        terminal.out().println("  %s report show last --format html -o demo.html".formatted(program));
-        terminal.out().println("  %s history                    # list the runs; to undo one:".formatted(program));
-        terminal.out().println("  %s undo RUN -F %s".formatted(program, cluster.sshConfig()));
+                .line(
+                        "  %s inventory discover pve1 -F %s    # discover the cluster from one node",
+                        program, cluster.sshConfig());
+        terminal.out().line("  %s --since last    # run twice to see what changed", scanCommand);
+        terminal.out().line("  %s report show last --format html -o demo.html", program);
+        terminal.out().line("  %s history                    # list the runs; to undo one:", program);
+        terminal.out().line("  %s undo RUN -F %s", program, cluster.sshConfig());
     }
 }

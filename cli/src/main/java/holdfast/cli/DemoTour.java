@@ -56,8 +56,8 @@ record DemoTour(Environment environment, EmbeddedCluster<EmbeddedNode> cluster, 
 
     private boolean step(String comment, String command, int expected) {
         Terminal terminal = environment.terminal();
-        terminal.out().println("# " + comment);
-        terminal.out().println(terminal.bold("$ holdfast " + command));
+        terminal.out().line("# %s", comment);
+        terminal.out().line(terminal.bold("$ holdfast " + command));
         List<String> words = new ArrayList<>(List.of(command.split(" ", -1)));
         words.addAll(options);
         words.addAll(List.of("--policy", policy().toString()));
@@ -66,12 +66,12 @@ record DemoTour(Environment environment, EmbeddedCluster<EmbeddedNode> cluster, 
         }
         // The journals stay in the cluster's directory, which is deleted with it.
         int code = Main.run(environment.withState(cluster.directory().resolve("state")), words.toArray(String[]::new));
-        terminal.out().println();
+        terminal.out().blankLine();
         if (code != expected) {
             terminal.err()
-                    .println(
-                            "holdfast: the demo stopped, because that command exited with %d instead of %d. If this machine is busy, try again later."
-                                    .formatted(code, expected));
+                    .line(
+                            "holdfast: the demo stopped, because that command exited with %d instead of %d. If this machine is busy, try again later.",
+                            code, expected);
         }
         return code == expected;
     }

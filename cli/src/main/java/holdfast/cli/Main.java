@@ -2,7 +2,6 @@ package holdfast.cli;
 
 import holdfast.base.problem.ExitCode;
 import holdfast.base.problem.ProblemsException;
-import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.cli.backup.BackupCommand;
 import holdfast.cli.checks.ChecksCommand;
@@ -10,6 +9,7 @@ import holdfast.cli.console.Commands;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.InvalidUtf8;
 import holdfast.cli.console.MemoryAdvice;
+import holdfast.cli.console.Printer;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.UsageErrorListener;
@@ -36,7 +36,6 @@ import holdfast.cli.validate.ValidateCommand;
 import holdfast.cli.vulnerabilities.VulnerabilitiesCommand;
 import holdfast.output.schedule.Schedule;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
@@ -114,11 +113,11 @@ public final class Main implements Runnable {
         Optional<String> invalid = InvalidUtf8.find(List.of(args), System.getenv(), System.getProperty("user.dir"));
         int code;
         if (invalid.isPresent()) {
-            terminal.err().println("holdfast: " + invalid.get());
+            terminal.err().line("holdfast: %s", invalid.get());
             code = ExitCode.USAGE;
         } else if (args.length == 1 && (args[0].equals("--version") || args[0].equals("-V"))) {
             // Handled before picocli is loaded, which halves the startup time.
-            terminal.out().println(Version.line());
+            terminal.out().line(Version.line());
             code = terminal.checkWriteError() ? ExitCode.INCOMPLETE : ExitCode.OK;
         } else {
             HeapTrimmer.start();
@@ -143,7 +142,7 @@ public final class Main implements Runnable {
             return run(environment, args);
         } catch (OutOfMemoryError e) {
             String advice = MemoryAdvice.of(line(environment, args), args);
-            environment.terminal().err().println("holdfast: out of memory; " + advice);
+            environment.terminal().err().line("holdfast: out of memory; %s", advice);
             return ExitCode.BUG;
         }
     }
@@ -167,8 +166,8 @@ public final class Main implements Runnable {
             words[helpAll] = "--help";
         }
         CommandLine line = line(environment, words);
-        line.setOut(new PrintWriter(terminal.out(), true, StandardCharsets.UTF_8));
-        line.setErr(new PrintWriter(terminal.err(), true, StandardCharsets.UTF_8));
+        line.setOut(new PrintWriter(terminal.out().documentStream(), true, StandardCharsets.UTF_8));
+        line.setErr(new PrintWriter(terminal.err().documentStream(), true, StandardCharsets.UTF_8));
         line.setColorScheme(CommandLine.Help.defaultColorScheme(
                 terminal.colour() ? CommandLine.Help.Ansi.ON : CommandLine.Help.Ansi.OFF));
         line.setUsageHelpWidth(Math.max(80, Math.min(120, terminal.columns())));
@@ -177,7 +176,7 @@ public final class Main implements Runnable {
         line.setCaseInsensitiveEnumValuesAllowed(true);
         Commands.collectErrors(line);
         line.setExecutionStrategy(parsed -> execute(parsed, new HelpPages(helpAll >= 0), terminal));
-        line.setParameterExceptionHandler(Main::handleUsageError);
+        line.setParameterExceptionHandler((problem, _) -> handleUsageError(problem, terminal.err()));
         line.setExecutionExceptionHandler((problem, command, parsed) -> handleException(problem, terminal));
         int code = line.execute(words);
         return terminal.checkWriteError() ? afterLostOutput(code, args) : code;
@@ -248,34 +247,35 @@ public final class Main implements Runnable {
         throw new ParameterException(spec.commandLine(), "missing command");
     }
 
-    private static int handleUsageError(ParameterException problem, String[] args) {
+    private static int handleUsageError(ParameterException problem, Printer err) {
         CommandLine line = problem.getCommandLine();
-        PrintWriter err = line.getErr();
+
         CommandLineError error = CommandLineError.of(problem);
-        err.println("holdfast: " + Clean.line(error.message(), 1000));
-        error.option().ifPresent(option -> err.print(HelpPages.entry(line, option)));
-        err.println("try: " + line.getCommandSpec().qualifiedName() + " --help");
+        err.line("holdfast: %s", error.message());
+        error.option().ifPresent(option -> err.document(HelpPages.entry(line, option)));
+        err.line("try: %s --help", line.getCommandSpec().qualifiedName());
         return ExitCode.USAGE;
     }
 
     private static int handleException(Exception problem, Terminal terminal) {
-        PrintStream err = terminal.err();
+        Printer err = terminal.err();
         if (problem instanceof ProblemsException problems) {
-            problems.problems().forEach(one -> err.println(Clean.line(one.toString(), 1000)));
-            err.println("holdfast: %s; no node was contacted"
-                    .formatted(Plural.count(problems.problems().size(), "error")));
+            problems.problems().forEach(one -> err.line(one.toString()));
+            err.line(
+                    "holdfast: %s; no node was contacted",
+                    Plural.count(problems.problems().size(), "error"));
             return ExitCode.USAGE;
         }
         if (problem instanceof UsageError usage) {
-            err.println("holdfast: " + Clean.line(usage.why(), 1000));
+            err.line("holdfast: %s", usage.why());
             return ExitCode.USAGE;
         }
         if (problem instanceof InterruptedException) {
-            err.println("holdfast: interrupted");
+            err.line("holdfast: interrupted");
             return ExitCode.INTERRUPTED;
         }
-        err.println("holdfast: internal error: " + Clean.line(problem.toString(), 300));
-        log(problem).forEach(err::println);
+        err.line("holdfast: internal error: %s", problem.toString());
+        err.lines(log(problem));
         return ExitCode.BUG;
     }
 

@@ -69,25 +69,22 @@ final class TemplatesCommand implements Callable<Integer> {
     }
 
     private void list(Templates templates, Snippet snippet) {
-        terminal.out().println(snippet.name());
-        describe(templates, snippet).forEach(line -> terminal.out().println("  " + line));
+        terminal.out().line(snippet.name());
+        describe(templates, snippet).forEach(line -> terminal.out().line("  %s", line));
     }
 
     /** Prints the description as template comments, so that the output can be saved and used as is. */
     private void show(Templates templates, Snippet snippet) {
         // A user's file name could otherwise close the comment.
-        describe(templates, snippet)
-                .forEach(line -> terminal.out().println("<#-- " + line.replace("--", "- -") + " -->"));
-        terminal.out().print(Clean.block(templates.source(snippet.name())));
+        describe(templates, snippet).forEach(line -> terminal.out().line("<#-- %s -->", line.replace("--", "- -")));
+        terminal.out().document(Clean.block(templates.source(snippet.name())));
     }
 
     private static List<String> describe(Templates templates, Snippet snippet) {
         List<String> lines = new ArrayList<>();
         lines.add("destination: " + snippet.target());
         lines.add("check: " + snippet.check());
-        templates
-                .replacement(snippet.name())
-                .ifPresent(file -> lines.add("overridden by: " + Clean.line(file.toString())));
+        templates.replacement(snippet.name()).ifPresent(file -> lines.add("overridden by: " + file));
         int width = snippet.variables().stream()
                 .mapToInt(variable -> variable.name().length())
                 .max()

@@ -121,7 +121,7 @@ public record Program(Path state, Function<Supplier<Connector>, Connector> conne
                 new ByteArrayOutputStream(),
                 terminal -> terminal.withInput(prompt -> {
                     Optional<String> answer = remaining.hasNext() ? Optional.of(remaining.next()) : Optional.empty();
-                    terminal.out().println(prompt + answer.orElse(""));
+                    terminal.out().document(prompt + answer.orElse("") + "\n");
                     return answer;
                 }),
                 args);

@@ -98,7 +98,7 @@ public final class AccessCanCommand implements Callable<Integer> {
         List<AccessRun.AccessResult> results = run.can(query);
         AccessRun.Decision decision = run.decision(results);
         if (format.json()) {
-            screen.out().print(AccessReport.can(run, query, results, changed.impacts()));
+            screen.out().document(AccessReport.can(run, query, results, changed.impacts()));
         } else {
             new AccessView(screen).results(run, results);
             new AccessView(screen).impacts(changed, false);

@@ -4,7 +4,6 @@ import holdfast.audit.query.AccessRun;
 import holdfast.audit.query.WhatIf;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.problem.Problems;
-import holdfast.base.text.Clean;
 import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.OutputFile;
 import holdfast.cli.console.Terminal;
@@ -119,12 +118,10 @@ public final class AccessDiffCommand implements Callable<Integer> {
                 found.stream().filter(AccessRun.Compared::unlisted).toList();
         if (!unlisted.isEmpty()) {
             screen.err()
-                    .println("holdfast: the policy has no access list for %s; %s"
-                            .formatted(
-                                    unlisted.stream()
-                                            .map(one -> Clean.line(one.cluster().name(), 100))
-                                            .collect(Collectors.joining(", ")),
-                                    EXPORT_HINT));
+                    .line(
+                            "holdfast: the policy has no access list for %s; %s",
+                            unlisted.stream().map(one -> one.cluster().name()).collect(Collectors.joining(", ")),
+                            EXPORT_HINT);
             return ExitCode.USAGE;
         }
         if (!written || !run.complete()) {

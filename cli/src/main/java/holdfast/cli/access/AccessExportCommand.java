@@ -3,7 +3,6 @@ package holdfast.cli.access;
 import holdfast.audit.query.AccessRun;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.problem.Problems;
-import holdfast.base.text.Clean;
 import holdfast.base.yaml.Json;
 import holdfast.base.yaml.Value;
 import holdfast.base.yaml.Yaml;
@@ -97,19 +96,20 @@ public final class AccessExportCommand implements Callable<Integer> {
                 case Reading.Unknown<AccessList>(var why) -> {
                     complete = false;
                     screen.err()
-                            .println("holdfast: %s was omitted from the export: %s"
-                                    .formatted(Clean.line(one.cluster().name(), 100), Clean.line(why, 1000)));
+                            .line(
+                                    "holdfast: %s was omitted from the export: %s",
+                                    one.cluster().name(), why);
                 }
             }
         }
         if (lists.isEmpty()) {
-            screen.err().println("holdfast: nothing was written: no cluster could be read");
+            screen.err().line("holdfast: nothing was written: no cluster could be read");
             return ExitCode.INCOMPLETE;
         }
         String text = AccessReport.policy(run, lists, json);
         Optional<String> validate = validate(text, json, lists);
         if (validate.isPresent()) {
-            screen.err().println("holdfast: nothing was written: " + Clean.line(validate.get(), 1000));
+            screen.err().line("holdfast: nothing was written: %s", validate.get());
             return ExitCode.INCOMPLETE;
         }
         return result.put(screen, file, text) && complete ? ExitCode.OK : ExitCode.INCOMPLETE;

@@ -3,6 +3,7 @@ package holdfast.cli.access;
 import holdfast.audit.query.FailedLoginsPoll;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
@@ -106,7 +107,7 @@ public final class AccessFailuresCommand implements Callable<Integer> {
                 (sessions, members, progress) ->
                         new FailedLoginsPoll(sessions, forks.reads(), progress).query(members, hours));
         if (format.json()) {
-            screen.out().print(FailedLoginsReport.of(nodes));
+            screen.out().document(FailedLoginsReport.of(nodes));
         } else {
             show(screen, nodes, hours);
         }
@@ -121,32 +122,26 @@ public final class AccessFailuresCommand implements Callable<Integer> {
         List<Row> rows = new ArrayList<>();
         int omitted = 0;
         for (FailedLoginsPoll.OfNode node : nodes) {
-            String name = Clean.line(node.node(), 30);
+            String name = node.node();
             switch (node.logins()) {
                 case Reading.Unknown<FailedLogins>(var why) ->
-                    screen.out()
-                            .println("%s %s: %s"
-                                    .formatted(
-                                            screen.paint("unknown", Terminal.WARNING_COLOR),
-                                            name,
-                                            Clean.line(why, 300)));
+                    screen.out().line("%s %s: %s", screen.paint("unknown", Terminal.WARNING_COLOR), name, why);
                 case Reading.Known<FailedLogins>(var logins) -> {
                     logins.failures().forEach(failure -> rows.add(new Row(name, failure)));
                     omitted += logins.omitted();
                     logins.gap()
                             .ifPresent(gap -> screen.out()
-                                    .println("%s %s: %s"
-                                            .formatted(screen.paint("incomplete", Terminal.WARNING_COLOR), name, gap)));
+                                    .line("%s %s: %s", screen.paint("incomplete", Terminal.WARNING_COLOR), name, gap));
                     for (Breach breach : logins.breaches()) {
                         screen.out()
-                                .println("%s on %s: %s from %s at %s, after %d failures within an hour"
-                                        .formatted(
-                                                screen.paint("password accepted", Terminal.WARNING_COLOR),
-                                                name,
-                                                orPlaceholder(breach.user(), "unknown user"),
-                                                breach.address(),
-                                                formatTime(breach.time()),
-                                                breach.failures()));
+                                .line(
+                                        "%s on %s: %s from %s at %s, after %d failures within an hour",
+                                        screen.paint("password accepted", Terminal.WARNING_COLOR),
+                                        name,
+                                        orPlaceholder(breach.user(), "unknown user"),
+                                        breach.address(),
+                                        formatTime(breach.time()),
+                                        breach.failures());
                     }
                 }
             }
@@ -159,8 +154,9 @@ public final class AccessFailuresCommand implements Callable<Integer> {
         }
         if (rows.isEmpty()) {
             screen.out()
-                    .println("no failed SSH, web interface, API or token logins on %s in the last %d h"
-                            .formatted(readNodes == 1 ? "this node" : readNodes + " nodes", hours));
+                    .line(
+                            "no failed SSH, web interface, API or token logins on %s in the last %d h",
+                            readNodes == 1 ? "this node" : readNodes + " nodes", hours);
             return;
         }
         List<List<String>> table = new ArrayList<>();
@@ -177,15 +173,15 @@ public final class AccessFailuresCommand implements Callable<Integer> {
                                 .formatted(
                                         formatTime(row.failure().first()),
                                         formatTime(row.failure().last())))));
-        Text.table(table, screen.columns()).forEach(screen.out()::println);
+        screen.out().lines(Text.table(table, screen.columns()));
         int more = Math.max(0, rows.size() - MAX_ROWS) + omitted;
         if (more > 0) {
-            screen.out().println("and %d more with fewer failures".formatted(more));
+            screen.out().line("and %d more with fewer failures", more);
         }
     }
 
     private static String orPlaceholder(String text, String otherwise) {
-        return text.equals(FailedLogins.UNKNOWN) ? otherwise : Clean.line(text, 40);
+        return text.equals(FailedLogins.UNKNOWN) ? otherwise : Clean.line(text, TextSize.NAME);
     }
 
     private static String formatTime(Instant instant) {

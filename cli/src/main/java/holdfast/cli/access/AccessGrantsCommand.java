@@ -4,8 +4,10 @@ import holdfast.audit.query.AccessPoll;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.base.text.TextSize;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
+import holdfast.cli.console.Printer;
 import holdfast.cli.console.ProgramName;
 import holdfast.cli.console.Text;
 import holdfast.cli.options.FormatOption;
@@ -17,7 +19,6 @@ import holdfast.operation.grant.RecordedGrant;
 import holdfast.operation.journal.JournalException;
 import holdfast.output.report.json.JsonOutput;
 import holdfast.remote.probe.Reading;
-import java.io.PrintStream;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -76,17 +77,16 @@ public final class AccessGrantsCommand implements Callable<Integer> {
             cluster.divergentMembers()
                     .forEach(member -> unread.put(member, "its user.cfg differs from that of the other members"));
         }
-        PrintStream out = environment.terminal().out();
+        Printer out = environment.terminal().out();
         if (format.json()) {
-            out.print(json(rows, unread.isEmpty()));
+            out.document(json(rows, unread.isEmpty()));
         } else if (!rows.isEmpty()) {
-            table(rows).forEach(out::println);
-            out.println("to end one early: %s access revoke GRANT".formatted(ProgramName.asTyped()));
+            out.lines(table(rows));
+            out.line("to end one early: %s access revoke GRANT", ProgramName.asTyped());
         } else if (unread.isEmpty()) {
-            out.println("no active grants");
+            out.line("no active grants");
         }
-        unread.forEach(
-                (name, why) -> notices.error(Clean.line("the grants on %s are unknown: %s".formatted(name, why), 500)));
+        unread.forEach((name, why) -> notices.error("the grants on %s are unknown: %s".formatted(name, why)));
         return unread.isEmpty() ? ExitCode.OK : ExitCode.INCOMPLETE;
     }
 
@@ -119,7 +119,7 @@ public final class AccessGrantsCommand implements Callable<Integer> {
                             Plural.list(row.paths(), 3),
                             end,
                             typed.getOrDefault(row.role(), row.role().label()))
-                    .map(cell -> Clean.line(cell, 80))
+                    .map(cell -> Clean.line(cell, TextSize.NAME))
                     .toList());
         }
         return Text.table(table, Integer.MAX_VALUE);

@@ -124,7 +124,7 @@ public final class AccessLogCommand implements Callable<Integer> {
                     try {
                         return show(new ActivityView(screen, format), poll, polled);
                     } catch (UncheckedIOException e) {
-                        screen.err().println("holdfast: failed to write the output");
+                        screen.err().line("holdfast: failed to write the output");
                         return ExitCode.INCOMPLETE;
                     }
                 });

@@ -125,8 +125,9 @@ public final class AccessMatrixCommand implements Callable<Integer> {
             for (AccessRun.Matrix one : found) {
                 one.gaps()
                         .forEach(gap -> screen.err()
-                                .println("holdfast: the output for %s is incomplete: %s"
-                                        .formatted(AccessView.name(one.cluster()), AccessView.clean(gap))));
+                                .line(
+                                        "holdfast: the output for %s is incomplete: %s",
+                                        one.cluster().name(), gap));
             }
         }
         boolean complete =

@@ -3,14 +3,14 @@ package holdfast.cli.access;
 import holdfast.audit.query.AccessPoll;
 import holdfast.audit.query.AccessRun;
 import holdfast.audit.query.WhatIf;
-import holdfast.base.text.Clean;
+import holdfast.cli.console.Printer;
+import holdfast.cli.console.SafeText;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
 import holdfast.model.access.AccessDiff;
 import holdfast.model.access.AccessMatrix;
 import holdfast.model.access.ClusterAccess;
 import holdfast.remote.probe.Reading;
-import java.io.PrintStream;
 import java.util.List;
 import java.util.function.Function;
 
@@ -21,7 +21,7 @@ public final class AccessView {
     private static final int MARGIN = 24;
 
     private final Terminal terminal;
-    private final PrintStream out;
+    private final Printer out;
 
     public AccessView(Terminal terminal) {
         this.terminal = terminal;
@@ -33,10 +33,13 @@ public final class AccessView {
         unplaced(run);
         for (AccessRun.AccessResult result : results) {
             String word = result.decision().label();
-            String head = "%s%s%s  "
-                    .formatted(decision(result.decision()), " ".repeat(13 - word.length()), name(result.cluster()));
-            wrapped(head, clean(result.because()));
-            result.reasons().forEach(reason -> wrapped(indent() + "- ", clean(reason)));
+            SafeText head = SafeText.format(
+                    "%s%s%s  ",
+                    decision(result.decision()),
+                    " ".repeat(13 - word.length()),
+                    result.cluster().name());
+            out.wrapped(head, result.because());
+            result.reasons().forEach(reason -> out.wrapped(indent() + "- ", reason));
             notes(result.notes());
         }
     }
@@ -54,21 +57,25 @@ public final class AccessView {
                 String who = row.subject().toString();
                 if (!who.equals(before)) {
                     boolean off = row.state() != AccessMatrix.State.ACTIVE;
-                    out.println("  " + terminal.paint(clean(who), off ? "2" : "1")
-                            + (off ? "  (" + row.state().label() + ")" : ""));
+                    out.line(
+                            "  %s%s",
+                            terminal.paint(who, off ? "2" : "1"),
+                            off ? "  (" + row.state().label() + ")" : "");
                     before = who;
                 }
-                String role = Text.pad(clean(row.role()), roles);
-                String start = "    " + Text.pad(clean(row.path()), paths) + "  "
-                        + (row.administrative() ? terminal.paint(role, Terminal.WARNING_COLOR) : role);
-                if (Text.width(start) + 2 + MARGIN > terminal.columns()) {
-                    out.println(start.stripTrailing());
-                    start = " ".repeat(6 + paths);
+                String role = Text.pad(row.role(), roles);
+                SafeText start = SafeText.format(
+                        "    %s  %s",
+                        Text.pad(row.path(), paths),
+                        row.administrative() ? terminal.paint(role, Terminal.WARNING_COLOR) : role);
+                if (start.length() + 2 + MARGIN > terminal.columns()) {
+                    out.line(start.stripTrailing());
+                    start = SafeText.of(" ".repeat(6 + paths));
                 }
-                wrapped(start + "  ", clean(row.origin()));
+                out.wrapped(SafeText.concat(start, "  "), row.origin());
             }
             if (rows.isEmpty() && cluster.cluster().access().isKnown()) {
-                out.println("  no matching permissions");
+                out.line("  no matching permissions");
             }
             notes(cluster.notes());
         }
@@ -80,17 +87,17 @@ public final class AccessView {
         for (AccessRun.Compared cluster : found) {
             head(cluster.cluster());
             if (cluster.unlisted()) {
-                out.println("  the policy has no access list for this cluster");
+                out.line("  the policy has no access list for this cluster");
             } else if (cluster.list().isPresent() && cluster.differences().isEmpty()) {
-                out.println("  " + terminal.paint("matches the access list", "32"));
+                out.line("  %s", terminal.paint("matches the access list", "32"));
             }
             for (AccessDiff.Difference difference : cluster.differences()) {
                 String what = difference.what() == AccessDiff.ObjectType.ACL
                         ? "ACL"
                         : difference.what().label();
-                wrapped(
-                        "  " + kind(difference.kind()) + "  " + Text.pad(what, 6) + "  ",
-                        clean(difference.id())
+                out.wrapped(
+                        SafeText.format("  %s  %-6s  ", kind(difference.kind()), what),
+                        difference.id()
                                 + (difference.line() > 0 ? " (user.cfg:%d)".formatted(difference.line()) : "")
                                 + (difference.administrative() ? " - administrative" : ""));
                 side("list:    ", difference.expected());
@@ -116,11 +123,11 @@ public final class AccessView {
 
     private void side(String label, String text) {
         if (!text.isEmpty()) {
-            wrapped(" ".repeat(21) + label, clean(text));
+            out.wrapped(" ".repeat(21) + label, text);
         }
     }
 
-    private String kind(AccessDiff.Kind kind) {
+    private SafeText kind(AccessDiff.Kind kind) {
         return switch (kind) {
             case MORE -> terminal.paint(Text.pad("extra", 9), "31");
             case LESS -> terminal.paint(Text.pad("missing", 9), Terminal.WARNING_COLOR);
@@ -130,74 +137,59 @@ public final class AccessView {
 
     /** Prints problems to standard error, for when the result goes to a file or is machine-readable. */
     void printProblems(AccessRun run) {
-        PrintStream err = terminal.err();
+        Printer err = terminal.err();
         run.polled()
                 .unplaced()
-                .forEach((node, why) ->
-                        err.println("holdfast: %s is unreachable and is not a member of any reachable cluster: %s"
-                                .formatted(clean(node), clean(why))));
+                .forEach((node, why) -> err.line(
+                        "holdfast: %s is unreachable and is not a member of any reachable cluster: %s", node, why));
         for (AccessPoll.OfCluster cluster : run.polled().clusters()) {
             if (cluster.access() instanceof Reading.Unknown<ClusterAccess>(var why)) {
-                err.println("holdfast: %s could not be evaluated: %s".formatted(name(cluster), clean(why)));
+                err.line("holdfast: %s could not be evaluated: %s", cluster.name(), why);
             }
             if (!cluster.divergentMembers().isEmpty()) {
-                err.println("holdfast: the members of %s are inconsistent: user.cfg differs on %s"
-                        .formatted(name(cluster), clean(String.join(", ", cluster.divergentMembers()))));
+                err.line(
+                        "holdfast: the members of %s are inconsistent: user.cfg differs on %s",
+                        cluster.name(), String.join(", ", cluster.divergentMembers()));
             }
         }
     }
 
     private void head(AccessPoll.OfCluster cluster) {
-        out.println((cluster.standalone() ? "node " : "cluster ") + terminal.paint(name(cluster), "1"));
+        out.line("%s %s", cluster.standalone() ? "node" : "cluster", terminal.bold(cluster.name()));
         if (cluster.access() instanceof Reading.Unknown<ClusterAccess>(var why)) {
-            wrapped("  " + decision(AccessRun.Decision.CANNOT_TELL) + "  ", clean(why));
+            out.wrapped(SafeText.format("  %s  ", decision(AccessRun.Decision.CANNOT_TELL)), why);
         }
     }
 
     private static int column(List<AccessMatrix.Row> rows, Function<AccessMatrix.Row, String> text, int most) {
         return Math.min(
                 most,
-                rows.stream()
-                        .mapToInt(row -> clean(text.apply(row)).length())
-                        .max()
-                        .orElse(0));
+                rows.stream().mapToInt(row -> text.apply(row).length()).max().orElse(0));
     }
 
     /** Prints the unreachable nodes that may belong to a cluster that was not seen at all. */
     public void unplaced(AccessRun run) {
         run.polled()
                 .unplaced()
-                .forEach((node, why) -> wrapped(
-                        decision(AccessRun.Decision.CANNOT_TELL) + "  ",
-                        clean(node) + " is unreachable and is not a member of any reachable cluster: " + clean(why)));
+                .forEach((node, why) -> out.wrapped(
+                        SafeText.format("%s  ", decision(AccessRun.Decision.CANNOT_TELL)),
+                        node + " is unreachable and is not a member of any reachable cluster: " + why));
     }
 
     private void notes(List<String> notes) {
-        notes.forEach(note -> wrapped(indent() + terminal.paint("! ", Terminal.WARNING_COLOR), clean(note)));
+        notes.forEach(note ->
+                out.wrapped(SafeText.concat(indent(), terminal.paint("! ", Terminal.WARNING_COLOR)), note));
     }
 
     private static String indent() {
         return " ".repeat(13);
     }
 
-    public static String name(AccessPoll.OfCluster cluster) {
-        return clean(cluster.name());
-    }
-
-    private String decision(AccessRun.Decision decision) {
+    private SafeText decision(AccessRun.Decision decision) {
         return switch (decision) {
             case ALLOWED -> terminal.paint(decision.label(), "1;32");
             case DENIED -> terminal.paint(decision.label(), "1;31");
             case CANNOT_TELL -> terminal.paint(decision.label(), "1;33");
         };
-    }
-
-    /** Prints text wrapped to the terminal width. Longer words are not split. */
-    public void wrapped(String head, String text) {
-        Text.wrap(head, text, terminal.columns()).forEach(out::println);
-    }
-
-    public static String clean(String text) {
-        return Clean.line(text, 600);
     }
 }

@@ -2,6 +2,7 @@ package holdfast.cli.access;
 
 import holdfast.audit.query.AccessPoll;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
 import holdfast.model.access.Activity;
@@ -55,7 +56,7 @@ final class ActivityView {
     <T> T cluster(AccessPoll.OfCluster cluster, Function<Consumer<Activity>, T> read) {
         long before = count;
         if (isConsole()) {
-            buffer.append("%s (times in %s)\n".formatted(AccessView.name(cluster), TIME.getZone()));
+            screen.out().line("%s (times in %s)", cluster.name(), TIME.getZone());
         }
         T result = read.apply(entry -> {
             switch (format) {
@@ -69,7 +70,8 @@ final class ActivityView {
             }
         });
         if (isConsole() && count == before) {
-            buffer.append("  no matching entries (pveum leaves none; holdfast history lists holdfast's own changes)\n");
+            screen.out()
+                    .line("  no matching entries (pveum leaves none; holdfast history lists holdfast's own changes)");
         }
         flush();
         return result;
@@ -82,24 +84,27 @@ final class ActivityView {
                 widths[i] = Math.max(widths[i], Text.width(row.get(i)));
             }
         }
+        List<String> lines = new ArrayList<>();
         for (List<String> row : rows) {
+            StringBuilder line = new StringBuilder();
             for (int i = 0; i < widths.length; i++) {
-                buffer.append("  ").append(Text.pad(row.get(i), widths[i]));
+                line.append("  ").append(Text.pad(row.get(i), widths[i]));
             }
-            buffer.append("  ").append(row.getLast()).append('\n');
+            lines.add(line + "  " + row.getLast());
         }
+        screen.out().lines(lines);
         rows.clear();
     }
 
     private static List<String> cells(Activity entry) {
         return List.of(
                 TIME.format(entry.at()),
-                Clean.line(entry.node(), 64),
-                entry.user().isEmpty() ? "author unknown" : Clean.line(entry.user(), 200),
-                entry.address().isEmpty() ? "-" : Clean.line(entry.address(), 64),
+                Clean.line(entry.node(), TextSize.NAME),
+                entry.user().isEmpty() ? "author unknown" : Clean.line(entry.user(), TextSize.VALUE),
+                entry.address().isEmpty() ? "-" : Clean.line(entry.address(), TextSize.NAME),
                 (entry.kind() == Activity.Kind.TASK ? "task " : "")
-                        + Clean.line(entry.what(), 600)
-                        + (entry.status().isEmpty() ? "" : "  " + Clean.line(entry.status(), 20)));
+                        + Clean.line(entry.what(), TextSize.MESSAGE)
+                        + (entry.status().isEmpty() ? "" : "  " + Clean.line(entry.status(), TextSize.NAME)));
     }
 
     void end(List<String> gaps, List<String> notes) {
@@ -107,15 +112,15 @@ final class ActivityView {
             buffer.append(ActivityReport.jsonEnd(gaps, notes));
         }
         flush();
-        notes.forEach(note -> screen.err().println("note: " + Clean.line(note, 1000)));
-        gaps.forEach(gap -> screen.err().println("holdfast: the log is incomplete: " + Clean.line(gap, 1000)));
+        notes.forEach(note -> screen.err().line("note: %s", note));
+        gaps.forEach(gap -> screen.err().line("holdfast: the log is incomplete: %s", gap));
     }
 
     private void flush() {
         table();
-        screen.out().print(buffer);
+        screen.out().document(buffer.toString());
         buffer.setLength(0);
-        if (screen.out().checkError()) {
+        if (screen.out().hasFailed()) {
             throw new UncheckedIOException(new IOException("the output is closed"));
         }
     }

@@ -1,9 +1,8 @@
 package holdfast.cli.access;
 
-import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.cli.console.SafeText;
 import holdfast.cli.console.Terminal;
-import holdfast.cli.console.Text;
 import holdfast.model.access.AccessImpact;
 import holdfast.model.access.Principal;
 import holdfast.model.access.Privileges;
@@ -30,8 +29,8 @@ public final class ImpactView {
         if (impact.isEmpty()) {
             wrapped("  ", "no user or token gains or loses a privilege");
         }
-        String gains = "    " + terminal.paint("gains", "32") + "  ";
-        String loses = "    " + terminal.paint("loses", "31") + "  ";
+        SafeText gains = SafeText.format("    %s  ", terminal.paint("gains", "32"));
+        SafeText loses = SafeText.format("    %s  ", terminal.paint("loses", "31"));
         for (AccessImpact.Affected some : impact.affected()) {
             AccessImpact.Effect effect = some.effect();
             wrapped(
@@ -47,7 +46,7 @@ public final class ImpactView {
     }
 
     /** The members of a large pool would otherwise have a line each. */
-    private void print(String head, List<AccessImpact.Scope> scopes) {
+    private void print(CharSequence head, List<AccessImpact.Scope> scopes) {
         scopes.stream()
                 .collect(Collectors.groupingBy(
                         scope -> List.of(scope.below(), scope.except(), scope.privileges()),
@@ -77,7 +76,7 @@ public final class ImpactView {
         return roles.isEmpty() ? String.join(", ", privileges) : "the privileges of " + roles.getFirst();
     }
 
-    private void wrapped(String head, String text) {
-        Text.wrap(head, Clean.line(text, 4000), terminal.columns()).forEach(terminal.out()::println);
+    private void wrapped(CharSequence head, String text) {
+        terminal.out().wrapped(head, text);
     }
 }

@@ -1,17 +1,16 @@
 package holdfast.cli.backup;
 
 import holdfast.base.problem.ExitCode;
-import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
+import holdfast.cli.console.Printer;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.options.ScreenOptions;
 import holdfast.output.backup.ConfigBackupSummary;
 import holdfast.output.backup.InvalidBackupException;
 import holdfast.output.store.SqliteImage;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -82,41 +81,33 @@ public final class BackupCheckCommand implements Callable<Integer> {
     }
 
     private int check(Terminal screen, Path file) {
-        String name = Clean.line(file.toString(), 300);
+        String name = file.toString();
         try {
             ConfigBackupSummary copy = BackupDecryptor.read(file, identity);
             show(screen, name, copy);
             return copy.isIntact() ? ExitCode.OK : ExitCode.NEGATIVE;
         } catch (InvalidBackupException e) {
-            screen.out()
-                    .println(
-                            "%s: %s: %s".formatted(screen.paint("not a backup", "31"), name, Clean.line(e.why(), 500)));
+            screen.out().line("%s: %s: %s", screen.paint("not a backup", "31"), name, e.why());
             return ExitCode.NEGATIVE;
         } catch (BackupDecryptor.DecryptionException e) {
-            screen.err().println("holdfast: %s: %s".formatted(name, Clean.line(e.why(), 500)));
+            screen.err().line("holdfast: %s: %s", name, e.why());
             return ExitCode.INCOMPLETE;
         } catch (SqliteImage.Unavailable e) {
-            screen.err()
-                    .println("holdfast: cannot verify %s: %s"
-                            .formatted(name, Clean.line(String.valueOf(e.getMessage()), 500)));
+            screen.err().line("holdfast: cannot verify %s: %s", name, String.valueOf(e.getMessage()));
             return ExitCode.INCOMPLETE;
         } catch (IOException e) {
             screen.err()
-                    .println("holdfast: cannot read %s: %s"
-                            .formatted(
-                                    name,
-                                    e instanceof NoSuchFileException
-                                            ? "file not found"
-                                            : Clean.line(String.valueOf(e.getMessage()), 300)));
+                    .line(
+                            "holdfast: cannot read %s: %s",
+                            name, e instanceof NoSuchFileException ? "file not found" : String.valueOf(e.getMessage()));
             return ExitCode.INCOMPLETE;
         }
     }
 
     private void show(Terminal screen, String name, ConfigBackupSummary copy) {
-        PrintStream out = screen.out();
-        out.println("%s: %s"
-                .formatted(copy.isIntact() ? screen.paint("intact", "32") : screen.paint("damaged", "31"), name));
-        copy.faults().forEach(fault -> out.println("  " + Clean.line(fault, 500)));
+        Printer out = screen.out();
+        out.line("%s: %s", copy.isIntact() ? screen.paint("intact", "32") : screen.paint("damaged", "31"), name);
+        copy.faults().forEach(fault -> out.line("  %s", fault));
         line(
                 out,
                 "node",
@@ -150,7 +141,7 @@ public final class BackupCheckCommand implements Callable<Integer> {
         line(out, "host", Plural.count(copy.hostFiles(), "file"));
     }
 
-    private static void line(PrintStream out, String label, String text) {
-        out.println("  %-9s %s".formatted(label, Clean.line(text, 500)));
+    private static void line(Printer out, String label, String text) {
+        out.line("  %-9s %s", label, text);
     }
 }

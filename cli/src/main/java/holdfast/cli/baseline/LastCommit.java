@@ -2,6 +2,7 @@ package holdfast.cli.baseline;
 
 import holdfast.base.process.Subprocess;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.remote.cached.Review;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -37,7 +38,7 @@ final class LastCommit {
     static Review ofReview(Path file) {
         Matcher commit = latest(file, "--regexp-ignore-case", "--grep=^" + Review.COMMIT_SUBJECT);
         if (commit.matches()) {
-            return Review.ofCommit(Clean.line(commit.group("author"), 80), time(commit));
+            return Review.ofCommit(Clean.line(commit.group("author"), TextSize.NAME), time(commit));
         }
         return hasEntireHistory(file) ? Review.NO_COMMIT : Review.UNKNOWN_COMMIT;
     }

@@ -3,18 +3,18 @@ package holdfast.cli.checks;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.base.problem.ExitCode;
-import holdfast.base.text.Clean;
 import holdfast.base.text.Manual;
 import holdfast.checks.Pages;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
+import holdfast.cli.console.Printer;
+import holdfast.cli.console.SafeText;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.CheckSelection;
 import holdfast.cli.options.CheckSources;
 import holdfast.cli.options.FormatOption;
 import holdfast.cli.options.FrameworkOption;
 import holdfast.output.report.CoverageReport;
-import java.io.PrintStream;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -58,14 +58,14 @@ public final class ChecksCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        PrintStream out = environment.terminal().out();
+        Printer out = environment.terminal().out();
         CheckRegistry registry =
                 frameworks.addTo(sources.load(), List.of(), id == null ? List.of() : List.of(id), sources);
         sources.ignored(List.of()).forEach(new Notices(environment, false));
         String wanted = id;
         if (wanted == null && !registry.frameworks().isEmpty()) {
             if (format.json()) {
-                out.print(CoverageReport.render(registry.frameworks()));
+                out.document(CoverageReport.render(registry.frameworks()));
             } else {
                 new CoverageView(environment.terminal()).show(registry.frameworks());
             }
@@ -78,13 +78,13 @@ public final class ChecksCommand implements Callable<Integer> {
         if (wanted == null) {
             int width = registry.ids().stream().mapToInt(String::length).max().orElse(0);
             for (Check<?> check : registry.all()) {
-                out.println("%s%s  %-8s  %-7s  %s"
-                        .formatted(
-                                check.id(),
-                                " ".repeat(width - check.id().length()),
-                                check.definition().severity().label(),
-                                check instanceof Check.OfCluster ? "cluster" : "node",
-                                Clean.line(check.definition().title())));
+                out.line(
+                        "%s%s  %-8s  %-7s  %s",
+                        check.id(),
+                        " ".repeat(width - check.id().length()),
+                        check.definition().severity().label(),
+                        check instanceof Check.OfCluster ? "cluster" : "node",
+                        check.definition().title());
             }
             return ExitCode.OK;
         }
@@ -92,7 +92,7 @@ public final class ChecksCommand implements Callable<Integer> {
                 .orElseThrow(() -> new UsageError("unknown check '%s' (see 'holdfast checks')%s"
                         .formatted(wanted, CheckSelection.hint(wanted, registry))));
         String page = Manual.withLinksFrom("reference/checks", Pages.text(registry, check));
-        out.println(Clean.block(page).stripTrailing());
+        out.line(SafeText.block(page).stripTrailing());
         return ExitCode.OK;
     }
 }

@@ -7,10 +7,12 @@ import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Reasons;
 import holdfast.base.text.Shell;
+import holdfast.base.text.TextSize;
 import holdfast.checks.Facts;
 import holdfast.checks.Library;
 import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
+import holdfast.cli.console.Printer;
 import holdfast.cli.console.ProgramName;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.CheckSources;
@@ -19,7 +21,6 @@ import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -75,7 +76,7 @@ final class ChecksNewCommand implements Callable<Integer> {
         if (id.length() > MAX_ID_LENGTH || !id.matches(CheckFile.ID)) {
             throw new UsageError(
                     "'%s' is not a valid check ID; use AREA.NAME with at most %d lowercase letters, digits and hyphens, such as site.crontab"
-                            .formatted(Clean.line(id, 100), MAX_ID_LENGTH));
+                            .formatted(Clean.line(id, TextSize.NAME), MAX_ID_LENGTH));
         }
         Path directory = given == null ? directory(Settings.ofProcess()) : given;
         Path file = directory.resolve(id + ".yml");
@@ -104,14 +105,13 @@ final class ChecksNewCommand implements Callable<Integer> {
             throw new UsageError(
                     "cannot write %s: %s; choose another directory with --checks-dir".formatted(file, Reasons.of(e)));
         }
-        PrintStream out = environment.terminal().out();
-        out.println(Clean.line("wrote " + file));
-        out.println(Clean.line(
+        Printer out = environment.terminal().out();
+        out.line("wrote %s", file);
+        out.line(
                 given == null
                         ? "edit it before the next scan or fix, which load it automatically"
-                        : "scan and fix load it with --checks-dir " + Shell.word(directory.toString())));
-        out.println(
-                Clean.line("next: %s checks test %s".formatted(ProgramName.asTyped(), Shell.word(file.toString()))));
+                        : "scan and fix load it with --checks-dir " + Shell.word(directory.toString()));
+        out.line("next: %s checks test %s", ProgramName.asTyped(), Shell.word(file.toString()));
         return ExitCode.OK;
     }
 

@@ -13,7 +13,6 @@ import holdfast.audit.scan.Scan;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.problem.Problems;
 import holdfast.base.template.Templates;
-import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.checks.Library;
 import holdfast.checks.TemplatesIndex;
@@ -231,6 +230,6 @@ final class ChecksTestCommand implements Callable<Integer> {
     }
 
     private void print(String line) {
-        environment.terminal().out().println(Clean.line(line, 2000));
+        environment.terminal().out().line(line);
     }
 }

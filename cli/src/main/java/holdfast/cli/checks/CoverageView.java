@@ -4,6 +4,7 @@ import holdfast.audit.framework.Control;
 import holdfast.audit.framework.Framework;
 import holdfast.audit.result.ControlEvidence;
 import holdfast.base.text.Plural;
+import holdfast.cli.console.SafeText;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
 import java.util.List;
@@ -28,15 +29,15 @@ record CoverageView(Terminal terminal) {
     }
 
     private void controls(Framework framework) {
-        terminal.out().println(terminal.bold("%s: %s".formatted(framework.name(), framework.title())));
+        terminal.out().line(terminal.bold("%s: %s".formatted(framework.name(), framework.title())));
         framework.sections().forEach((number, title) -> {
-            terminal.out().println();
-            terminal.out().println(terminal.bold((number + " " + title).strip()));
+            terminal.out().blankLine();
+            terminal.out().line(terminal.bold((number + " " + title).strip()));
             framework.controls().stream()
                     .filter(control -> framework.section(control).equals(Optional.of(number)))
                     .forEach(control -> control(control, framework.hasScore()));
         });
-        terminal.out().println();
+        terminal.out().blankLine();
     }
 
     private void control(Control control, boolean hasScore) {
@@ -69,7 +70,7 @@ record CoverageView(Terminal terminal) {
             return;
         }
         terminal.out()
-                .println(terminal.bold("%s: %d of %d automatable controls (%d%%) are covered or deviations"
+                .line(terminal.bold("%s: %d of %d automatable controls (%d%%) are covered or deviations"
                         .formatted(
                                 framework.name(),
                                 framework.coveredOrDeviation(),
@@ -87,6 +88,6 @@ record CoverageView(Terminal terminal) {
     }
 
     private void print(String head, String text) {
-        Text.wrap(head, text, terminal.columns()).forEach(terminal.out()::println);
+        terminal.out().wrapped(head, SafeText.uncut(text));
     }
 }

@@ -1,6 +1,5 @@
 package holdfast.cli.console;
 
-import holdfast.base.text.Clean;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,8 +27,8 @@ public final class InvalidUtf8 {
         return variables.entrySet().stream()
                 .filter(variable -> variable.getKey().startsWith("HOLDFAST_"))
                 .filter(variable -> isIn(variable.getValue()))
-                .map(variable -> "the variable %s is not valid UTF-8; convert its value to UTF-8"
-                        .formatted(Clean.line(variable.getKey())))
+                .map(variable ->
+                        "the variable %s is not valid UTF-8; convert its value to UTF-8".formatted(variable.getKey()))
                 .findFirst();
     }
 

@@ -1,7 +1,6 @@
 package holdfast.cli.console;
 
 import holdfast.audit.scan.Progress;
-import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.operation.fix.apply.RolloutListener;
 import holdfast.remote.node.Phase;
@@ -61,6 +60,7 @@ public final class LiveProgress implements Progress, RolloutListener, AutoClosea
     /** Starts drawing these lines instead, wrapped to the terminal's width. */
     public synchronized void start(Supplier<List<String>> lines) {
         content = () -> lines.get().stream()
+                .map(line -> SafeText.of(line).toString())
                 .flatMap(line -> Text.wrap(
                         line.substring(0, line.length() - line.stripLeading().length()),
                         line.stripLeading(),
@@ -107,13 +107,18 @@ public final class LiveProgress implements Progress, RolloutListener, AutoClosea
 
     @Override
     public void note(String target, String sentence) {
-        interrupt("note: %s: %s".formatted(Clean.line(target, 60), Clean.line(sentence, 600)));
+        interrupt(SafeText.format("note: %s: %s", target, sentence));
     }
 
     /** Prints a line without garbling the progress line. */
-    public synchronized void interrupt(String line) {
+    public void interrupt(CharSequence line) {
+        interrupt(List.of(SafeText.of(line)));
+    }
+
+    /** Like {@link #interrupt(CharSequence)}, for lines that stay together and are not cut. */
+    public synchronized void interrupt(List<? extends CharSequence> lines) {
         erase();
-        terminal.err().println(line);
+        terminal.err().lines(lines);
     }
 
     private void paint() {
@@ -148,14 +153,14 @@ public final class LiveProgress implements Progress, RolloutListener, AutoClosea
         }
         List<String> rows = content.get();
         if (!rows.equals(drawn)) {
-            terminal.err().print(erasure() + String.join("\n", rows));
+            terminal.err().stream().print(erasure() + String.join("\n", rows));
             terminal.err().flush();
             drawn = rows;
         }
     }
 
     private List<String> clippedLine() {
-        return List.of(clipped(line()));
+        return List.of(clipped(SafeText.of(line()).toString()));
     }
 
     private String clipped(String line) {
@@ -192,7 +197,7 @@ public final class LiveProgress implements Progress, RolloutListener, AutoClosea
                 .limit(3)
                 .map(entry -> "%s (%s, %d s)"
                         .formatted(
-                                Clean.line(entry.getKey(), 40),
+                                entry.getKey(),
                                 entry.getValue().phase().label(),
                                 (now - entry.getValue().since()) / 1_000_000_000L))
                 .collect(Collectors.joining(", "));
@@ -209,8 +214,8 @@ public final class LiveProgress implements Progress, RolloutListener, AutoClosea
                         .limit(3)
                         .map(entry -> "%s: %s%s"
                                 .formatted(
-                                        Clean.line(entry.getKey(), 40),
-                                        Clean.line(entry.getValue().step(), 50),
+                                        entry.getKey(),
+                                        entry.getValue().step(),
                                         entry.getValue().firesAt() == 0
                                                 ? ""
                                                 : " (rollback in %d s unless verified)"
@@ -226,7 +231,7 @@ public final class LiveProgress implements Progress, RolloutListener, AutoClosea
 
     private void erase() {
         if (!drawn.isEmpty()) {
-            terminal.err().print(erasure());
+            terminal.err().stream().print(erasure());
             drawn = List.of();
         }
     }

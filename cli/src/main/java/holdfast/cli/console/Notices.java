@@ -1,6 +1,5 @@
 package holdfast.cli.console;
 
-import holdfast.base.text.Clean;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -48,25 +47,25 @@ public final class Notices implements Consumer<String> {
     /** Prints progress as a line of its own if there is no terminal to draw it on. */
     public void log(String line) {
         if (!quiet && !interactive) {
-            progress.interrupt(Clean.line(line, 600));
+            progress.interrupt(line);
         }
     }
 
     /** Prints an error, even in quiet mode. */
     public void error(String what) {
-        progress.interrupt(ERROR_PREFIX + Clean.line(what, 1000));
+        progress.interrupt(SafeText.concat(ERROR_PREFIX, what));
     }
 
     /** Like {@link #error}, for a message whose further lines are a command. */
     public void errorWithCommand(String what) {
         error(what.lines().findFirst().orElse(""));
-        what.lines().skip(1).forEach(line -> progress.interrupt(Clean.line(line, 1000)));
+        progress.interrupt(what.lines().skip(1).toList());
     }
 
     @Override
     public void accept(String notice) {
         if (!quiet && printed.add(notice)) {
-            progress.interrupt("note: " + Clean.line(notice, 600));
+            progress.interrupt(SafeText.format("note: %s", notice));
         }
     }
 }

@@ -1,6 +1,5 @@
 package holdfast.cli.console;
 
-import holdfast.base.text.Clean;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
@@ -69,14 +68,13 @@ public record Prompts(Terminal terminal, boolean enabled) {
         while (true) {
             terminal.out().flush();
             // The end of the input must not accept a proposal.
-            String answer = terminal.input()
-                    .flatMap(input -> input.line(prompt))
+            String answer = terminal.answer(prompt)
                     .orElseThrow(() -> new UsageError(
                             "input ended before the prompt was completed; run the command again to continue"));
             try {
                 return parser.apply(answer.strip());
             } catch (UsageError e) {
-                terminal.err().println(Clean.line(e.why(), 400));
+                terminal.err().line(e.why());
             }
         }
     }

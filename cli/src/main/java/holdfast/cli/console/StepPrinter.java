@@ -2,7 +2,6 @@ package holdfast.cli.console;
 
 import holdfast.base.text.AdviceLayout;
 import holdfast.remote.remedy.Advice;
-import java.io.PrintStream;
 import java.util.List;
 
 /**
@@ -12,8 +11,8 @@ import java.util.List;
 public final class StepPrinter {
 
     private final Terminal terminal;
-    private final PrintStream out;
-    private final String prefix;
+    private final Printer out;
+    private final CharSequence prefix;
     private final TypedCommand typed;
 
     /**
@@ -22,7 +21,7 @@ public final class StepPrinter {
      * @param prefix the prefix of each step, such as a bullet
      * @param typed the command line that produced the steps
      */
-    public StepPrinter(Terminal terminal, PrintStream out, String prefix, TypedCommand typed) {
+    public StepPrinter(Terminal terminal, Printer out, CharSequence prefix, TypedCommand typed) {
         this.typed = typed;
         this.terminal = terminal;
         this.out = out;
@@ -49,21 +48,38 @@ public final class StepPrinter {
         if (step.action() instanceof Advice.Holdfast command) {
             step = step.with(new Advice.OnNode(typed.completed(command)));
         }
-        AdviceLayout advice = step.layout();
-        String oneLine = prefix + step.toString();
-        if (!oneLine.contains("\n") && Text.width(oneLine) <= terminal.columns()) {
-            out.println(oneLine);
+        AdviceLayout layout = step.layout();
+        boolean fitsOnOneLine =
+                !step.toString().contains("\n") && prefix.length() + step.length() <= terminal.columns();
+        if (fitsOnOneLine) {
+            out.line(SafeText.concat(prefix, SafeText.uncut(step)));
+        } else {
+            print(SafeText.block(layout.instruction()), layout.command());
+        }
+    }
+
+    /** Prints a subject, which can have colors, then a colon and a message that can end with a command. */
+    public void printAbout(SafeText subject, String message) {
+        SafeText oneLine = SafeText.concat(prefix, subject, ": ", message);
+        if (oneLine.length() <= terminal.columns()) {
+            out.line(oneLine);
             return;
         }
-        String head = prefix;
-        if (!advice.instruction().isEmpty()) {
-            Text.wrap(head, advice.instruction() + (advice.command().isEmpty() ? "" : ":"), terminal.columns())
-                    .forEach(out::println);
-            head = " ".repeat(Text.width(prefix));
+        AdviceLayout layout = AdviceLayout.of(SafeText.of(message).toString());
+        String separator = layout.instruction().isEmpty() ? "" : ": ";
+        print(SafeText.concat(subject, separator, layout.instruction()), layout.command());
+    }
+
+    private void print(SafeText instruction, String command) {
+        String indent = " ".repeat(prefix.length());
+        CharSequence head = prefix;
+        if (!instruction.isEmpty()) {
+            out.wrapped(head, SafeText.concat(instruction, command.isEmpty() ? "" : ":"));
+            head = indent;
         }
-        for (String line : advice.command().lines().toList()) {
-            out.println(head + line);
-            head = " ".repeat(Text.width(prefix));
+        for (SafeText line : SafeText.block(command).lines()) {
+            out.line(SafeText.concat(head, line));
+            head = indent;
         }
     }
 }

@@ -1,5 +1,8 @@
 package holdfast.cli.console;
 
+import com.google.errorprone.annotations.CompileTimeConstant;
+import com.google.errorprone.annotations.FormatMethod;
+import com.google.errorprone.annotations.FormatString;
 import holdfast.base.process.UserLocale;
 import holdfast.base.text.AdviceLayout;
 import java.io.FileDescriptor;
@@ -7,7 +10,6 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -25,8 +27,8 @@ import java.util.Optional;
  * @param input the source of answers to prompts; empty if standard input is not a terminal
  */
 public record Terminal(
-        PrintStream out,
-        PrintStream err,
+        Printer out,
+        Printer err,
         boolean outIsTerminal,
         boolean errIsTerminal,
         boolean colour,
@@ -56,8 +58,8 @@ public record Terminal(
             boolean unicode,
             int columns) {
         this(
-                out,
-                err,
+                new Printer(out, columns),
+                new Printer(err, columns),
                 outIsTerminal,
                 errIsTerminal,
                 colour,
@@ -120,9 +122,9 @@ public record Terminal(
 
     /** Whether output was lost. This is reported, unless a reader such as {@code head} has closed the pipe. */
     public boolean checkWriteError() {
-        boolean failed = out.checkError();
-        if (failed && !(out instanceof ProcessStream stream && stream.isPipe())) {
-            err.println(
+        boolean failed = out.hasFailed();
+        if (failed && !(out.stream() instanceof ProcessStream stream && stream.isPipe())) {
+            err.line(
                     "holdfast: failed to write the result to standard output; check the free space and the permissions of its destination");
         }
         return failed;
@@ -136,16 +138,43 @@ public record Terminal(
         return new Terminal(out, err, outIsTerminal, errIsTerminal, colour, unicode, columns, Optional.of(other));
     }
 
+    /** Returns this terminal with its results written to a buffer, which is printed here later. */
+    public Terminal bufferedIn(PrintStream buffer) {
+        return new Terminal(
+                new Printer(buffer, columns), err, outIsTerminal, errIsTerminal, colour, unicode, columns, input);
+    }
+
+    /** Returns this terminal with its results written to a file, which has no colors and is always UTF-8. */
+    public Terminal redirectedTo(PrintStream file) {
+        return new Terminal(
+                new Printer(file, columns),
+                err,
+                /* outIsTerminal= */ false,
+                errIsTerminal,
+                /* colour= */ false,
+                /* unicode= */ true,
+                columns,
+                input);
+    }
+
     /** Prints a sentence. A terminal would break it in the middle of a word. */
-    public void say(String text) {
-        String indent = text.substring(0, text.length() - text.stripLeading().length());
-        (outIsTerminal
-                                && Text.width(text) > columns
-                                && !text.contains("\n")
-                                && AdviceLayout.of(text).command().isEmpty()
-                        ? Text.wrap(indent, text.strip(), columns)
-                        : List.of(text))
-                .forEach(out::println);
+    public void say(CharSequence sentence) {
+        SafeText safe = SafeText.of(sentence);
+        String text = safe.toString();
+        if (outIsTerminal
+                && text.length() > columns
+                && AdviceLayout.of(text).command().isEmpty()) {
+            String indent =
+                    text.substring(0, text.length() - text.stripLeading().length());
+            out.wrapped(indent, SafeText.uncut(text.strip()));
+        } else {
+            out.line(safe);
+        }
+    }
+
+    @FormatMethod
+    public void say(@FormatString String format, Object... arguments) {
+        say(SafeText.format(format, arguments));
     }
 
     public boolean canPrompt() {
@@ -153,11 +182,11 @@ public record Terminal(
     }
 
     /** Applies an SGR code such as {@code 31;1} if colors are enabled. */
-    public String paint(String text, String code) {
-        return colour ? "\033[" + code + "m" + text + "\033[0m" : text;
+    public SafeText paint(CharSequence text, @CompileTimeConstant String code) {
+        return colour ? SafeText.of(text).painted(code) : SafeText.of(text);
     }
 
-    public String bold(String text) {
+    public SafeText bold(CharSequence text) {
         return paint(text, "1");
     }
 
@@ -166,11 +195,16 @@ public record Terminal(
      *
      * @throws UsageError if standard input is not a terminal
      */
-    public String readLine(String prompt) {
-        return input.orElseThrow(() -> new UsageError("cannot prompt for input: standard input is not a terminal"))
-                .line(prompt)
-                .orElse("")
-                .strip();
+    public String readLine(CharSequence prompt) {
+        if (!canPrompt()) {
+            throw new UsageError("cannot prompt for input: standard input is not a terminal");
+        }
+        return answer(prompt).orElse("").strip();
+    }
+
+    /** Prompts for a line; empty at the end of the input. */
+    Optional<String> answer(CharSequence prompt) {
+        return input.flatMap(source -> source.line(SafeText.uncut(prompt).toString()));
     }
 
     /**
@@ -181,7 +215,7 @@ public record Terminal(
     public char[] readPassword(String prompt) {
         return input.orElseThrow(() ->
                         new UsageError("cannot prompt for the %s: standard input is not a terminal".formatted(prompt)))
-                .secret(prompt + ": ")
+                .secret(SafeText.format("%s: ", prompt).toString())
                 .orElseGet(() -> new char[0]);
     }
 }

@@ -19,9 +19,11 @@ public final class Text {
 
     /** Returns the display width, ignoring escape sequences. */
     public static int width(String text) {
-        return text.indexOf('\033') < 0
-                ? text.length()
-                : text.replaceAll("\033\\[[0-9;]*m", "").length();
+        return withoutColors(text).length();
+    }
+
+    static String withoutColors(String text) {
+        return text.indexOf('\033') < 0 ? text : text.replaceAll("\033\\[[0-9;]*m", "");
     }
 
     /** Wraps text to the given width. Longer words are not split, so that they can be copied. */

@@ -4,9 +4,9 @@ import holdfast.audit.query.FirewallPoll;
 import holdfast.audit.query.FirewallPoll.Decision;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Cidr;
-import holdfast.base.text.Clean;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
+import holdfast.cli.console.SafeText;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.Connections;
@@ -90,7 +90,7 @@ public final class FirewallCanCommand implements Callable<Integer> {
                 notices,
                 (sessions, nodes, progress) -> new FirewallPoll(sessions, forks.reads(), progress).query(nodes, query));
         if (format.json()) {
-            screen.out().print(FirewallReport.can(query, results));
+            screen.out().document(FirewallReport.can(query, results));
         } else {
             results.forEach(result -> show(screen, result));
         }
@@ -103,15 +103,9 @@ public final class FirewallCanCommand implements Callable<Integer> {
 
     private static void show(Terminal screen, FirewallPoll.FirewallResult result) {
         String word = result.decision().label();
-        String painted = screen.paint(word, result.decision() == Decision.CANNOT_TELL ? Terminal.WARNING_COLOR : "1");
-        screen.out()
-                .println("%s%s%s: %s"
-                        .formatted(
-                                painted,
-                                " ".repeat(13 - word.length()),
-                                Clean.line(result.node(), 60),
-                                Clean.line(result.because(), 500)));
-        result.rule().ifPresent(rule -> screen.out().println(" ".repeat(13) + "rule: " + Clean.line(rule, 500)));
+        SafeText painted = screen.paint(word, result.decision() == Decision.CANNOT_TELL ? Terminal.WARNING_COLOR : "1");
+        screen.out().line("%s%s%s: %s", painted, " ".repeat(13 - word.length()), result.node(), result.because());
+        result.rule().ifPresent(rule -> screen.out().line("%srule: %s", " ".repeat(13), rule));
     }
 
     private FirewallPoll.FirewallQuery query() {

@@ -2,11 +2,11 @@ package holdfast.cli.firewall;
 
 import holdfast.audit.scan.NodeReader;
 import holdfast.base.problem.ExitCode;
-import holdfast.base.text.Clean;
 import holdfast.cli.access.AccessOptions;
 import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
+import holdfast.cli.console.Printer;
 import holdfast.cli.console.ProgramName;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
@@ -23,7 +23,6 @@ import holdfast.inventory.Host;
 import holdfast.operation.fix.apply.Share;
 import holdfast.operation.journal.Entry.State;
 import holdfast.operation.observe.ObservationPlan;
-import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -120,26 +119,25 @@ public final class FirewallObserveCommand implements Callable<Integer> {
     }
 
     private int apply(JournaledRun run, ObservationPlan plan, Terminal screen) throws InterruptedException {
-        PrintStream out = screen.out();
+        Printer out = screen.out();
         String program = ProgramName.asTyped();
-        plan.unread()
-                .forEach((node, why) -> out.println(Clean.line("%s could not be read: %s".formatted(node, why), 600)));
+        plan.unread().forEach((node, why) -> out.line("%s could not be read: %s", node, why));
         plan.counting()
-                .forEach((node, earlier) -> out.println("%s is already counting; to stop that: %s undo %s"
-                        .formatted(Clean.line(node), program, earlier)));
+                .forEach((node, earlier) ->
+                        out.line("%s is already counting; to stop that: %s undo %s", node, program, earlier));
         try (Archive archive = run.fleet().openArchive()) {
             ChangeOperation.Result done = new DirectChange(
                             confirm.confirmation(), diff, fleet.forks.changes(), new Share(100, true), false)
                     .execute(run, plan.targets(), List.copyOf(plan.unread().keySet()));
             if (done.outcomes().isEmpty()) {
-                out.println("nothing was changed");
+                out.line("nothing was changed");
             } else {
                 new FixView(screen, out, List.of(), Optional.empty()).show(run.id(), done.outcomes());
             }
             if (done.outcomes().stream().anyMatch(outcome -> outcome.state() == State.APPLIED)) {
-                out.println(
-                        "counting has started. The next plan of '%s fix' names the clients that the firewall would block"
-                                .formatted(program));
+                out.line(
+                        "counting has started. The next plan of '%s fix' names the clients that the firewall would block",
+                        program);
             }
             return run.finish(done.exitCode(plan.unread().isEmpty() ? ExitCode.OK : ExitCode.INCOMPLETE), archive);
         }

@@ -1,6 +1,7 @@
 package holdfast.cli.fix;
 
 import holdfast.base.problem.ExitCode;
+import holdfast.cli.console.SafeText;
 import holdfast.cli.history.Archive;
 import holdfast.cli.operation.Confirmation;
 import holdfast.cli.operation.FleetContext;
@@ -187,9 +188,9 @@ public final class ChangeOperation {
             if (plan.changing().isEmpty()) {
                 return new Result(plan, List.of(), false);
             }
-            String question = warning.map(sentence -> sentence + "\n").orElse("")
-                    + "Apply these changes to %s?".formatted(PlanView.count(plan.changing()));
-            if (!confirmation.confirms(fleet.screen(), question)) {
+            String question = "Apply these changes to %s?".formatted(PlanView.count(plan.changing()));
+            CharSequence prompt = warning.isPresent() ? SafeText.format("%s\n%s", warning.get(), question) : question;
+            if (!confirmation.confirms(fleet.screen(), prompt)) {
                 rollout.record(plan);
                 for (TargetPlan target : plan.changing()) {
                     finished(target.target(), State.NOT_TOUCHED, "declined by the operator");

@@ -7,6 +7,7 @@ import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Plural;
 import holdfast.cli.arguments.Arguments;
 import holdfast.cli.console.PolicyAdvice;
+import holdfast.cli.console.SafeText;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.TypedCommand;
 import holdfast.cli.history.Archive;
@@ -174,11 +175,11 @@ final class ChangeReport {
             view.beforePlan(run);
         } else {
             view.showBriefly(run);
-            screen.out().println();
+            screen.out().blankLine();
         }
         plan(done.plan(), List.of(), unknown, advice);
         if (!done.planned()) {
-            screen.out().println(noChangesMessage(done, run));
+            screen.out().line(noChangesMessage(done, run));
         }
         view.next(run, done.planned());
     }
@@ -204,7 +205,7 @@ final class ChangeReport {
                     || done.outcomes().stream()
                             .noneMatch(outcome ->
                                     outcome.state() == State.ROLLED_BACK || outcome.state() == State.UNCONFIRMED)) {
-                screen.out().println();
+                screen.out().blankLine();
                 view().afterFix(run, applied);
                 if (!applied.isEmpty()) {
                     differences.remind(screen, screen.out(), typed);
@@ -214,7 +215,9 @@ final class ChangeReport {
                 outcomes.showResume(run.id(), done.outcomes());
             } else if (!done.isAllApplied()) {
                 screen.out()
-                        .println("  to try again after you have resolved the cause: " + typed.line(typed.arguments()));
+                        .line(
+                                "  to try again after you have resolved the cause: %s",
+                                SafeText.uncut(typed.line(typed.arguments())));
             }
         }
     }
@@ -227,7 +230,7 @@ final class ChangeReport {
             // The run ID is explicit, because 'last' may now refer to this undo.
             Arguments again = typed.arguments()
                     .replacing(word -> word.words().equals(List.of(RunLookup.LAST)), word -> List.of(undone));
-            screen.out().println("to finish:   " + typed.line(again));
+            screen.out().line("to finish:   %s", SafeText.uncut(typed.line(again)));
         }
     }
 
@@ -235,9 +238,9 @@ final class ChangeReport {
         if (!done.outcomes().isEmpty()) {
             view.show(run.id(), done.outcomes(), unread);
         } else if (done.declined()) {
-            screen.out().println("nothing was changed");
+            screen.out().line("nothing was changed");
         } else if (!done.planned()) {
-            screen.out().println(noChangesMessage(done, run));
+            screen.out().line(noChangesMessage(done, run));
         }
     }
 

@@ -2,14 +2,13 @@ package holdfast.cli.fix;
 
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.cli.console.Printer;
 import holdfast.cli.console.StepPrinter;
 import holdfast.cli.console.Terminal;
-import holdfast.cli.console.Text;
 import holdfast.cli.console.TypedCommand;
 import holdfast.operation.fix.planning.PolicyDifferences;
 import holdfast.operation.fix.planning.PolicyDifferences.Difference;
 import holdfast.remote.remedy.Advice;
-import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,30 +28,25 @@ record DifferenceView(List<Difference> differences, List<PolicyDifferences.Unkno
     private static final int NAMES = 5;
 
     /** Prints each change once, with its nodes and files. */
-    void print(Terminal terminal, PrintStream out, TypedCommand typed) {
+    void print(Terminal terminal, Printer out, TypedCommand typed) {
         if (!differences.isEmpty()) {
-            out.println(terminal.bold(HEADING));
+            out.line(terminal.bold(HEADING));
             for (List<Difference> group : groups()) {
-                Text.wrap(
-                                "  ",
-                                "%s: %s"
-                                        .formatted(
-                                                nodes(group), group.getFirst().change()),
-                                terminal.columns())
-                        .forEach(out::println);
-                paths(group).forEach(path -> out.println("    " + path));
+                out.wrapped(
+                        "  ", "%s: %s".formatted(nodes(group), group.getFirst().change()));
+                paths(group).forEach(path -> out.line("    %s", path));
             }
             new StepPrinter(terminal, out, "  " + StepPrinter.bullet(terminal), typed).print(ADVICE);
-            out.println();
+            out.blankLine();
         }
         for (String line : unknownLines()) {
-            Text.wrap(line, terminal.columns()).forEach(out::println);
-            out.println();
+            out.wrapped("", line);
+            out.blankLine();
         }
     }
 
     /** Repeats the advice below the result of a run, which would otherwise read as complete. */
-    void remind(Terminal terminal, PrintStream out, TypedCommand typed) {
+    void remind(Terminal terminal, Printer out, TypedCommand typed) {
         if (!differences.isEmpty()) {
             new StepPrinter(terminal, out, "  ", typed)
                     .print(Advice.of(

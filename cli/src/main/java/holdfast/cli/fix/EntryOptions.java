@@ -1,6 +1,7 @@
 package holdfast.cli.fix;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.UsageError;
 import holdfast.model.policy.GuardedEntry;
@@ -37,7 +38,7 @@ final class EntryOptions {
             if (!GuardedEntry.isName(name)) {
                 throw new UsageError(
                         "%s: '%s' is not a key's fingerprint or an entry; copy the SHA256:... or KEY=VALUE from the refusal"
-                                .formatted(option, Clean.line(name, 80)));
+                                .formatted(option, Clean.line(name, TextSize.NAME)));
             }
         }
     }

@@ -2,18 +2,17 @@ package holdfast.cli.fix;
 
 import holdfast.audit.scan.Alias;
 import holdfast.base.text.AdviceLayout;
-import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
+import holdfast.cli.console.Printer;
 import holdfast.cli.console.ProgramName;
+import holdfast.cli.console.SafeText;
 import holdfast.cli.console.Terminal;
-import holdfast.cli.console.Text;
 import holdfast.model.proxmox.Reissue;
 import holdfast.operation.fix.plan.Outcome;
 import holdfast.operation.fix.plan.Stage;
 import holdfast.operation.fix.plan.TargetPlan;
 import holdfast.operation.journal.Entry.State;
-import java.io.PrintStream;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -31,7 +30,7 @@ public final class FixView {
     private static final int NAMES = 6;
 
     private final Terminal terminal;
-    private final PrintStream out;
+    private final Printer out;
     private final boolean undoing;
     private final Optional<String> scanAfterUndo;
     private final Map<String, List<String>> aliasesByTarget;
@@ -42,7 +41,7 @@ public final class FixView {
      * @param aliases other inventory names of the targets
      * @param scanAfterUndo for an undo, the arguments of the scan that checks its result; otherwise empty
      */
-    public FixView(Terminal terminal, PrintStream out, List<Alias> aliases, Optional<String> scanAfterUndo) {
+    public FixView(Terminal terminal, Printer out, List<Alias> aliases, Optional<String> scanAfterUndo) {
         this.undoing = scanAfterUndo.isPresent();
         this.scanAfterUndo = scanAfterUndo;
         this.terminal = terminal;
@@ -68,34 +67,35 @@ public final class FixView {
                         outcome -> outcome.state() + describe(outcome), LinkedHashMap::new, Collectors.toList()));
         for (List<Outcome> group : same.values()) {
             String names = Plural.list(group.stream().map(this::shortName).toList(), NAMES);
-            String line = "%-12s %s".formatted(names, describe(group.getFirst()));
-            String mark = mark(group.getFirst().state()) + " ";
+            SafeText line = SafeText.uncut("%-12s %s".formatted(names, describe(group.getFirst())));
+            SafeText mark = SafeText.concat(mark(group.getFirst().state()), " ");
             // The other results can have a command, which must stay on one line.
-            (terminal.outIsTerminal() && group.getFirst().state() == State.ROLLED_BACK
-                            ? Text.wrap(mark, line, terminal.columns())
-                            : List.of(mark + line))
-                    .forEach(out::println);
+            if (terminal.outIsTerminal() && group.getFirst().state() == State.ROLLED_BACK) {
+                out.wrapped(mark, line);
+            } else {
+                out.line(SafeText.concat(mark, line));
+            }
         }
-        out.println();
+        out.blankLine();
         String lost = unconfirmed(outcomes, true);
         if (!lost.isEmpty()) {
-            out.println("no access:   " + lost);
+            out.line("no access:   %s", SafeText.uncut(lost));
         }
         String unknown = unconfirmed(outcomes, false);
         if (!unknown.isEmpty()) {
-            out.println("unknown:     " + unknown);
-            out.println("to find out: %s undo %s --check".formatted(ProgramName.asTyped(), run));
+            out.line("unknown:     %s", SafeText.uncut(unknown));
+            out.line("to find out: %s undo %s --check", ProgramName.asTyped(), run);
         }
         boolean isAllKnown = lost.isEmpty() && unknown.isEmpty();
         if (isAllKnown || outcomes.stream().anyMatch(outcome -> outcome.state() == State.APPLIED)) {
-            out.println((undoing ? "undone:      " : "changed:     ") + changed(outcomes));
+            out.line("%s%s", undoing ? "undone:      " : "changed:     ", SafeText.uncut(changed(outcomes)));
         }
         showKeptCertificates(outcomes);
         String unchanged = unchanged(outcomes, unread);
         if (!unchanged.isEmpty()) {
-            out.println((undoing ? "not undone:  " : "not changed: ") + unchanged);
+            out.line("%s%s", undoing ? "not undone:  " : "not changed: ", SafeText.uncut(unchanged));
         }
-        out.println((undoing ? "to redo:     " : "to undo:     ") + undo(run, outcomes));
+        out.line("%s%s", undoing ? "to redo:     " : "to undo:     ", undo(run, outcomes));
         List<TargetPlan> applied = outcomes.stream()
                 .filter(outcome -> outcome.state() == State.APPLIED)
                 .map(Outcome::plan)
@@ -104,11 +104,12 @@ public final class FixView {
                 && applied.stream()
                         .flatMap(plan -> plan.access().nodes().stream())
                         .anyMatch(node -> !node.grants().isEmpty())) {
-            out.println("to check:    %s %s   (the restored access may contradict the policy)"
-                    .formatted(ProgramName.asTyped(), scanAfterUndo.orElseThrow()));
+            out.line(
+                    "to check:    %s %s   (the restored access may contradict the policy)",
+                    ProgramName.asTyped(), SafeText.uncut(scanAfterUndo.orElseThrow()));
         }
-        editedFiles(outcomes).forEach(file -> out.println("to commit:   " + Clean.line(file)));
-        PlanView.remains(applied).forEach(text -> out.println("remains:     " + Clean.line(text, 1000)));
+        editedFiles(outcomes).forEach(file -> out.line("to commit:   %s", file));
+        PlanView.remains(applied).forEach(text -> out.line("remains:     %s", text));
     }
 
     private void showKeptCertificates(List<Outcome> outcomes) {
@@ -119,23 +120,22 @@ public final class FixView {
                 .map(this::shortName)
                 .toList();
         if (!nodes.isEmpty()) {
-            out.println("remains:     the new ACME certificate of %s, if its order succeeded"
-                    .formatted(Plural.list(nodes, NAMES)));
+            out.line("remains:     the new ACME certificate of %s, if its order succeeded", Plural.list(nodes, NAMES));
         }
     }
 
     private void showLoss(Outcome.LostAccess access) {
         for (String loss : access.losses()) {
-            out.println(mark(State.UNCONFIRMED) + " ACCESS LOST: after the rollback, " + Clean.line(loss));
+            out.line("%s ACCESS LOST: after the rollback, %s", mark(State.UNCONFIRMED), loss);
         }
-        out.println("  to repair it, as root on the node's console:");
+        out.line("  to repair it, as root on the node's console:");
         for (String step : access.repair()) {
-            AdviceLayout advice = AdviceLayout.of(Clean.line(step));
+            AdviceLayout advice = AdviceLayout.of(step);
             if (advice.command().isEmpty()) {
-                out.println("    " + advice.instruction());
+                out.line("    %s", advice.instruction());
             } else {
-                out.println("    " + advice.instruction() + ":");
-                out.println("      " + advice.command());
+                out.line("    %s:", advice.instruction());
+                out.line("      %s", SafeText.uncut(advice.command()));
             }
         }
     }
@@ -174,8 +174,7 @@ public final class FixView {
 
     private String withAliases(String target) {
         List<String> also = aliasesByTarget.getOrDefault(target, List.of());
-        return Clean.line(target, 60)
-                + (also.isEmpty() ? "" : " (also %s)".formatted(Clean.line(String.join(" ", also), 120)));
+        return target + (also.isEmpty() ? "" : " (also %s)".formatted(String.join(" ", also)));
     }
 
     /** Names each node once. If any node has only some of its stages applied, it names every stage instead. */
@@ -215,14 +214,14 @@ public final class FixView {
         boolean isCertain =
                 rolledBack.stream().noneMatch(outcome -> outcome.causes().isEmpty());
         if (!isCertain || !hasRest) {
-            out.println("  to try again after you have resolved the cause: " + resume);
+            out.line("  to try again after you have resolved the cause: %s", resume);
         }
         if (!causes.isEmpty() && hasRest) {
-            out.println("  to apply the %s: %s --checks %s"
-                    .formatted(
-                            isCertain ? "other fixes" : "fixes that cannot affect logins",
-                            resume,
-                            Shell.quote(causes.stream().map("!"::concat).collect(Collectors.joining(",")))));
+            out.line(
+                    "  to apply the %s: %s --checks %s",
+                    isCertain ? "other fixes" : "fixes that cannot affect logins",
+                    resume,
+                    SafeText.uncut(Shell.quote(causes.stream().map("!"::concat).collect(Collectors.joining(",")))));
         }
     }
 
@@ -273,15 +272,15 @@ public final class FixView {
         return switch (outcome.plan().stage()) {
             case ACCOUNT ->
                 "administrator account %s: %s"
-                        .formatted(Clean.line(outcome.plan().account().orElse("")), result(outcome));
+                        .formatted(outcome.plan().account().orElse(""), result(outcome));
             case INVENTORY -> (outcome.state() == State.APPLIED ? "" : "inventory entry: ") + result(outcome);
             case NODE, CLUSTER -> result(outcome);
         };
     }
 
     private static String result(Outcome outcome) {
-        // Part of the message may come from the node.
-        String message = Clean.line(outcome.message());
+
+        String message = outcome.message();
         return switch (outcome.state()) {
             case APPLIED, UNCHANGED, NOT_TOUCHED -> message;
             case ROLLED_BACK -> "rolled back: " + message;
@@ -302,14 +301,14 @@ public final class FixView {
         };
     }
 
-    private String mark(State state) {
+    private SafeText mark(State state) {
         boolean unicode = terminal.unicode();
         return switch (state) {
             case APPLIED -> terminal.paint(unicode ? "✓" : "ok", "32");
-            case UNCHANGED -> unicode ? "–" : "-";
+            case UNCHANGED -> SafeText.of(unicode ? "–" : "-");
             case ROLLED_BACK, REFUSED -> terminal.paint(unicode ? "✗" : "x", "31");
             case UNCONFIRMED -> terminal.paint("!", "31");
-            case NOT_TOUCHED -> unicode ? "·" : ".";
+            case NOT_TOUCHED -> SafeText.of(unicode ? "·" : ".");
         };
     }
 }

@@ -3,6 +3,7 @@ package holdfast.cli.fix;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
+import holdfast.base.text.TextSize;
 import holdfast.cli.console.Prompts;
 import holdfast.cli.console.Text;
 import holdfast.cli.console.UsageError;
@@ -35,7 +36,7 @@ record OperatorConsole(FleetContext fleet, OutsideLogins outside, Confirmation c
         }
         LocalRun run = outside.run().orElseThrow();
         String start = "holdfast runs on %s, so its own login does not show that you can log in. "
-                .formatted(Clean.line(run.machine(), 100));
+                .formatted(Clean.line(run.machine(), TextSize.NAME));
         if (outside.logins().isEmpty()) {
             return List.of(new PlanLine(
                     "warning",
@@ -63,7 +64,7 @@ record OperatorConsole(FleetContext fleet, OutsideLogins outside, Confirmation c
         if (accounts.isEmpty()) {
             return Optional.empty();
         }
-        String names = Clean.line(String.join(", ", accounts), 400);
+        String names = String.join(", ", accounts);
         return Optional.of(new Prompts(fleet.screen(), /* enabled= */ true)
                 .value("Your own account for the test login (%s)".formatted(names), "", answer -> {
                     if (!accounts.contains(answer)) {
@@ -80,7 +81,7 @@ record OperatorConsole(FleetContext fleet, OutsideLogins outside, Confirmation c
             lines.add("The firewall has changed.");
         }
         lines.addAll(wrapped("Keep this session open. On your own computer, log in to %s again within %s:"
-                .formatted(Clean.line(request.node(), 100), time(request.window()))));
+                .formatted(request.node(), time(request.window()))));
         lines.addAll(List.of("", "  " + command(request), ""));
         lines.addAll(wrapped(
                 "If you reach the node by another name or port, use those. holdfast continues when it sees a login %s%s. Otherwise it rolls the change back; Ctrl-C does that at once."
@@ -89,7 +90,7 @@ record OperatorConsole(FleetContext fleet, OutsideLogins outside, Confirmation c
                                 request.source()
                                         .map(source -> " from " + source.shortest())
                                         .orElse(""))));
-        fleet.notices().progress().interrupt(String.join("\n", lines));
+        fleet.notices().progress().interrupt(lines);
     }
 
     @Override
@@ -99,8 +100,7 @@ record OperatorConsole(FleetContext fleet, OutsideLogins outside, Confirmation c
                 : "because it is not the requested login";
         fleet.notices()
                 .progress()
-                .interrupt(String.join(
-                        "\n", wrapped("note: the login %s does not count, %s".formatted(login.describe(), why))));
+                .interrupt(wrapped("note: the login %s does not count, %s".formatted(login.describe(), why)));
     }
 
     /** A multiplexed connection would reuse the old login, and verify nothing. */
@@ -113,8 +113,7 @@ record OperatorConsole(FleetContext fleet, OutsideLogins outside, Confirmation c
         if (request.port() != 22) {
             words.addAll(List.of("-p", Integer.toString(request.port())));
         }
-        words.add(Shell.word(
-                Clean.line(login.user(), 64) + "@" + request.address().shortest()));
+        words.add(Shell.word(Clean.line(login.user()) + "@" + request.address().shortest()));
         return String.join(" ", words);
     }
 
@@ -127,7 +126,7 @@ record OperatorConsole(FleetContext fleet, OutsideLogins outside, Confirmation c
 
     private static String describe(List<AccessPath> logins) {
         List<String> phrases = preferred(logins).stream()
-                .map(login -> "as " + Clean.line(login.user(), 64) + AcceptedLogin.credential(login))
+                .map(login -> "as " + Clean.line(login.user(), TextSize.NAME) + AcceptedLogin.credential(login))
                 .toList();
         return String.join(" or ", phrases.subList(0, Math.min(3, phrases.size()))) + Plural.more(phrases.size(), 3);
     }

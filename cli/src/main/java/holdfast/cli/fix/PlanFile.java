@@ -4,6 +4,7 @@ import holdfast.audit.result.PlanDocument;
 import holdfast.base.problem.Problems;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Reasons;
+import holdfast.base.text.TextSize;
 import holdfast.base.yaml.Json;
 import holdfast.base.yaml.TextFile;
 import holdfast.cli.console.Notices;
@@ -42,7 +43,7 @@ final class PlanFile {
             throw new UsageError("--plan: cannot read %s: %s; %s".formatted(file, Reasons.of(e), TO_SAVE));
         } catch (IllegalArgumentException e) {
             throw new UsageError("--plan: %s is not a valid plan: %s; %s"
-                    .formatted(file, Clean.line(String.valueOf(e.getMessage()), 200), TO_SAVE));
+                    .formatted(file, Clean.line(String.valueOf(e.getMessage()), TextSize.VALUE), TO_SAVE));
         }
     }
 

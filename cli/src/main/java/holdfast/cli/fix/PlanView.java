@@ -2,8 +2,9 @@ package holdfast.cli.fix;
 
 import holdfast.audit.result.Causes;
 import holdfast.audit.scan.Alias;
-import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.cli.console.Printer;
+import holdfast.cli.console.SafeText;
 import holdfast.cli.console.StepPrinter;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
@@ -16,7 +17,6 @@ import holdfast.operation.fix.plan.Refusal;
 import holdfast.operation.fix.plan.Stage;
 import holdfast.operation.fix.plan.TargetPlan;
 import holdfast.remote.remedy.Advice;
-import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -46,7 +46,7 @@ public final class PlanView {
             Map.of("fixes", ", ", "write", ", ", "edit", "; ", "remove", ", ", "replace", ", ", "run", "; ");
 
     private final Terminal terminal;
-    private final PrintStream out;
+    private final Printer out;
     private final boolean diffs;
     private final boolean exact;
     private final Duration confirm;
@@ -69,7 +69,7 @@ public final class PlanView {
      * @param typed the command line that produced the plan
      */
     public PlanView(
-            Terminal terminal, PrintStream out, boolean diffs, boolean verbose, Duration confirm, TypedCommand typed) {
+            Terminal terminal, Printer out, boolean diffs, boolean verbose, Duration confirm, TypedCommand typed) {
         this.typed = typed;
         this.terminal = terminal;
         this.out = out;
@@ -104,7 +104,7 @@ public final class PlanView {
                                 .addAll(verifiedOn(target))));
         if (!plan.targets().isEmpty() && !plan.aliases().isEmpty()) {
             plan.aliases().forEach(this::alias);
-            out.println();
+            out.blankLine();
         }
         MemberLines members = new MemberLines(plan.targets().stream()
                 .filter(target -> target.cluster().isPresent()
@@ -178,7 +178,7 @@ public final class PlanView {
 
     private void alias(Alias alias) {
         String sentence = "%s; it is changed only once, as %s".formatted(alias.describe(), alias.of());
-        Text.wrap(Clean.line(sentence, 500), terminal.columns()).forEach(out::println);
+        out.wrapped("", sentence);
     }
 
     /** Distinguishes the stages that change a node in addition to its ordinary fixes. */
@@ -205,8 +205,8 @@ public final class PlanView {
     }
 
     private void group(PlanGroups.Group group, String part, MemberLines members) {
-        String names = group.targets().stream().map(Clean::line).collect(Collectors.joining(", "));
-        Text.wrap(names + part, terminal.columns()).forEach(line -> out.println(terminal.bold(line)));
+        String names = String.join(", ", group.targets());
+        Text.wrap(names + part, terminal.columns()).forEach(line -> out.line(terminal.bold(line)));
         List<PlanLine> diff = new ArrayList<>();
         for (PlanLine line : exact ? longPlan.withNamedScripts(group.lines()) : brief(group.lines(), members)) {
             if (line.label().equals(PlanLine.DIFF)) {
@@ -217,7 +217,7 @@ public final class PlanView {
                 line(line.label(), line.text());
             }
         }
-        out.println();
+        out.blankLine();
     }
 
     private static List<PlanLine> brief(List<PlanLine> all, MemberLines members) {
@@ -245,9 +245,9 @@ public final class PlanView {
                 ? shown.putIfAbsent(List.copyOf(diff), group.targets().getFirst())
                 : null;
         if (earlier == null) {
-            diff.forEach(line -> out.println("    " + coloured(Clean.tabbedLine(line.text()))));
+            diff.forEach(line -> out.line("    %s", coloured(line.text())));
         } else {
-            out.println("    (same diff as on %s)".formatted(Clean.line(earlier, 100)));
+            out.line("    (same diff as on %s)", earlier);
         }
     }
 
@@ -259,17 +259,17 @@ public final class PlanView {
                         LinkedHashMap::new,
                         Collectors.mapping(Map.Entry::getKey, Collectors.joining(", "))))
                 .forEach((lines, names) -> {
-                    Text.wrap(Clean.line(names), terminal.columns()).forEach(out::println);
+                    out.wrapped("", SafeText.uncut(names));
                     for (PlanLine line : lines) {
                         if (line.label().equals(PlanLine.DIFF)) {
-                            out.println("    " + Clean.tabbedLine(line.text()));
+                            out.line("    %s", SafeText.uncut(line.text()));
                         } else {
                             line(line.label(), line.text());
                         }
                     }
-                    out.println();
+                    out.blankLine();
                 });
-        out.println(Clean.line(conclusion, 1000));
+        out.line(conclusion);
     }
 
     static List<Refusal> refusalsOf(Plan plan) {
@@ -301,7 +301,7 @@ public final class PlanView {
                             .map(text -> new PlanLine("", text))
                             .toList());
         }
-        out.println(terminal.bold("not fixed automatically"));
+        out.line(terminal.bold("not fixed automatically"));
         StepPrinter steps = new StepPrinter(terminal, out, "    " + StepPrinter.bullet(terminal), typed);
         for (PlanGroups.Group group : groups.merged()) {
             String text = "%s  %s"
@@ -311,21 +311,18 @@ public final class PlanView {
             String lead = "  ";
             List<String> lines = displayable(text).lines().toList();
             for (String line : Text.wrap(lines.getFirst(), terminal.columns() - 4)) {
-                out.println((lead + line).stripTrailing());
+                out.line(SafeText.uncut(lead + line).stripTrailing());
                 lead = "    ";
             }
             for (int i = 1; i < lines.size(); i++) {
-                Text.wrap("    %d. ".formatted(i), lines.get(i), terminal.columns())
-                        .forEach(out::println);
+                out.wrapped("    %d. ".formatted(i), SafeText.uncut(lines.get(i)));
             }
-            group.lines().stream()
-                    .skip(1)
-                    .forEach(step -> steps.print(step.content().reworded(Clean::block), group.targets()));
+            group.lines().stream().skip(1).forEach(step -> steps.print(step.content(), group.targets()));
         }
         if (refusals.stream().anyMatch(refusal -> !shownSteps(refusal).equals(refusal.instead()))) {
-            out.println("  -v shows all steps and alternatives");
+            out.line("  -v shows all steps and alternatives");
         }
-        out.println();
+        out.blankLine();
     }
 
     /** Redesigning permissions takes many steps, which a fix of everything would repeat on each run. */
@@ -362,11 +359,11 @@ public final class PlanView {
         Shortened keeps =
                 new Shortened("keeps", allKeeps.subList(0, keepsShown), allKeeps.subList(keepsShown, allKeeps.size()));
         if (!ends.rest().isEmpty() || !keeps.rest().isEmpty()) {
-            out.println(terminal.bold("access, in addition to the summary"));
+            out.line(terminal.bold("access, in addition to the summary"));
             List.of(ends, keeps).forEach(lines -> lines.rest().forEach(text -> line(lines.label(), text)));
-            out.println();
+            out.blankLine();
         }
-        out.println(terminal.bold("Summary: "
+        out.line(terminal.bold("Summary: "
                 + (checks == 0 ? "changes to " : Plural.count(checks, "check") + " to fix on ") + count(targets)));
         warnings.forEach(sentence -> line("warning", sentence));
         line("risk", PlanSteps.risk(targets, confirm));
@@ -403,7 +400,7 @@ public final class PlanView {
                     "details",
                     exact ? "--diff shows the exact files" : "-v shows the exact commands, and --diff the exact files");
         }
-        out.println();
+        out.blankLine();
     }
 
     /** Never shortened, because each line is an access that the operator must know about. */
@@ -525,18 +522,16 @@ public final class PlanView {
                                         .map(text -> new PlanLine(PlanLine.DIFF, text))
                                         .toList())));
         for (PlanGroups.Group group : groups.byTargets()) {
-            Text.wrap(Clean.line(String.join(", ", group.targets())) + " (diff)", terminal.columns())
-                    .forEach(line -> out.println(terminal.bold(line)));
+            Text.wrap(String.join(", ", group.targets()) + " (diff)", terminal.columns())
+                    .forEach(line -> out.line(terminal.bold(line)));
             diff(group.lines(), group);
-            out.println();
+            out.blankLine();
         }
     }
 
     private void names(String label, List<String> names) {
         if (!names.isEmpty()) {
-            line(
-                    label,
-                    Plural.list(names.stream().map(name -> Clean.line(name, 40)).toList(), 3));
+            line(label, Plural.list(names, 3));
         }
     }
 
@@ -554,7 +549,7 @@ public final class PlanView {
                         lines.addAll(canHaveEntry && one.startsWith(" ") ? List.of(one) : Text.wrap(one, width)));
         String lead = "  %-8s ".formatted(label);
         for (String one : lines) {
-            out.println((lead + one).stripTrailing());
+            out.line(SafeText.uncut(lead + one).stripTrailing());
             lead = " ".repeat(INDENT);
         }
     }
@@ -574,12 +569,15 @@ public final class PlanView {
     }
 
     private String displayable(String text) {
-        return Clean.block(terminal.unicode() ? text : text.replace("→", "->"));
+        return SafeText.block(terminal.unicode() ? text : text.replace("→", "->"))
+                .toString();
     }
 
-    private String coloured(String diffLine) {
-        return diffLine.startsWith("+")
-                ? terminal.paint(diffLine, "32")
-                : diffLine.startsWith("-") ? terminal.paint(diffLine, "31") : diffLine;
+    private SafeText coloured(String diffLine) {
+        SafeText text = SafeText.uncut(diffLine);
+        if (diffLine.startsWith("+")) {
+            return terminal.paint(text, "32");
+        }
+        return diffLine.startsWith("-") ? terminal.paint(text, "31") : text;
     }
 }

@@ -3,6 +3,7 @@ package holdfast.cli.fix;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.base.text.TextSize;
 import holdfast.cli.arguments.Repeated;
 import holdfast.cli.arguments.Repeated.Journal;
 import holdfast.cli.console.UsageError;
@@ -48,7 +49,7 @@ final class ReconcileOptions {
         if (!withoutPolicy.isEmpty()) {
             throw new UsageError(
                     "--reconcile needs your policy, but no policy file sets a key for %s; run it in the project's directory, or add --policy FILE, which must set at least 'profile'"
-                            .formatted(Clean.line(Plural.list(withoutPolicy, 5), 300)));
+                            .formatted(Clean.line(Plural.list(withoutPolicy, 5), TextSize.VALUE)));
         }
     }
 

@@ -7,6 +7,7 @@ import holdfast.audit.scan.Scan;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
+import holdfast.base.text.TextSize;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.CheckSelection;
 import holdfast.cli.options.InventoryLoader;
@@ -59,7 +60,7 @@ record SavedPlan(
     private static void requireOptions(Path file, List<String> required, List<String> given) {
         String missing = required.stream()
                 .filter(option -> option.matches(SUGGESTED_OPTION) && !given.contains(option))
-                .map(option -> Shell.word(Clean.line(option, 300)))
+                .map(option -> Shell.word(Clean.line(option)))
                 .collect(Collectors.joining(" "));
         if (!missing.isEmpty()) {
             throw new UsageError(
@@ -79,7 +80,7 @@ record SavedPlan(
         if (names.isEmpty()) {
             throw new UsageError(
                     "--plan: %s is only for %s, and none of these hosts is selected; check the inventory and --limit"
-                            .formatted(file, Clean.line(Plural.list(planned, 5), 300)));
+                            .formatted(file, Clean.line(Plural.list(planned, 5), TextSize.VALUE)));
         }
         inventory.options.limit = String.join(",", names);
     }
@@ -91,7 +92,7 @@ record SavedPlan(
         if (!missing.isEmpty()) {
             throw new UsageError(
                     "--plan: %s is for hosts that are not selected (%s); use the inventory and options of its dry run; %s"
-                            .formatted(file, Clean.line(Plural.list(missing, 5), 300), PlanFile.TO_SAVE));
+                            .formatted(file, Clean.line(Plural.list(missing, 5), TextSize.VALUE), PlanFile.TO_SAVE));
         }
         List<String> pending = new ArrayList<>();
         List<String> waiting = new ArrayList<>();
@@ -136,7 +137,7 @@ record SavedPlan(
     }
 
     private static String names(List<String> targets) {
-        return Clean.line(Plural.list(targets, 20), 1000);
+        return Clean.line(Plural.list(targets, 20), TextSize.MESSAGE);
     }
 
     /**

@@ -7,6 +7,7 @@ import holdfast.audit.result.Run;
 import holdfast.audit.result.Series;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.cli.arguments.Arguments;
 import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.arguments.Repeated.Journal;
@@ -330,9 +331,9 @@ public final class UndoCommand implements Callable<Integer> {
                 .map(archive.runs()::seriesOf)
                 .map(series -> "This run belongs to another project, %s%s."
                         .formatted(
-                                Clean.line(series.fleet(), 200),
+                                Clean.line(series.fleet(), TextSize.VALUE),
                                 run.directory()
-                                        .map(directory -> " in " + Clean.line(directory, 200))
+                                        .map(directory -> " in " + Clean.line(directory, TextSize.VALUE))
                                         .orElse("")));
     }
 

@@ -1,12 +1,11 @@
 package holdfast.cli.grant;
 
 import holdfast.base.problem.ExitCode;
-import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
 import holdfast.cli.access.ImpactView;
+import holdfast.cli.console.SafeText;
 import holdfast.cli.console.Terminal;
-import holdfast.cli.console.Text;
 import holdfast.cli.fix.ChangeOperation;
 import holdfast.cli.fix.FixView;
 import holdfast.operation.grant.AccessPlan;
@@ -33,10 +32,11 @@ final class AccessChangeView {
 
     void preview(AccessPlan plan) {
         for (AccessPlan.Preview cluster : plan.previews()) {
-            terminal.out().println("cluster " + terminal.bold(cluster.cluster()));
-            cluster.notes().forEach(note -> line("  " + terminal.paint("! ", Terminal.WARNING_COLOR), note));
+            terminal.out().line("cluster %s", terminal.bold(cluster.cluster()));
+            cluster.notes()
+                    .forEach(note -> line(SafeText.concat("  ", terminal.paint("! ", Terminal.WARNING_COLOR)), note));
             cluster.impact().ifPresent(new ImpactView(terminal)::print);
-            terminal.out().println();
+            terminal.out().blankLine();
         }
         Map<String, List<String>> byReason = new LinkedHashMap<>();
         plan.skipped()
@@ -46,26 +46,24 @@ final class AccessChangeView {
     }
 
     void refusals(AccessPlan plan) {
-        plan.refusals().stream()
-                .distinct()
-                .forEach(why -> terminal.err().println("holdfast: refused: " + Clean.line(why, 1000)));
-        terminal.out().println("nothing was changed");
+        plan.refusals().stream().distinct().forEach(why -> terminal.err().line("holdfast: refused: %s", why));
+        terminal.out().line("nothing was changed");
     }
 
     void outcomes(String run, ChangeOperation.Result done) {
         if (!done.outcomes().isEmpty()) {
             new FixView(terminal, terminal.out(), List.of(), Optional.empty()).show(run, done.outcomes());
         } else {
-            terminal.out().println("nothing was changed");
+            terminal.out().line("nothing was changed");
         }
     }
 
     /** Prints each result once, with its nodes, and returns the exit code. */
     int verifications(List<GrantVerification.Result> results) {
-        Map<List<String>, List<String>> nodes = new LinkedHashMap<>();
+        Map<List<CharSequence>, List<String>> nodes = new LinkedHashMap<>();
         int code = ExitCode.OK;
         for (GrantVerification.Result result : results) {
-            List<String> key = List.of("verified:    ", result.claim(), "");
+            List<CharSequence> key = List.of("verified:    ", result.claim(), "");
             if (result.problem() instanceof Reading.Unknown<Optional<String>>(var why)) {
                 key = List.of(terminal.paint("UNKNOWN:     ", "1;33"), result.claim(), ": " + why);
                 code = ExitCode.combine(code, ExitCode.INCOMPLETE);
@@ -90,7 +88,7 @@ final class AccessChangeView {
                 .toList();
         open.forEach(text -> line("manual:      ", text));
         if (!open.isEmpty()) {
-            terminal.out().println();
+            terminal.out().blankLine();
         }
     }
 
@@ -129,11 +127,11 @@ final class AccessChangeView {
     /** A command is never wrapped, so that it can be pasted. */
     private void command(String command) {
         if (!command.isEmpty()) {
-            terminal.out().println(" ".repeat(15) + Clean.line(Shell.visible(command), 4000));
+            terminal.out().line(SafeText.concat(" ".repeat(15), SafeText.uncut(Shell.visible(command))));
         }
     }
 
-    private void line(String head, String text) {
-        Text.wrap(head, Clean.line(text, 4000), terminal.columns()).forEach(terminal.out()::println);
+    private void line(CharSequence head, String text) {
+        terminal.out().wrapped(head, text);
     }
 }

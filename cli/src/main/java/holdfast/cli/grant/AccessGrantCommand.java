@@ -47,6 +47,9 @@ import picocli.CommandLine.Spec;
         })
 public final class AccessGrantCommand implements Callable<Integer> {
 
+    /** A longer reason is an error. */
+    private static final int MAX_REASON_LENGTH = 200;
+
     private static final Duration SHORTEST = Duration.ofMinutes(2);
 
     @Parameters(index = "0", paramLabel = "USER", description = "User, such as alice@pve")
@@ -88,7 +91,7 @@ public final class AccessGrantCommand implements Callable<Integer> {
         if (duration.compareTo(SHORTEST) < 0 || duration.compareTo(TemporaryRole.LONGEST) > 0) {
             throw new UsageError("--for must be between 2m and 30d");
         }
-        if (reason.isBlank() || !Clean.line(reason, 200).equals(reason)) {
+        if (reason.isBlank() || !Clean.line(reason, MAX_REASON_LENGTH).equals(reason)) {
             throw new UsageError("--why must be one line of 1 to 200 characters, such as a ticket number");
         }
         if (!Principal.isGroup(role)) {

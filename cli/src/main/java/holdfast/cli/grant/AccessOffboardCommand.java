@@ -7,6 +7,7 @@ import holdfast.base.yaml.TextFile;
 import holdfast.cli.arguments.Arguments;
 import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.ProgramName;
+import holdfast.cli.console.SafeText;
 import holdfast.cli.console.UsageError;
 import holdfast.model.access.Principal;
 import holdfast.model.access.UserConfig;
@@ -128,8 +129,9 @@ public final class AccessOffboardCommand implements Callable<Integer> {
             options.environment
                     .terminal()
                     .out()
-                    .println("Outside the project's limit, so Linux accounts and SSH keys were not checked or removed: "
-                            + String.join(", ", outside));
+                    .line(
+                            "Outside the project's limit, so Linux accounts and SSH keys were not checked or removed: %s",
+                            SafeText.join(", ", outside));
         }
         return code;
     }

@@ -1,6 +1,7 @@
 package holdfast.cli.grant;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.cli.console.UsageError;
 import holdfast.operation.fix.apply.Share;
 import holdfast.operation.grant.GrantRevocation;
@@ -43,8 +44,8 @@ public final class AccessRevokeCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         if (!id.matches("[0-9a-f]{8}")) {
-            throw new UsageError(
-                    "'%s' is not a grant ID; to list the grants: holdfast access grants".formatted(Clean.line(id, 80)));
+            throw new UsageError("'%s' is not a grant ID; to list the grants: holdfast access grants"
+                    .formatted(Clean.line(id, TextSize.NAME)));
         }
         return new AccessOperation(
                         "access revoke",

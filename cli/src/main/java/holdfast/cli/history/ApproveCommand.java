@@ -11,11 +11,12 @@ import holdfast.base.text.Attribution;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
+import holdfast.base.text.TextSize;
 import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
+import holdfast.cli.console.SafeText;
 import holdfast.cli.console.Terminal;
-import holdfast.cli.console.Text;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.DurationConverter;
 import holdfast.cli.options.RunIdentity;
@@ -126,7 +127,7 @@ public final class ApproveCommand implements Callable<Integer> {
             if (!run.command().equals("scan")) {
                 throw new UsageError(
                         "run %s was created by '%s'; only a scan can be approved, because only a scan records the state of all selected nodes"
-                                .formatted(run.id(), Clean.line(run.command(), 20)));
+                                .formatted(run.id(), Clean.line(run.command(), TextSize.NAME)));
             }
             Baseline.requireSettled(run.findings(), "run %s cannot be approved".formatted(run.id()));
             Optional<Instant> until = Optional.ofNullable(valid).map(environment.now()::plus);
@@ -144,7 +145,7 @@ public final class ApproveCommand implements Callable<Integer> {
                                 returned.stream().map(ConfigNotes.Change::id).toList());
             }
             show(run, name, until);
-            written.ifPresent(terminal.out()::println);
+            written.ifPresent(terminal.out()::line);
             if (replaced.isPresent()
                     && archive.store().read(replaced.get().run()).startedAt().isAfter(run.startedAt())) {
                 warnOfLaterRun(replaced.get().run());
@@ -158,30 +159,27 @@ public final class ApproveCommand implements Callable<Integer> {
     private void show(Run run, String name, Optional<Instant> until) {
         Counts counts = run.counts();
         terminal.out()
-                .println("approved run %s (started %s) by %s: %s"
-                        .formatted(
-                                run.id(),
-                                run.startedAt().truncatedTo(ChronoUnit.SECONDS),
-                                Clean.line(name, 80),
-                                Clean.line(why, 300)));
-        until.ifPresent(end -> terminal.out()
-                .println("  access.review fails from %s on".formatted(end.truncatedTo(ChronoUnit.SECONDS))));
+                .line(
+                        "approved run %s (started %s) by %s: %s",
+                        run.id(), run.startedAt().truncatedTo(ChronoUnit.SECONDS), name, why);
+        until.ifPresent(
+                end -> terminal.out().line("  access.review fails from %s on", end.truncatedTo(ChronoUnit.SECONDS)));
         Series series = run.context().series();
-        terminal.out().println("  " + Clean.line(series.text(), 300));
+        terminal.out().line("  %s", series.text());
         terminal.out()
-                .println("  %s; %d passed, %d failed, %d unknown, %d waived"
-                        .formatted(
-                                Plural.count(counts.nodes(), "node"),
-                                counts.of(Finding.Status.PASS),
-                                counts.of(Finding.Status.FAIL),
-                                counts.of(Finding.Status.UNKNOWN),
-                                counts.of(Finding.Status.WAIVED)));
+                .line(
+                        "  %s; %d passed, %d failed, %d unknown, %d waived",
+                        Plural.count(counts.nodes(), "node"),
+                        counts.of(Finding.Status.PASS),
+                        counts.of(Finding.Status.FAIL),
+                        counts.of(Finding.Status.UNKNOWN),
+                        counts.of(Finding.Status.WAIVED));
         ConfigFindings.of(run).forEach(this::showAccepted);
         terminal.out()
-                .println(
+                .line(
                         !series.isComplete()
                                 ? "  partial scan (%s): only scans with the same selection are compared with it"
-                                        .formatted(Clean.line(series.selection(), 200))
+                                        .formatted(series.selection())
                                 : "  use --since approved to compare later scans with this run");
     }
 
@@ -192,8 +190,7 @@ public final class ApproveCommand implements Callable<Integer> {
         boolean settles = !isAutomatic && finding.status() == Finding.Status.FAIL;
         for (ConfigNotes.Change change : notes.open()) {
             if (change.isReturnedAccess() && !settles) {
-                Text.wrap("  not accepted: ", Clean.line(change.withAuthor(), 1000), terminal.columns())
-                        .forEach(terminal.out()::println);
+                terminal.out().wrapped("  not accepted: ", change.withAuthor());
             } else {
                 changes.add(change.withAuthor());
             }
@@ -205,18 +202,18 @@ public final class ApproveCommand implements Callable<Integer> {
             changes.add("routine: " + Plural.list(notes.accepted(), SHOWN_ROUTINE));
         }
         if (!changes.isEmpty()) {
-            terminal.out().println("  accepted on %s:".formatted(Clean.line(drift.place(), 80)));
-            changes.forEach(change -> Text.wrap("    - ", Clean.line(change, 1000), terminal.columns())
-                    .forEach(terminal.out()::println));
+            terminal.out().line("  accepted on %s:", drift.place());
+            changes.forEach(change -> terminal.out().wrapped("    - ", change));
         }
     }
 
     private void warnOfLaterRun(String id) {
         terminal.out()
-                .println(
+                .line(
                         "warning: this replaces the approval of a later run, so the changes in between are drift again; to restore it:");
         terminal.out()
-                .println(
-                        "  holdfast approve %s --why %s%s".formatted(id, Shell.word(Clean.line(why)), options.typed()));
+                .line(
+                        "  holdfast approve %s --why %s%s",
+                        id, SafeText.uncut(Shell.word(Clean.line(why))), SafeText.uncut(options.typed()));
     }
 }

@@ -2,6 +2,7 @@ package holdfast.cli.history;
 
 import holdfast.audit.result.Run;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.StoreOptions;
@@ -102,7 +103,7 @@ public final class Archive implements AutoCloseable {
         }
         if (!options.none() && !options.address().exists()) {
             throw new UsageError("no history found in %s; run 'holdfast scan' first"
-                    .formatted(Clean.line(options.address().text(), 300)));
+                    .formatted(Clean.line(options.address().text(), TextSize.VALUE)));
         }
         return open(options, true, notices);
     }

@@ -7,6 +7,7 @@ import holdfast.audit.result.ConfigFindings;
 import holdfast.audit.result.Finding;
 import holdfast.audit.result.Run;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.cli.baseline.BaselineFile;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.UsageError;
@@ -127,7 +128,7 @@ public record Baseline(StoreOptions store, Notices notices) {
         Optional<Finding> unsettled = findings.filter(Finding::isUnsettled).findFirst();
         if (unsettled.isPresent()) {
             throw new UsageError("%s, because a new scan is needed. When the nodes were read, %s"
-                    .formatted(refused, Clean.line(unsettled.get().message(), 600)));
+                    .formatted(refused, Clean.line(unsettled.get().message(), TextSize.MESSAGE)));
         }
     }
 

@@ -4,7 +4,6 @@ import holdfast.audit.result.Run;
 import holdfast.audit.result.Series;
 import holdfast.audit.result.TrendPoint;
 import holdfast.base.problem.ExitCode;
-import holdfast.base.text.Clean;
 import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.ProgramName;
@@ -189,7 +188,7 @@ public final class HistoryCommand implements Callable<Integer> {
     }
 
     private void note(String text) {
-        terminal.err().println("note: " + Clean.line(text, 600));
+        terminal.err().line("note: %s", text);
     }
 
     /** Lists the runs. A damaged journal produces a note and does not hide the others. */
@@ -219,14 +218,12 @@ public final class HistoryCommand implements Callable<Integer> {
         int left = Math.max(0, all.size() - last);
         List<HistoryEntry> shown = all.subList(left, all.size());
         if (format.json()) {
-            terminal.out().print(HistoryJson.list(shown, this::isRunning));
+            terminal.out().document(HistoryJson.list(shown, this::isRunning));
         } else if (shown.isEmpty() && (series != null || command != null)) {
-            terminal.out().println("no runs match that series or command; run 'holdfast history' to list all runs");
+            terminal.out().line("no runs match that series or command; run 'holdfast history' to list all runs");
         } else if (shown.isEmpty()) {
-            terminal.out()
-                    .println(
-                            "no runs recorded in " + Clean.line(runs.directory().toString()));
-            terminal.out().println("next: %s scan -i INVENTORY".formatted(ProgramName.asTyped()));
+            terminal.out().line("no runs recorded in %s", runs.directory().toString());
+            terminal.out().line("next: %s scan -i INVENTORY", ProgramName.asTyped());
         } else {
             HistoryView view = view();
             if (opened.isPresent()) {
@@ -293,7 +290,7 @@ public final class HistoryCommand implements Callable<Integer> {
             same = opened.isPresent() ? latestStored(opened.get(), maintenance.get()) : Optional.empty();
         }
         if (format.json()) {
-            terminal.out().print(HistoryJson.one(recorded, same, maintenance, isRunning(recorded.summary())));
+            terminal.out().document(HistoryJson.one(recorded, same, maintenance, isRunning(recorded.summary())));
         } else {
             view().one(environment.builtInChecks().get(), recorded, runs.undone(recorded), same, maintenance);
         }
@@ -313,7 +310,7 @@ public final class HistoryCommand implements Callable<Integer> {
 
     private void show(StoredRun run) {
         if (format.json()) {
-            terminal.out().print(HistoryJson.one(run));
+            terminal.out().document(HistoryJson.one(run));
         } else {
             view().one(run);
         }

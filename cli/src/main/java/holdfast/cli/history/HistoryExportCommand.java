@@ -83,8 +83,9 @@ final class HistoryExportCommand implements Callable<Integer> {
             Optional<Store> existing = options.existing();
             if (existing.isEmpty()) {
                 terminal.err()
-                        .println("note: no runs are stored in "
-                                + options.address().text());
+                        .line(
+                                "note: no runs are stored in %s",
+                                options.address().text());
                 return ExitCode.OK;
             }
             try (Store store = existing.get()) {
@@ -96,7 +97,7 @@ final class HistoryExportCommand implements Callable<Integer> {
                 if (file.isPresent()) {
                     file.get().write(out -> write(store, runs, out), force);
                 } else {
-                    write(store, runs, terminal.out());
+                    write(store, runs, terminal.out().documentStream());
                     terminal.out().flush();
                 }
             }
@@ -123,7 +124,7 @@ final class HistoryExportCommand implements Callable<Integer> {
 
     private void write(Store store, List<StoredRun> runs, OutputStream out) throws IOException {
         for (StoredRun run : runs) {
-            if (terminal.out().checkError()) {
+            if (terminal.out().hasFailed()) {
                 return;
             }
             if (!full) {

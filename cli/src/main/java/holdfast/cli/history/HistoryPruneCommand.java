@@ -1,7 +1,6 @@
 package holdfast.cli.history;
 
 import holdfast.base.problem.ExitCode;
-import holdfast.base.text.Clean;
 import holdfast.base.text.Durations;
 import holdfast.base.text.Plural;
 import holdfast.cli.arguments.NotRepeated;
@@ -79,7 +78,7 @@ final class HistoryPruneCommand implements Callable<Integer> {
             Optional<Store> existing = options.existing();
             if (existing.isEmpty()) {
                 terminal.out()
-                        .println("no runs are stored in " + options.address().text());
+                        .line("no runs are stored in %s", options.address().text());
                 return ExitCode.OK;
             }
             try (Store store = existing.get()) {
@@ -93,15 +92,15 @@ final class HistoryPruneCommand implements Callable<Integer> {
     private int prune(Store store, Retention rule, Instant now) throws StoreException {
         List<StoredRun> runs = store.pruner().prunable(rule);
         if (runs.isEmpty()) {
-            terminal.out().println("nothing to remove");
+            terminal.out().line("nothing to remove");
             return ExitCode.OK;
         }
         terminal.out()
-                .println("%s, from %s to %s"
-                        .formatted(
-                                Plural.count(runs.size(), "run will be removed", "runs will be removed"),
-                                Clean.line(runs.getFirst().id()),
-                                Clean.line(runs.getLast().id())));
+                .line(
+                        "%s, from %s to %s",
+                        Plural.count(runs.size(), "run will be removed", "runs will be removed"),
+                        runs.getFirst().id(),
+                        runs.getLast().id());
         if (!yes) {
             String answer;
             try {
@@ -111,14 +110,14 @@ final class HistoryPruneCommand implements Callable<Integer> {
                         "nothing was removed: cannot prompt for confirmation; use --yes to skip the prompt");
             }
             if (!answer.equalsIgnoreCase("y") && !answer.equalsIgnoreCase("yes")) {
-                terminal.out().println("nothing was removed");
+                terminal.out().line("nothing was removed");
                 return ExitCode.OK;
             }
         }
         int removed = store.pruner()
                 .prune(rule, RunIdentity.attribution(environment, List.of()).operator(), now)
                 .size();
-        terminal.out().println(Plural.count(removed, "run removed", "runs removed"));
+        terminal.out().line(Plural.count(removed, "run removed", "runs removed"));
         return ExitCode.OK;
     }
 

@@ -1,6 +1,5 @@
 package holdfast.cli.history;
 
-import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
@@ -88,10 +87,10 @@ final class HistoryVerifyCommand implements Callable<Integer> {
                         where);
             }
         } catch (StoreException e) {
-            terminal.err().println("holdfast: " + Clean.line(e.why(), 1000));
+            terminal.err().line("holdfast: %s", e.why());
             return UNKNOWN;
         } catch (JournalException e) {
-            terminal.err().println("holdfast: " + Clean.line(e.why(), 1000));
+            terminal.err().line("holdfast: %s", e.why());
             return UNKNOWN;
         }
     }
@@ -127,7 +126,7 @@ final class HistoryVerifyCommand implements Callable<Integer> {
     }
 
     private int report(Verification found, String where) {
-        found.notes().forEach(note -> terminal.err().println("note: " + Clean.line(note, 600)));
+        found.notes().forEach(note -> terminal.err().line("note: %s", note));
         println("%s: %s with %s, %s, %s%s; %s verified"
                 .formatted(
                         where,
@@ -137,7 +136,7 @@ final class HistoryVerifyCommand implements Callable<Integer> {
                         Plural.count(found.prunings(), "prune operation"),
                         found.pruned() > 0 ? " (%s removed)".formatted(Plural.count(found.pruned(), "run")) : "",
                         Plural.count(found.journals(), "journal")));
-        found.head().ifPresent(digest -> println("head: " + Clean.line(digest, 80)));
+        found.head().ifPresent(digest -> println("head: " + digest));
         if (found.intact()) {
             println("intact");
             found.head()
@@ -153,13 +152,13 @@ final class HistoryVerifyCommand implements Callable<Integer> {
 
     private int faults(List<Verification.Fault> faults) {
         String mark = terminal.unicode() ? "✗" : "x";
-        faults.forEach(fault -> println(Clean.line("%s %s: %s".formatted(mark, fault.where(), fault.what()), 1000)));
+        faults.forEach(fault -> println("%s %s: %s".formatted(mark, fault.where(), fault.what())));
         println("%s found; compare the history with a backup before using it again"
                 .formatted(Plural.count(faults.size(), "problem")));
         return FAULTS;
     }
 
     private void println(String line) {
-        terminal.out().println(line);
+        terminal.out().line(line);
     }
 }

@@ -9,7 +9,9 @@ import holdfast.base.text.Attribution;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
+import holdfast.base.text.TextSize;
 import holdfast.cli.console.ProgramName;
+import holdfast.cli.console.SafeText;
 import holdfast.cli.console.Sparkline;
 import holdfast.cli.console.Terminal;
 import holdfast.operation.journal.Entry;
@@ -62,14 +64,14 @@ final class HistoryView {
         boolean namesProjects = runs.stream().anyMatch(run -> !run.project().equals(expected));
         List<List<String>> rows = runs.stream()
                 .map(run -> List.of(
-                        clean(run.id()),
+                        run.id(),
                         time(run.startedAt()),
-                        namesProjects ? clean(run.project()) : "",
-                        clean(run.command()) + (run.check() ? " --check" : ""),
+                        namesProjects ? run.project() : "",
+                        run.command() + (run.check() ? " --check" : ""),
                         run.recorded()
                                 .map(recorded -> outcome(recorded, state(recorded, run.maintenance())))
                                 .orElse("-"),
-                        clean(run.by().operator()),
+                        run.by().operator(),
                         run.by().shortCommit().orElse(""),
                         run.recorded()
                                 .map(HistoryView::nodes)
@@ -84,7 +86,7 @@ final class HistoryView {
                         run.stored().flatMap(StoredRun::approval).isPresent() ? "approved" : "",
                         run.recorded()
                                 .flatMap(recorded -> recorded.started().why())
-                                .map(why -> "why: " + Clean.line(why, 60))
+                                .map(why -> "why: " + Clean.line(why, TextSize.NAME))
                                 .orElse(""),
                         run.by().job().orElse("")))
                 .toList();
@@ -105,7 +107,7 @@ final class HistoryView {
             println(line.toString().stripTrailing());
         }
         println("next: %s history ".formatted(ProgramName.asTyped())
-                + clean(runs.getLast().id())
+                + runs.getLast().id()
                 + store);
     }
 
@@ -120,7 +122,7 @@ final class HistoryView {
                 continue;
             }
             any = true;
-            String name = one.getKey().isEmpty() ? "runs without a series" : "series " + clean(one.getKey());
+            String name = one.getKey().isEmpty() ? "runs without a series" : "series " + one.getKey();
             println("%s: %d scans, %s to %s"
                     .formatted(
                             name,
@@ -215,7 +217,7 @@ final class HistoryView {
                                         approval.why())));
         field("digest", run.digest());
         if (run.counts().isPresent()) {
-            println("report: %s report show ".formatted(ProgramName.asTyped()) + clean(run.id()) + store);
+            println("report: %s report show ".formatted(ProgramName.asTyped()) + run.id() + store);
         }
     }
 
@@ -299,13 +301,12 @@ final class HistoryView {
                 maintenance.filter(one -> one.state() == State.PAUSED || one.state() == State.UNFINISHED);
         if (open.isPresent()) {
             println("next: %s maintain %s %s"
-                    .formatted(
-                            ProgramName.asTyped(), open.get().needsAbort() ? "--abort" : "--resume", clean(run.id())));
+                    .formatted(ProgramName.asTyped(), open.get().needsAbort() ? "--abort" : "--resume", run.id()));
             return;
         }
         println(
                 run.canBeUndone() && !undone.keySet().containsAll(run.planned().keySet())
-                        ? "next: %s undo %s".formatted(ProgramName.asTyped(), clean(run.id()))
+                        ? "next: %s undo %s".formatted(ProgramName.asTyped(), run.id())
                         : "nothing to undo");
     }
 
@@ -324,9 +325,8 @@ final class HistoryView {
             RecordedRun run, String target, Optional<RecordedMaintenance> maintenance, boolean isInProgress) {
         println("");
         Optional<Entry.Finished> finished = run.finished(target);
-        println(clean(target) + ": "
-                + finished.map(end ->
-                                end.state().label() + (end.message().isEmpty() ? "" : ", " + clean(end.message())))
+        println(target + ": "
+                + finished.map(end -> end.state().label() + (end.message().isEmpty() ? "" : ", " + end.message()))
                         .orElseGet(() -> unfinished(run, target, maintenance, isInProgress)));
         Optional.ofNullable(run.planned().get(target)).ifPresent(plan -> plan(target, plan));
         for (Entry.Step step : run.steps(target)) {
@@ -366,7 +366,7 @@ final class HistoryView {
         }
         for (Entry.FileChange file : plan.files()) {
             detail(action(file), file.path() + (file.keptOnNode() ? " (content stored only on the node)" : ""));
-            Clean.block(file.diff()).lines().forEach(line -> println("            " + line));
+            SafeText.block(file.diff()).lines().forEach(line -> println("            " + line));
         }
         for (Entry.CommandChange command : plan.commands()) {
             detail("run", command.purpose());
@@ -387,23 +387,23 @@ final class HistoryView {
     }
 
     private void command(String text) {
-        Clean.block(text).lines().forEach(line -> println("            # " + line));
+        SafeText.block(text).lines().forEach(line -> println("            # " + line));
     }
 
     private void field(String name, String text) {
-        println("%-9s  %s".formatted(name, clean(text)));
+        println("%-9s  %s".formatted(name, text));
     }
 
     private void detail(String name, String text) {
-        println("  %-8s  %s".formatted(name, clean(text)));
+        println("  %-8s  %s".formatted(name, text));
     }
 
     private void println(String line) {
-        terminal.out().println(line);
+        terminal.out().line(SafeText.uncut(line));
     }
 
     private static String command(List<String> arguments) {
-        return arguments.stream().map(HistoryView::clean).map(Shell::word).collect(Collectors.joining(" "));
+        return arguments.stream().map(Clean::line).map(Shell::word).collect(Collectors.joining(" "));
     }
 
     /** These commands select the entire fleet, but may change only some nodes. */
@@ -411,17 +411,11 @@ final class HistoryView {
         List<String> nodes = run.started().command().matches("fix|undo|access .*")
                 ? run.changedNodes()
                 : run.started().nodes();
-        return nodes.isEmpty()
-                ? "-"
-                : Plural.list(nodes.stream().map(HistoryView::clean).toList(), SHOWN);
+        return nodes.isEmpty() ? "-" : Plural.list(nodes, SHOWN);
     }
 
     private static String time(Instant instant) {
         return instant.truncatedTo(ChronoUnit.SECONDS).toString();
-    }
-
-    private static String clean(String text) {
-        return Clean.line(text);
     }
 
     private static String checks(CheckRegistry builtIn, List<String> ids) {

@@ -6,9 +6,11 @@ import holdfast.audit.query.RecordsPoll;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.base.text.TextSize;
 import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
+import holdfast.cli.console.Printer;
 import holdfast.cli.console.Text;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.Connections;
@@ -16,7 +18,6 @@ import holdfast.cli.options.ForksOption;
 import holdfast.cli.options.InventoryLoader;
 import holdfast.model.record.NodeRecord;
 import holdfast.output.report.json.JsonOutput;
-import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -99,22 +100,22 @@ final class NodeHistory {
         if (run.isPresent() && all.isEmpty() && found.unread().isEmpty()) {
             throw new UsageError("run '%s' not found on %s; to list the recorded runs, omit the run ID"
                     .formatted(
-                            Clean.line(run.get(), 100),
+                            Clean.line(run.get(), TextSize.NAME),
                             Plural.count(found.nodes().size(), "node")));
         }
         List<Row> shown = all.subList(Math.max(0, all.size() - last), all.size());
-        PrintStream out = environment.terminal().out();
+        Printer out = environment.terminal().out();
         if (json) {
-            out.print(JsonOutput.render(shown));
+            out.document(JsonOutput.render(shown));
         } else if (!shown.isEmpty()) {
-            table(shown).forEach(out::println);
+            out.lines(table(shown));
         } else if (!found.nodes().isEmpty()) {
-            out.println(
-                    "no such runs are recorded on " + Plural.count(found.nodes().size(), "node"));
+            out.line(
+                    "no such runs are recorded on %s",
+                    Plural.count(found.nodes().size(), "node"));
         }
         found.unread()
-                .forEach((node, why) ->
-                        notices.error("the records of %s could not be read: %s".formatted(node, Clean.line(why, 400))));
+                .forEach((node, why) -> notices.error("the records of %s could not be read: %s".formatted(node, why)));
         return found.unread().isEmpty() ? ExitCode.OK : ExitCode.INCOMPLETE;
     }
 
@@ -153,7 +154,7 @@ final class NodeHistory {
                 if (record.state() == NodeRecord.State.OPEN || record.state() == NodeRecord.State.ROLLED_BACK) {
                     left.add(
                             record.part().equals("-cluster")
-                                    ? "cluster " + Clean.line(node.cluster().name(), 52)
+                                    ? "cluster " + Clean.line(node.cluster().name(), TextSize.NAME)
                                     : node.name());
                 }
             }

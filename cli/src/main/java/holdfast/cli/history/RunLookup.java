@@ -3,6 +3,7 @@ package holdfast.cli.history;
 import holdfast.audit.result.Run;
 import holdfast.audit.result.Series;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.base.yaml.TextFile;
 import holdfast.cli.baseline.BaselineFile;
 import holdfast.cli.console.MemoryAdvice;
@@ -207,7 +208,7 @@ public final class RunLookup {
         return approval(archive.store(), series)
                 .orElseThrow(() -> new UsageError(
                         "no approved run in series '%s'; run a scan, then approve it: holdfast approve last --why '…'"
-                                .formatted(Clean.line(series.text(), 300))));
+                                .formatted(Clean.line(series.text(), TextSize.VALUE))));
     }
 
     private Run named(String wanted) throws StoreException {
@@ -286,7 +287,7 @@ public final class RunLookup {
         StoredRun latest = newest.getLast();
         if (!latest.id().equals(own.id())) {
             notices.accept("using this project's latest scan; the later scan %s belongs to %s"
-                    .formatted(latest.id(), Clean.line(latest.series().fleet(), 200)));
+                    .formatted(latest.id(), latest.series().fleet()));
         }
         return own;
     }

@@ -5,6 +5,7 @@ import holdfast.audit.result.Shard;
 import holdfast.audit.result.ShardMerge;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.base.text.TextSize;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.UsageError;
 import holdfast.inventory.Host;
@@ -80,7 +81,7 @@ public final class ShardedRun {
                 .formatted(
                         round.shards(),
                         before.began().truncatedTo(ChronoUnit.SECONDS),
-                        round.name().isEmpty() ? "" : " with --round " + Clean.line(round.name(), 100),
+                        round.name().isEmpty() ? "" : " with --round " + Clean.line(round.name(), TextSize.NAME),
                         missing.isEmpty()
                                 ? "the shards could not be merged"
                                 : "%s %s did not finish or could not be stored"

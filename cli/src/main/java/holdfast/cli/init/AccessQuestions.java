@@ -2,6 +2,7 @@ package holdfast.cli.init;
 
 import holdfast.base.text.Clean;
 import holdfast.base.text.PublicKeyLine;
+import holdfast.base.text.TextSize;
 import holdfast.checks.sshd.RootAccess;
 import holdfast.cli.console.Prompts;
 import holdfast.cli.console.UsageError;
@@ -276,14 +277,14 @@ record AccessQuestions(Survey found, PolicyDraft draft, Prompts prompts, Optiona
                 "%s %s (%s%s%s)"
                         .formatted(
                                 key.fingerprint(),
-                                Clean.line(key.comment(), 60),
+                                Clean.line(key.comment(), TextSize.NAME),
                                 key.user(),
                                 found.isLoginKey(key) ? ", your key" : "",
                                 key.isWeak() ? ", weak: replace it" : ""),
-                200);
+                TextSize.VALUE);
     }
 
     private void println(String line) {
-        prompts.terminal().say(Clean.line(line, 600));
+        prompts.terminal().say(line);
     }
 }

@@ -1,18 +1,18 @@
 package holdfast.cli.init;
 
-import holdfast.base.text.Clean;
 import holdfast.base.text.Names;
 import holdfast.base.text.Plural;
 import holdfast.base.text.PublicKeyLine;
 import holdfast.checks.sshd.RootAccess;
 import holdfast.cli.console.Operator;
+import holdfast.cli.console.Printer;
 import holdfast.cli.console.Prompts;
+import holdfast.cli.console.SafeText;
 import holdfast.cli.console.UsageError;
 import holdfast.inventory.Host;
 import holdfast.model.policy.Admin;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyKeys;
-import java.io.PrintStream;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -56,10 +56,10 @@ record AccountQuestion(PolicyOptions options, PolicyDraft draft, Prompts prompts
                 }
             }
             explainUnusableKeys(found);
-            prompts.terminal().say("""
+            prompts.terminal().out().line(SafeText.block("""
                     holdfast fix replaces the password login with an account that accepts your SSH key. To create a key:
                       ssh-keygen -t ed25519
-                    For a key in another place, add --private-key FILE. To set up no account, add --admin-user none.""");
+                    For a key in another place, add --private-key FILE. To set up no account, add --admin-user none."""));
             throw new UsageError("no SSH key found; create one, then run init again to continue");
         }
     }
@@ -101,8 +101,8 @@ record AccountQuestion(PolicyOptions options, PolicyDraft draft, Prompts prompts
         }
         prompts.terminal()
                 .say(
-                        "%s has other keys, which cannot be approved while a member is off. You get a separate administrator account, so that holdfast fix keeps them."
-                                .formatted(name));
+                        "%s has other keys, which cannot be approved while a member is off. You get a separate administrator account, so that holdfast fix keeps them.",
+                        name);
         return draft.has(found, policy -> policy.allAdminKeys().stream().anyMatch(found::isOwnKey))
                 ? Optional.empty()
                 : Optional.of(ExistingAccounts.separate(found, name, taken(found)));
@@ -123,8 +123,8 @@ record AccountQuestion(PolicyOptions options, PolicyDraft draft, Prompts prompts
         ExistingAccounts.passwordLoss(found, name)
                 .ifPresent(loss -> prompts.terminal()
                         .say(
-                                "warning: %s To keep that password, change the name in host.admins to a new one before you run holdfast fix."
-                                        .formatted(loss)));
+                                "warning: %s To keep that password, change the name in host.admins to a new one before you run holdfast fix.",
+                                loss));
         return name;
     }
 
@@ -143,7 +143,7 @@ record AccountQuestion(PolicyOptions options, PolicyDraft draft, Prompts prompts
         }
         Optional<String> announced = proposed.flatMap(name -> ExistingAccounts.passwordLoss(found, name));
         if (announced.isPresent()) {
-            prompts.terminal().say(announced.get() + " A separate account leaves it unchanged.");
+            prompts.terminal().say("%s A separate account leaves it unchanged.", announced.get());
             proposed = proposed.map(name -> ExistingAccounts.separate(found, name, taken));
         }
         return prompts.optional("Administrator account", proposed, answer -> acceptAnswer(found, answer, announced));
@@ -192,15 +192,10 @@ record AccountQuestion(PolicyOptions options, PolicyDraft draft, Prompts prompts
                 lines.stream().filter(line -> !line.options().isEmpty()).toList();
         if (!restricted.isEmpty()) {
             prompts.terminal()
-                    .say("Your key is restricted on %s. The account %s gets it with the same restrictions:"
-                            .formatted(
-                                    Plural.list(
-                                            part.hosts().stream()
-                                                    .map(Host::name)
-                                                    .toList(),
-                                            6),
-                                    name));
-            restricted.forEach(line -> prompts.terminal().out().println("  " + line.options()));
+                    .say(
+                            "Your key is restricted on %s. The account %s gets it with the same restrictions:",
+                            Plural.list(part.hosts().stream().map(Host::name).toList(), 6), name);
+            restricted.forEach(line -> prompts.terminal().out().line("  %s", line.options()));
         }
     }
 
@@ -210,7 +205,7 @@ record AccountQuestion(PolicyOptions options, PolicyDraft draft, Prompts prompts
                 .ifPresent(
                         part -> prompts.terminal()
                                 .out()
-                                .println(
+                                .line(
                                         "warning: no account in host.admins has your SSH key, so holdfast fix cannot harden SSH with it. To add one, run init with --admin-user and a new name."));
     }
 
@@ -246,7 +241,7 @@ record AccountQuestion(PolicyOptions options, PolicyDraft draft, Prompts prompts
                         .map(why -> "The key %s is not proposed for an administrator account: %s."
                                 .formatted(key.describe(), why)))
                 .toList();
-        reasons.forEach(reason -> prompts.terminal().say(Clean.line(reason, 600)));
+        reasons.forEach(prompts.terminal()::say);
         return !reasons.isEmpty();
     }
 
@@ -266,10 +261,10 @@ record AccountQuestion(PolicyOptions options, PolicyDraft draft, Prompts prompts
     }
 
     private static PublicKeyLine chooseKey(List<PublicKeyLine> keys, Prompts prompts) {
-        PrintStream out = prompts.terminal().out();
-        out.println("Your SSH keys (for another one, run init with --private-key FILE):");
+        Printer out = prompts.terminal().out();
+        out.line("Your SSH keys (for another one, run init with --private-key FILE):");
         for (int i = 0; i < keys.size(); i++) {
-            out.println("  %d  %s".formatted(i + 1, keys.get(i).describe()));
+            out.line("  %d  %s", i + 1, keys.get(i).describe());
         }
         if (keys.size() == 1) {
             return keys.getFirst();
@@ -286,18 +281,17 @@ record AccountQuestion(PolicyOptions options, PolicyDraft draft, Prompts prompts
     }
 
     /** The administrator account gets only the key of this login: the probes do not read the text of other keys. */
-    private static void warnOfOtherKeys(Survey found, PrintStream out) {
+    private static void warnOfOtherKeys(Survey found, Printer out) {
         List<RootAccess.Key> others = found.keys().stream()
                 .filter(key -> key.user().equals("root") && !found.isLoginKey(key))
                 .toList();
         if (others.isEmpty()) {
             return;
         }
-        out.println(
+        out.line(
                 "warning: only your key is added to the account. These keys lose access where root's login is not kept:");
-        others.forEach(key ->
-                out.println("  " + Clean.line(key.fingerprint() + " " + Clean.line(key.comment(), 60), 200)));
-        out.println(
+        others.forEach(key -> out.line("  %s %s", key.fingerprint(), key.comment()));
+        out.line(
                 "To keep them, add a person or a CI job that runs holdfast to host.admins in policy.yml, and the address of a tool to sshd.root_login_from.");
     }
 }

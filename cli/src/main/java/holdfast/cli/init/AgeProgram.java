@@ -4,6 +4,7 @@ import holdfast.base.process.Subprocess;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Reasons;
 import holdfast.base.text.Recipient;
+import holdfast.base.text.TextSize;
 import holdfast.cli.console.UsageError;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -82,7 +83,9 @@ final class AgeProgram {
         if (result.exitStatus() != 0) {
             String errors = new String(result.errors(), StandardCharsets.UTF_8);
             throw new UsageError("%s failed: %s"
-                    .formatted(command[0], Clean.line(errors.lines().findFirst().orElse("no error message"), 300)));
+                    .formatted(
+                            command[0],
+                            Clean.line(errors.lines().findFirst().orElse("no error message"), TextSize.VALUE)));
         }
         return new String(result.output(), StandardCharsets.UTF_8);
     }

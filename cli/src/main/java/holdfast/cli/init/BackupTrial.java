@@ -2,7 +2,6 @@ package holdfast.cli.init;
 
 import holdfast.base.problem.Problems;
 import holdfast.base.text.BackupTarget;
-import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
 import holdfast.checks.backup.DestinationAccess;
@@ -160,14 +159,12 @@ record BackupTrial(Connections ssh, Notices notices, Terminal terminal) {
     }
 
     private void print(Remedy.Refused refusal, List<String> hosts) {
-        terminal.say(Clean.line(
-                "warning: holdfast fix cannot set up the backup on %s yet: %s"
-                        .formatted(Plural.list(hosts, 6), refusal.why()),
-                1000));
+        terminal.say(
+                "warning: holdfast fix cannot set up the backup on %s yet: %s", Plural.list(hosts, 6), refusal.why());
         // The destination belongs to a cluster, and the next scan prints the command with that target.
         for (Advice step : refusal.instead()) {
             String text = step.action() instanceof Advice.Entries ? step.instruction() : step.toString();
-            terminal.out().println("  " + Clean.line(text, 1000));
+            terminal.out().line("  %s", text);
         }
     }
 }

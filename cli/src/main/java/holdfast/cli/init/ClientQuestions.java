@@ -1,7 +1,6 @@
 package holdfast.cli.init;
 
 import holdfast.base.text.Cidr;
-import holdfast.base.text.Clean;
 import holdfast.base.text.Glob;
 import holdfast.base.text.Names;
 import holdfast.base.text.Plural;
@@ -64,7 +63,7 @@ record ClientQuestions(Survey cluster, PolicyDraft draft, Prompts prompts) {
         for (RecentLogins.Login login : open.subList(0, Math.min(open.size(), MAX_LOGINS))) {
             List<String> from = List.of(login.source().shortest());
             String method = key(login)
-                    .map(key -> "key " + Clean.line(key.comment().isBlank() ? key.fingerprint() : key.comment(), 60))
+                    .map(key -> "key " + (key.comment().isBlank() ? key.fingerprint() : key.comment()))
                     .orElse("password");
             String question = "Keep %s's login from %s%s (%s, last on %s)?"
                     .formatted(
@@ -171,8 +170,8 @@ record ClientQuestions(Survey cluster, PolicyDraft draft, Prompts prompts) {
                 cluster,
                 PolicyKeys.ACCESS_ADMINISTRATORS,
                 open.stream()
-                        .filter(account -> prompts.confirm(
-                                "Approve %s as an administrator?".formatted(Clean.line(account.name(), 300)), false))
+                        .filter(account ->
+                                prompts.confirm("Approve %s as an administrator?".formatted(account.name()), false))
                         .map(ApiAccounts.Administrator::id)
                         .toList(),
                 Map.of());
@@ -199,7 +198,7 @@ record ClientQuestions(Survey cluster, PolicyDraft draft, Prompts prompts) {
         }
         println("");
         println("In a team, each administrator needs a personal account in Proxmox VE.");
-        if (prompts.confirm("Does only one person run %s?".formatted(Clean.line(cluster.name(), 80)), false)) {
+        if (prompts.confirm("Does only one person run %s?".formatted(cluster.name()), false)) {
             draft.approve(cluster, PolicyKeys.ACCESS_SINGLE_ADMINISTRATOR, true, Map.of());
         }
     }
@@ -273,6 +272,6 @@ record ClientQuestions(Survey cluster, PolicyDraft draft, Prompts prompts) {
     }
 
     private void println(String line) {
-        prompts.terminal().say(Clean.line(line, 600));
+        prompts.terminal().say(line);
     }
 }

@@ -1,6 +1,8 @@
 package holdfast.cli.init;
 
 import holdfast.cli.console.OutputFile;
+import holdfast.cli.console.Printer;
+import holdfast.cli.console.SafeText;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
 import holdfast.cli.inventory.FingerprintOption;
@@ -11,7 +13,6 @@ import holdfast.inventory.discovery.Discovered;
 import holdfast.remote.node.LoginFailure;
 import holdfast.remote.node.NodeException;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -65,14 +66,14 @@ record ClusterDiscovery(
         reader.ssh().confirmHostKeys(false);
         if (found.isPresent()) {
             Discovered cluster = found.get();
-            PrintStream out = reader.screen().out();
+            Printer out = reader.screen().out();
             reader.show(cluster, out);
-            own.ifPresent(file -> out.println(
+            own.ifPresent(file -> out.line(
                     reader.saveKeys(cluster, file, /* replaces= */ false).summary()));
-            out.println(reader.saveKeys(cluster, projectKeys, startsFile).summary());
+            out.line(reader.saveKeys(cluster, projectKeys, startsFile).summary());
         } else if (!fingerprints.isGiven()
                 && errors.getLast().loginFailure().equals(Optional.of(LoginFailure.HOST_KEY_CHANGED))) {
-            reader.screen().err().println(OTHER_SITE);
+            reader.screen().err().line(SafeText.block(OTHER_SITE));
         }
         return found;
     }

@@ -1,16 +1,16 @@
 package holdfast.cli.init;
 
-import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
 import holdfast.cli.arguments.Arguments;
+import holdfast.cli.console.Printer;
 import holdfast.cli.console.ProgramName;
+import holdfast.cli.console.SafeText;
 import holdfast.cli.options.Connections;
 import holdfast.cli.options.Credentials;
 import holdfast.cli.options.StoreOptions;
 import holdfast.cli.settings.Trust;
 import holdfast.inventory.HostConnection;
 import holdfast.remote.node.Target;
-import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The commands that follow {@code init}, with the options that the settings do not supply. */
-record CommandsAfterInit(Connections ssh, StoreOptions store, InventorySourceOptions inventory, PrintStream out) {
+record CommandsAfterInit(Connections ssh, StoreOptions store, InventorySourceOptions inventory, Printer out) {
 
     private static final String SUDO_CREDENTIAL = "/etc/holdfast-sudo.cred";
 
@@ -48,47 +48,50 @@ record CommandsAfterInit(Connections ssh, StoreOptions store, InventorySourceOpt
                 .filter(value -> value.startsWith("@"))
                 .forEach(file -> fix.addAll(List.of("-e", "@" + project.relative(Path.of(file.substring(1))))));
         if (!inventory.extraVars.isEmpty()) {
-            out.println(
+            out.line(
                     "The values of -e are not stored. Before you schedule the nightly scan, set them in host_vars or group_vars, and encrypt any password with ansible-vault.");
         }
         if (ssh.options.askBecomePassword) {
-            out.println(
+            out.line(
                     "A timer cannot type the sudo password. Store it as shown below, or as ansible_become_password in Ansible Vault.");
         }
-        out.println("next: review and apply the fixes, then schedule a nightly scan:");
+        out.line("next: review and apply the fixes, then schedule a nightly scan:");
         if (!ProjectWriter.isSame(project.directory(), Path.of(""))) {
-            out.println("  cd " + Shell.word(project.directory().toString()));
+            out.line("  cd %s", Shell.word(project.directory().toString()));
         }
         if (lackingKey.stream().anyMatch(node -> node.ownKeys().isEmpty())) {
-            out.println("  ssh-keygen -t ed25519 -N '' -f ~/.ssh/id_ed25519");
+            out.line("  ssh-keygen -t ed25519 -N '' -f ~/.ssh/id_ed25519");
         }
-        lackingKey.forEach(node -> out.println("  " + copyKey(node)));
+        lackingKey.forEach(node -> out.line("  %s", copyKey(node)));
         if (!trusted && fleet.isAdopted()) {
-            out.println("  %s config --trust    # until then, ansible.cfg and the vault are ignored"
-                    .formatted(ProgramName.asTyped()));
+            out.line(
+                    "  %s config --trust    # until then, ansible.cfg and the vault are ignored",
+                    ProgramName.asTyped());
         }
-        out.println("  %s %s%s"
-                .formatted(
-                        ProgramName.asTyped(),
-                        fix.stream().map(Shell::word).collect(Collectors.joining(" ")),
-                        inventory.extraVars.stream().allMatch(value -> value.startsWith("@"))
-                                ? ""
-                                : "    # add your -e options, until the inventory has their values"));
+        out.line(
+                "  %s %s%s",
+                ProgramName.asTyped(),
+                SafeText.uncut(fix.stream().map(Shell::word).collect(Collectors.joining(" "))),
+                inventory.extraVars.stream().allMatch(value -> value.startsWith("@"))
+                        ? ""
+                        : "    # add your -e options, until the inventory has their values");
         if (ssh.options.askBecomePassword) {
-            out.println("  sudo sh -c "
-                    + Shell.quote(
+            out.line(
+                    "  sudo sh -c %s",
+                    Shell.quote(
                             "systemd-ask-password -n \"sudo password on the nodes:\" | systemd-creds encrypt --with-key=host --name=%s - %s"
                                     .formatted(Credentials.SUDO_PASSWORD, SUDO_CREDENTIAL)));
         }
-        out.println("  %s schedule install%s%s"
-                .formatted(
-                        ProgramName.asTyped(),
-                        ssh.options.askBecomePassword
-                                ? " --encrypted-credential %s=%s".formatted(Credentials.SUDO_PASSWORD, SUDO_CREDENTIAL)
-                                : "",
-                        unstored.isEmpty()
-                                ? ""
-                                : unstored.stream().map(Shell::word).collect(Collectors.joining(" ", " -- ", ""))));
+        out.line(
+                "  %s schedule install%s%s",
+                ProgramName.asTyped(),
+                ssh.options.askBecomePassword
+                        ? " --encrypted-credential %s=%s".formatted(Credentials.SUDO_PASSWORD, SUDO_CREDENTIAL)
+                        : "",
+                unstored.isEmpty()
+                        ? ""
+                        : SafeText.uncut(
+                                unstored.stream().map(Shell::word).collect(Collectors.joining(" ", " -- ", ""))));
     }
 
     /** Returns the command that lets the operator log in with a key, which a fix of sshd requires. */
@@ -102,7 +105,7 @@ record CommandsAfterInit(Connections ssh, StoreOptions store, InventorySourceOpt
         boolean isSecret = Stream.of("ansible_host", "ansible_user", "ansible_port", "ansible_ssh_private_key_file")
                 .anyMatch(access::isSecret);
         if (isSecret) {
-            return "ssh-copy-id USER@HOST    # for " + Clean.line(target.name(), 100);
+            return "ssh-copy-id USER@HOST    # for " + target.name();
         }
         words.add(node.login().user() + "@" + target.host());
         return words.stream().map(Shell::word).collect(Collectors.joining(" "));

@@ -1,8 +1,8 @@
 package holdfast.cli.init;
 
-import holdfast.base.text.Clean;
 import holdfast.base.text.Recipient;
 import holdfast.cli.console.Prompts;
+import holdfast.cli.console.SafeText;
 import holdfast.cli.console.UsageError;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -50,9 +50,7 @@ record EncryptionQuestion(Prompts prompts, Optional<Path> keyFile) {
                 hasFailed = true;
                 prompts.terminal()
                         .err()
-                        .println(Clean.line(
-                                "the key cannot be used: %s; correct that, or move %s away".formatted(e.why(), file),
-                                600));
+                        .line("the key cannot be used: %s; correct that, or move %s away", e.why(), file);
             }
         }
         return Optional.empty();
@@ -61,7 +59,7 @@ record EncryptionQuestion(Prompts prompts, Optional<Path> keyFile) {
     private Recipient tested(Path file) {
         if (!Files.exists(file)) {
             AgeProgram.createKey(file);
-            prompts.terminal().out().println("wrote " + file);
+            prompts.terminal().out().line("wrote %s", file);
         }
         Recipient key = AgeProgram.publicKey(file);
         String code = code();
@@ -118,6 +116,6 @@ record EncryptionQuestion(Prompts prompts, Optional<Path> keyFile) {
     }
 
     private void command(String line) {
-        prompts.terminal().out().println("  " + line);
+        prompts.terminal().out().line("  %s", SafeText.uncut(line));
     }
 }

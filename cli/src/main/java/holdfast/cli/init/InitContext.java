@@ -2,6 +2,7 @@ package holdfast.cli.init;
 
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
+import holdfast.cli.console.Printer;
 import holdfast.cli.console.Prompts;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.history.Baseline;
@@ -41,8 +42,8 @@ record InitContext(InitOptions options, Project project, Prompts prompts, Enviro
         return options.colours.off ? environment.terminal().withoutColour() : environment.terminal();
     }
 
-    void println(String line) {
-        environment.terminal().out().println(line);
+    Printer out() {
+        return environment.terminal().out();
     }
 
     /** Adds the project to the user's trusted ones, if the option or the operator says so. */
@@ -50,7 +51,7 @@ record InitContext(InitOptions options, Project project, Prompts prompts, Enviro
         Path settings = project.settings();
         if (!Trust.covers(settings)
                 && (options.trust != null ? options.trust : prompts.confirm(Trust.question(settings), isProposed))) {
-            println(Trust.add(settings));
+            out().line(Trust.add(settings));
         }
     }
 }

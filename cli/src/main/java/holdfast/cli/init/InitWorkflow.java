@@ -1,7 +1,6 @@
 package holdfast.cli.init;
 
 import holdfast.base.problem.ExitCode;
-import holdfast.base.text.Clean;
 import holdfast.cli.console.EditedFile;
 import holdfast.cli.console.Prompts;
 import java.io.IOException;
@@ -84,7 +83,7 @@ record InitWorkflow(InitContext init) {
         // it, because the first scan reports that node.
         boolean missesNodes = file.isPresent() && nodes.missesNodes();
         if (file.isPresent() && nodes.isEmpty()) {
-            nodes.errors().forEach(error -> init.println(Clean.line(error, 1000)));
+            nodes.errors().forEach(init.out()::line);
             return new Decided(file, Optional.empty(), !missesNodes);
         }
         Dialog dialog = new Dialog(

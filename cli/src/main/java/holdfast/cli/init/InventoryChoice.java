@@ -5,6 +5,7 @@ import holdfast.base.problem.ProblemsException;
 import holdfast.base.process.Subprocess;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.base.text.TextSize;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Prompts;
@@ -122,7 +123,7 @@ record InventoryChoice(InventorySourceOptions given, boolean grantsTrust) {
         if (grantsTrust || Trust.covers(directory)) {
             return;
         }
-        String shown = Clean.line(files, 1000);
+        String shown = Clean.line(files, TextSize.MESSAGE);
         if (!prompts.confirm(
                 "Use %s? This directory is not trusted, and its files can run programs.".formatted(shown), false)) {
             throw new UsageError(
@@ -147,7 +148,7 @@ record InventoryChoice(InventorySourceOptions given, boolean grantsTrust) {
                 files.addAll(all.toList());
             } catch (UncheckedIOException e) {
                 throw new UsageError("cannot read the inventory %s: %s"
-                        .formatted(source, Clean.line(String.valueOf(e.getMessage()), 300)));
+                        .formatted(source, Clean.line(String.valueOf(e.getMessage()), TextSize.VALUE)));
             }
         }
         List<String> programs = files.stream()
@@ -172,10 +173,10 @@ record InventoryChoice(InventorySourceOptions given, boolean grantsTrust) {
         if (prompts.enabled()) {
             groups.put("all", names(inventory.hosts()));
             int width = groups.keySet().stream().mapToInt(String::length).max().orElse(0);
-            prompts.terminal().out().println("Groups in %s:".formatted(Clean.line(String.join(", ", sources))));
+            prompts.terminal().out().line("Groups in %s:", String.join(", ", sources));
             groups.forEach((name, hosts) -> prompts.terminal()
                     .out()
-                    .println(Clean.line("  " + name + " ".repeat(width + 2 - name.length()) + Plural.list(hosts, 6))));
+                    .line("  %s%s%s", name, " ".repeat(width + 2 - name.length()), Plural.list(hosts, 6)));
         }
         Selection selection = given.limit != null
                 ? select(inventory, given.limit)
@@ -195,7 +196,7 @@ record InventoryChoice(InventorySourceOptions given, boolean grantsTrust) {
         if (prompts.enabled()
                 && !prompts.confirm(
                         "Connect to %s, without changing anything?"
-                                .formatted(Clean.line(Plural.list(names(selection.hosts()), 12))),
+                                .formatted(Plural.list(names(selection.hosts()), 12)),
                         true)) {
             throw new UsageError("no host was contacted; run init again to select other hosts");
         }

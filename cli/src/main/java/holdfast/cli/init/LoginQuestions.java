@@ -1,6 +1,7 @@
 package holdfast.cli.init;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.cli.console.Prompts;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.Connections;
@@ -85,7 +86,7 @@ final class LoginQuestions {
     }
 
     private boolean prompt(Failure failure, boolean hasOtherLogin) {
-        String host = Clean.line(failure.host(), 100);
+        String host = Clean.line(failure.host(), TextSize.NAME);
         LoginFailure kind = failure.error().loginFailure().orElseThrow();
         if (kind == LoginFailure.NOT_ROOT) {
             ssh.options.become =
@@ -100,7 +101,7 @@ final class LoginQuestions {
                             : "sudo on %s rejected the password.".formatted(host));
             return ssh.promptForSudoPassword();
         }
-        String login = Clean.line(refusal(failure).map(LoginRefused::login).orElse(host), 200);
+        String login = Clean.line(refusal(failure).map(LoginRefused::login).orElse(host), TextSize.VALUE);
         if (mayChooseUser(failure, hasOtherLogin)) {
             hasOfferedUser = true;
             say("The inventory names no user, and the login as %s was refused.".formatted(login));

@@ -1,6 +1,5 @@
 package holdfast.cli.init;
 
-import holdfast.base.text.Clean;
 import holdfast.cli.console.Prompts;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
@@ -62,14 +61,14 @@ record MailQuestions(MailOptions options, Prompts prompts) {
             throws IOException, InterruptedException {
         try {
             NotifyOptions.mail(to, server, password).checkConnection();
-            prompts.terminal().out().println("the server accepts mail to " + to);
+            prompts.terminal().out().line("the server accepts mail to %s", to);
             return true;
         } catch (NotifyException e) {
-            prompts.terminal().err().println(Clean.line(e.why(), 600));
+            prompts.terminal().err().line(e.why());
             if (server.startsWith("smtp://")) {
                 prompts.terminal()
                         .err()
-                        .println(
+                        .line(
                                 "smtp:// means STARTTLS, on port 587 by default; for a relay on port 25 without TLS, use smtp+plain://HOST");
             }
         }
@@ -94,7 +93,7 @@ record MailQuestions(MailOptions options, Prompts prompts) {
         Files.createDirectories(
                 directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         Path file = Files.writeString(Files.createTempFile(directory, "smtp-", ".password"), password + "\n");
-        terminal.out().println("wrote " + file);
+        terminal.out().line("wrote %s", file);
         return file;
     }
 }

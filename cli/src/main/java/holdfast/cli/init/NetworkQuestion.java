@@ -4,6 +4,7 @@ import holdfast.base.text.Cidr;
 import holdfast.base.text.Manual;
 import holdfast.checks.sshd.RootAccess;
 import holdfast.cli.console.Prompts;
+import holdfast.cli.console.SafeText;
 import holdfast.cli.console.UsageError;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyEntry;
@@ -164,6 +165,6 @@ record NetworkQuestion(
     }
 
     private void println(String line) {
-        prompts.terminal().out().println(line);
+        prompts.terminal().out().line(SafeText.uncut(line));
     }
 }

@@ -1,7 +1,6 @@
 package holdfast.cli.init;
 
 import holdfast.base.text.Cidr;
-import holdfast.base.text.Clean;
 import holdfast.base.text.PublicKeyLine;
 import holdfast.checks.sshd.RecentLogins;
 import holdfast.checks.sshd.RootAccess;
@@ -38,7 +37,7 @@ record OperatorQuestions(OperatorSurvey operator, PolicyDraft draft, Prompts pro
     /** Says what is known about the session. */
     void introduce() {
         OperatorSession session = operator.session();
-        prompts.terminal().out().println();
+        prompts.terminal().out().blankLine();
         say("holdfast runs on the node %s, so its key and its address are not yours."
                 .formatted(operator.run().machine()));
         say(
@@ -294,6 +293,6 @@ record OperatorQuestions(OperatorSurvey operator, PolicyDraft draft, Prompts pro
     }
 
     private void say(String line) {
-        prompts.terminal().say(Clean.line(line, 600));
+        prompts.terminal().say(line);
     }
 }

@@ -1,6 +1,7 @@
 package holdfast.cli.init;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.base.yaml.Value;
 import holdfast.base.yaml.YamlEditor;
 import holdfast.cli.console.Prompts;
@@ -31,9 +32,7 @@ record OverrideNames(Fleet fleet, Prompts prompts) {
                 .orElse(cluster.hosts().stream().map(Host::name).collect(Collectors.joining(", ")));
         prompts.terminal()
                 .out()
-                .println(Clean.line(
-                        "The settings for %s are stored below overrides, under: %s".formatted(cluster.name(), name),
-                        600));
+                .line("The settings for %s are stored below overrides, under: %s", cluster.name(), name);
         return name;
     }
 
@@ -65,18 +64,17 @@ record OverrideNames(Fleet fleet, Prompts prompts) {
         }
         if (!prompts.enabled()) {
             prompts.terminal()
-                    .say(Clean.line(
-                            "The group %s has exactly the hosts of %s. Every host that you add to it gets that cluster's approvals."
-                                    .formatted(groups.getLast(), cluster.name()),
-                            600));
+                    .say(
+                            "The group %s has exactly the hosts of %s. Every host that you add to it gets that cluster's approvals.",
+                            groups.getLast(), cluster.name());
             return Optional.of(groups.getLast());
         }
-        String listed = Clean.line(String.join(", ", groups), 400);
+        String listed = Clean.line(String.join(", ", groups), TextSize.SENTENCE);
         prompts.terminal()
                 .out()
-                .println(
-                        "Every host that you add to the following group gets the approvals of %s. With 'none', they are stored under its host names."
-                                .formatted(cluster.name()));
+                .line(
+                        "Every host that you add to the following group gets the approvals of %s. With 'none', they are stored under its host names.",
+                        cluster.name());
         return prompts.optional(
                 "Group that stands for this cluster (%s)".formatted(listed), Optional.of(groups.getLast()), answer -> {
                     if (!groups.contains(answer)) {

@@ -3,6 +3,7 @@ package holdfast.cli.init;
 import holdfast.base.problem.Problems;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.base.yaml.TextFile;
 import holdfast.base.yaml.Value;
 import holdfast.base.yaml.YamlEditor;
@@ -268,7 +269,7 @@ final class PolicyDraft {
         return items.stream()
                 .map(item -> {
                     // A comment comes from a node, and YAML rejects some characters even there.
-                    String comment = Clean.line(comments.getOrDefault(item.toString(), ""), 60)
+                    String comment = Clean.line(comments.getOrDefault(item.toString(), ""), TextSize.NAME)
                             .replaceAll("[^ -~]", "?");
                     return "- " + item(item) + (comment.isBlank() ? "" : "  # " + comment);
                 })

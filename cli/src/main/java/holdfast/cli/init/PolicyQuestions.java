@@ -2,8 +2,10 @@ package holdfast.cli.init;
 
 import holdfast.base.text.BackupTarget;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.cli.console.Operator;
 import holdfast.cli.console.Prompts;
+import holdfast.cli.console.SafeText;
 import holdfast.inventory.Host;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyKey;
@@ -54,7 +56,8 @@ final class PolicyQuestions {
         Survey found = onNode.map(questions -> questions.asOperator(surveyed, options.namesAccount()))
                 .orElse(surveyed);
         for (String error : found.errors()) {
-            println(Clean.line(error, 1000) + (found.waived().contains(error) ? " (offline and waived)" : ""));
+            println(Clean.line(error, TextSize.MESSAGE)
+                    + (found.waived().contains(error) ? " (offline and waived)" : ""));
         }
         // The operator's own access must also reach a cluster that is down during the first run.
         Predicate<Survey> isCommon =
@@ -108,7 +111,7 @@ final class PolicyQuestions {
             draft.add(found, PolicyKeys.CONFIG_ROUTINE_CHANGES, "accept", /* isCommon= */ true);
         }
 
-        draft.manual().forEach(text -> println("warning: " + text));
+        draft.manual().forEach(text -> prompts.terminal().out().line(SafeText.block("warning: " + text)));
         String text = draft.text() + (isFirstPolicy ? PolicyDraft.FOOTER : "");
         return new PolicyDecisions(text, administrator, waivers, draft.manual().isEmpty(), isRecommended);
     }
@@ -271,11 +274,11 @@ final class PolicyQuestions {
 
     private void announce(Survey part, Survey found) {
         if (prompts.enabled() && part.nodes().size() < found.nodes().size()) {
-            prompts.terminal().say("For %s:".formatted(part.name()));
+            prompts.terminal().say("For %s:", part.name());
         }
     }
 
     private void println(String line) {
-        prompts.terminal().out().println(line);
+        prompts.terminal().out().line(SafeText.uncut(line));
     }
 }

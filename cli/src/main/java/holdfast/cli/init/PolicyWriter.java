@@ -33,11 +33,11 @@ record PolicyWriter(InitContext init, Surveyed surveyed) {
 
     private void update(EditedFile file, String text) {
         if (file.text().equals(text)) {
-            init.println("added nothing to " + init.project().relative(file.path()));
+            init.out().line("added nothing to %s", init.project().relative(file.path()));
             return;
         }
         file.write(text);
-        init.println("updated " + init.project().relative(file.path()));
+        init.out().line("updated %s", init.project().relative(file.path()));
     }
 
     private boolean waive(PolicyDecisions.Waived waived) throws InterruptedException {
@@ -50,8 +50,9 @@ record PolicyWriter(InitContext init, Surveyed surveyed) {
             return true;
         } catch (UsageError | ProblemsException e) {
             init.notices().error(String.valueOf(e.getMessage()));
-            init.println(
-                    "warning: the tokens are not waived, so holdfast fix sets their expiry date; resolve the error, then run init again");
+            init.out()
+                    .line(
+                            "warning: the tokens are not waived, so holdfast fix sets their expiry date; resolve the error, then run init again");
             return false;
         }
     }

@@ -1,18 +1,17 @@
 package holdfast.cli.init;
 
 import holdfast.base.problem.Problems;
-import holdfast.base.text.Clean;
 import holdfast.base.yaml.TextFile;
 import holdfast.base.yaml.YamlEditor;
 import holdfast.cli.arguments.Argument;
 import holdfast.cli.arguments.Arguments;
 import holdfast.cli.console.OutputFile;
+import holdfast.cli.console.Printer;
 import holdfast.cli.history.Baseline;
 import holdfast.cli.options.Connections;
 import holdfast.cli.options.StoreOptions;
 import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
-import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumMap;
@@ -24,7 +23,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Turns the options of {@code init} into the files of a project. */
-record ProjectWriter(boolean force, Connections ssh, PrintStream out) {
+record ProjectWriter(boolean force, Connections ssh, Printer out) {
 
     /** Passes an existing SSH configuration to {@code confirm}, unless it is the one that init would write. */
     void useKnownHosts(Project project, @Nullable Path knownHosts, Consumer<Path> confirm) {
@@ -70,12 +69,12 @@ record ProjectWriter(boolean force, Connections ssh, PrintStream out) {
     }
 
     void reportUnchanged(Path file) {
-        out.println("left %s unchanged".formatted(file));
+        out.line("left %s unchanged", file);
     }
 
     void write(Path file, String text) {
         OutputFile.shared("--directory", file).write(text, force);
-        out.println("wrote " + file);
+        out.line("wrote %s", file);
     }
 
     /** Returns the values of a file that {@code --force} is about to replace. */
@@ -93,10 +92,10 @@ record ProjectWriter(boolean force, Connections ssh, PrintStream out) {
                 .distinct()
                 .toList();
         if (!dropped.isEmpty()) {
-            out.println(
-                    "warning: --force dropped or replaced these entries of %s; restore those that you need before the next fix:"
-                            .formatted(file));
-            dropped.forEach(entry -> out.println("  " + Clean.line(entry, 4000)));
+            out.line(
+                    "warning: --force dropped or replaced these entries of %s; restore those that you need before the next fix:",
+                    file);
+            dropped.forEach(entry -> out.line("  %s", entry));
         }
     }
 

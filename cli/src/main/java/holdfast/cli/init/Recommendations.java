@@ -1,6 +1,5 @@
 package holdfast.cli.init;
 
-import holdfast.base.text.Clean;
 import holdfast.cli.console.Prompts;
 import holdfast.cli.console.Text;
 import java.util.LinkedHashMap;
@@ -17,7 +16,7 @@ final class Recommendations {
     }
 
     void add(String topic, String recommendation) {
-        byTopic.put(Clean.line(topic, 80), Clean.line(recommendation, 400));
+        byTopic.put(topic, recommendation);
     }
 
     /** Shows the list, and returns whether it was accepted. A single decision keeps its own prompt. */
@@ -26,13 +25,9 @@ final class Recommendations {
             return false;
         }
         int width = byTopic.keySet().stream().mapToInt(String::length).max().orElseThrow();
-        prompts.terminal().out().println();
+        prompts.terminal().out().blankLine();
         prompts.terminal().say("Recommended settings:");
-        byTopic.forEach((topic, text) -> Text.wrap(
-                        "  " + Text.pad(topic, width + 2),
-                        text,
-                        prompts.terminal().columns())
-                .forEach(prompts.terminal().out()::println));
+        byTopic.forEach((topic, text) -> prompts.terminal().out().wrapped("  " + Text.pad(topic, width + 2), text));
         return prompts.confirm("Accept these settings? With 'no', init asks about each.", true);
     }
 }

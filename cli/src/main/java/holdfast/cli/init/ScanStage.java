@@ -21,15 +21,21 @@ record ScanStage(InitContext init, Surveyed surveyed) {
         boolean needsBaseline = !(surveyed.task() instanceof Surveyed.AddClusters)
                 && !init.baseline().exists(fleet.sources());
         if (surveyed.task() instanceof Surveyed.AddClusters(var names)) {
-            init.println(
-                    "The baseline is unchanged. After the fix, review the differences of all clusters, and approve them:");
-            init.println("  %1$s scan --since approved\n  %1$s approve last --why %2$s"
-                    .formatted(ProgramName.asTyped(), Shell.quote("added " + String.join(", ", names))));
+            init.out()
+                    .line(
+                            "The baseline is unchanged. After the fix, review the differences of all clusters, and approve them:");
+            init.out().line("  %s scan --since approved", ProgramName.asTyped());
+            init.out()
+                    .line(
+                            "  %s approve last --why %s",
+                            ProgramName.asTyped(), Shell.quote("added " + String.join(", ", names)));
         }
-        init.println("");
+        init.out().blankLine();
         if (init.options().force && !needsBaseline) {
-            init.println("The baseline is unchanged. To review the differences: %s scan --since approved"
-                    .formatted(ProgramName.asTyped()));
+            init.out()
+                    .line(
+                            "The baseline is unchanged. To review the differences: %s scan --since approved",
+                            ProgramName.asTyped());
         }
         int scanned = needsBaseline ? recordBaseline(fleet) : ExitCode.OK;
         // A baseline can be approved with unknown results.
@@ -44,9 +50,11 @@ record ScanStage(InitContext init, Surveyed surveyed) {
     private int recordBaseline(Fleet fleet) throws IOException, InterruptedException {
         Project project = init.project();
         if (fleet.isAdopted() && !isLimitInEffect(fleet)) {
-            init.println("next: record the baseline in the project's directory, where its limit applies:");
-            init.println("  cd %s && %s init --trust"
-                    .formatted(Shell.word(project.directory().toString()), ProgramName.asTyped()));
+            init.out().line("next: record the baseline in the project's directory, where its limit applies:");
+            init.out()
+                    .line(
+                            "  cd %s && %s init --trust",
+                            Shell.word(project.directory().toString()), ProgramName.asTyped());
             return ExitCode.INCOMPLETE;
         }
         InventoryLoader files = init.inventory()
@@ -56,9 +64,7 @@ record ScanStage(InitContext init, Surveyed surveyed) {
         }
         ScanCommand scan =
                 ScanCommand.of(init.environment().with(init.screen()), files, init.ssh(), init.options().store);
-        return new FirstScan(
-                        init.baseline(), scan, init.environment().terminal().out(), this::inProject)
-                .run(fleet, init.options().why);
+        return new FirstScan(init.baseline(), scan, init.out(), this::inProject).run(fleet, init.options().why);
     }
 
     private String inProject(String subcommand) {
@@ -78,8 +84,8 @@ record ScanStage(InitContext init, Surveyed surveyed) {
     private void printNextSteps(Fleet fleet) throws InterruptedException {
         Terminal terminal = init.environment().terminal();
         if (terminal.canPrompt() && surveyed.operator().isEmpty() && fleet.dependsOnRoot()) {
-            init.println("warning: the policy has no administrator account, so holdfast fix cannot harden SSH.");
-            init.println("To add one: %s init --admin-user NAME".formatted(ProgramName.asTyped()));
+            init.out().line("warning: the policy has no administrator account, so holdfast fix cannot harden SSH.");
+            init.out().line("To add one: %s init --admin-user NAME", ProgramName.asTyped());
         }
         init.backupTrial().run(fleet, surveyed.nodes());
         new CommandsAfterInit(init.ssh(), init.options().store, init.options().inventory, terminal.out())

@@ -1,7 +1,6 @@
 package holdfast.cli.init;
 
 import holdfast.base.text.Cidr;
-import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.checks.firewall.OwnerServices;
 import holdfast.checks.firewall.OwnerServices.ApiClient;
@@ -60,7 +59,7 @@ record ServiceQuestions(Survey cluster, PolicyDraft draft, Prompts prompts) {
         if (offers.isEmpty()) {
             return;
         }
-        println("");
+        prompts.terminal().out().blankLine();
         println("After holdfast fix, the firewall of %s blocks these, unless you keep them:".formatted(cluster.name()));
         for (int i = 0; i < offers.size(); i++) {
             println("  %d  %s".formatted(i + 1, offers.get(i).text()));
@@ -207,6 +206,6 @@ record ServiceQuestions(Survey cluster, PolicyDraft draft, Prompts prompts) {
     }
 
     private void println(String line) {
-        prompts.terminal().out().println(Clean.line(line, 2000));
+        prompts.terminal().out().line(line);
     }
 }

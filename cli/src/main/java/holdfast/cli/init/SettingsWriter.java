@@ -41,8 +41,10 @@ record SettingsWriter(InitContext init, Surveyed surveyed, Decided decided) {
         boolean areOwn = !project.hasForeignSettings() && (init.options().force || !Files.exists(project.settings()));
         Map<SettingKey, String> personal = new EnumMap<>(SettingKey.class);
         if (project.hasForeignSettings()) {
-            init.println("left %s unchanged because init did not create it; set inventory and policy in that file"
-                    .formatted(project.settings()));
+            init.out()
+                    .line(
+                            "left %s unchanged because init did not create it; set inventory and policy in that file",
+                            project.settings());
         } else if (init.writer().isMissing(project.settings())) {
             personal.putAll(writeShared(ofInventory));
         }
@@ -99,9 +101,9 @@ record SettingsWriter(InitContext init, Surveyed surveyed, Decided decided) {
         if (!personal.isEmpty()) {
             PersonalFile file = PersonalFile.of(project.settings());
             file.set(personal);
-            init.println("wrote " + file.file());
+            init.out().line("wrote %s", file.file());
         }
-        project.ignorePersonalFiles().ifPresent(file -> init.println("wrote " + file));
+        project.ignorePersonalFiles().ifPresent(file -> init.out().line("wrote %s", file));
     }
 
     /** Returns the user that this run has logged in as, unless the settings already have it. */

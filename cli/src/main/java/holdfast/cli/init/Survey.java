@@ -62,6 +62,9 @@ import java.util.stream.Stream;
  */
 record Survey(List<Node> nodes, List<String> errors, List<String> others, List<String> waived) {
 
+    /** This text is stored and compared, so its limit must not change. */
+    private static final int STORED_CLUSTER_NAME_LENGTH = 253;
+
     /** Proxmox VE mounts network storages and additional disks below /mnt/pve. */
     private static final Pattern STORAGE =
             Pattern.compile("(?m)^\\S+ (/mnt/pve/[\\w.-]+) (nfs4?|cifs|smb3|ext4|xfs|btrfs) rw\\b");
@@ -395,7 +398,7 @@ record Survey(List<Node> nodes, List<String> errors, List<String> others, List<S
                 nodes.stream()
                         .map(Node::place)
                         .map(place -> Clean.line(
-                                place.cluster().name().orElse(place.host().name()), 253))
+                                place.cluster().name().orElse(place.host().name()), STORED_CLUSTER_NAME_LENGTH))
                         .distinct()
                         .toList(),
                 6);

@@ -1,9 +1,9 @@
 package holdfast.cli.init;
 
-import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.yaml.YamlEditor;
 import holdfast.cli.console.OutputFile;
+import holdfast.cli.console.Printer;
 import holdfast.cli.console.Prompts;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.inventory.MemberAddress;
@@ -16,7 +16,6 @@ import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
 import holdfast.inventory.discovery.Discovered;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -181,9 +180,9 @@ final class SurveyStage {
         ssh.confirmHostKeys(confirmsHostKeys());
         Survey nodes = read(selection.hosts());
         if (nodes.isEmpty()) {
-            PrintStream err = init.environment().terminal().err();
-            nodes.errors().forEach(error -> err.println(Clean.line(error, 1000)));
-            err.println(
+            Printer err = init.environment().terminal().err();
+            nodes.errors().forEach(err::line);
+            err.line(
                     "holdfast: no Proxmox VE node could be read; correct the selection or the login, then run init again");
             return Optional.empty();
         }
@@ -204,14 +203,15 @@ final class SurveyStage {
     }
 
     private void announceLimit(String limit, Inventory loaded, Survey nodes) {
-        init.println("The project is limited to: " + Clean.line(limit));
+        init.out().line("The project is limited to: %s", limit);
         if (InventoryChoice.namesOnlyHosts(loaded, limit)) {
-            init.println("The limit names no group. Add later nodes to it in %s.".formatted(project.settings()));
+            init.out().line("The limit names no group. Add later nodes to it in %s.", project.settings());
         }
         for (String cluster : nodes.partialClusters()) {
-            init.println(
-                    "warning: that omits members of the cluster %s, and a cluster-wide fix needs all of them; add them to the inventory and the limit"
-                            .formatted(cluster));
+            init.out()
+                    .line(
+                            "warning: that omits members of the cluster %s, and a cluster-wide fix needs all of them; add them to the inventory and the limit",
+                            cluster);
         }
     }
 
@@ -283,7 +283,7 @@ final class SurveyStage {
                 project.add(cluster, present, files.policies(), prompts);
                 project.recordSeed(seed.host());
                 names.add(cluster.name());
-                init.println("added %s to %s".formatted(cluster.name(), project.inventory()));
+                init.out().line("added %s to %s", cluster.name(), project.inventory());
             }
         }
         return new Added(names, /* hasFailed= */ false, isComplete);
@@ -298,7 +298,7 @@ final class SurveyStage {
     }
 
     private Optional<Surveyed> stop() {
-        init.println("next: resolve the error above, then run the same command again to continue");
+        init.out().line("next: resolve the error above, then run the same command again to continue");
         return Optional.empty();
     }
 
@@ -306,7 +306,7 @@ final class SurveyStage {
         Survey nodes = Survey.of(hosts, ssh, logins, init.notices(), prompts.enabled());
         ssh.confirmHostKeys(false);
         if (!nodes.others().isEmpty()) {
-            init.println("Not Proxmox VE: " + Plural.list(nodes.others(), 12));
+            init.out().line("Not Proxmox VE: %s", Plural.list(nodes.others(), 12));
         }
         return nodes;
     }

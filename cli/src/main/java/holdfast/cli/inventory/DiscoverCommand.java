@@ -5,7 +5,9 @@ import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.OutputFile;
+import holdfast.cli.console.Printer;
 import holdfast.cli.console.ProgramName;
+import holdfast.cli.console.SafeText;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
@@ -13,7 +15,6 @@ import holdfast.cli.options.Connections;
 import holdfast.cli.options.ScreenOptions;
 import holdfast.inventory.discovery.Discovered;
 import holdfast.inventory.discovery.KeyCheck;
-import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -120,9 +121,9 @@ public final class DiscoverCommand implements Callable<Integer> {
                 reader.usesSudo(found),
                 keys.map(key -> key.file().file().toString()));
         // When the inventory goes to standard output, everything else goes to standard error.
-        PrintStream messages = inventory.isPresent() ? screen.out() : screen.err();
+        Printer messages = inventory.isPresent() ? screen.out() : screen.err();
         if (inventory.isEmpty()) {
-            screen.out().print(text);
+            screen.out().document(text);
             screen.out().flush();
         }
         boolean quietly = inventory.isEmpty() && view.quiet;
@@ -132,8 +133,8 @@ public final class DiscoverCommand implements Callable<Integer> {
         Optional<MemberDiscovery.SavedKeys> saved = keys.map(key -> reader.saveKeys(found, key.file(), key.replaces()));
         inventory.ifPresent(file -> file.write(text, force));
         if (!quietly) {
-            inventory.ifPresent(file -> messages.println("wrote " + file.file()));
-            saved.ifPresent(file -> messages.println(file.summary()));
+            inventory.ifPresent(file -> messages.line("wrote %s", file.file()));
+            saved.ifPresent(file -> messages.line(file.summary()));
             next(messages, found, keys);
         }
         int code = found.exitCode();
@@ -143,12 +144,12 @@ public final class DiscoverCommand implements Callable<Integer> {
                 : code;
     }
 
-    private void next(PrintStream messages, Discovered found, Optional<KeyFile> keys) {
+    private void next(Printer messages, Discovered found, Optional<KeyFile> keys) {
         if (found.count(KeyCheck.State.VERIFIED) == 0) {
             return;
         }
         if (keys.isEmpty()) {
-            messages.println("next: add -o FILE.yml to save the inventory and the verified host keys");
+            messages.line("next: add -o FILE.yml to save the inventory and the verified host keys");
             return;
         }
         if (output != null) {
@@ -168,7 +169,7 @@ public final class DiscoverCommand implements Callable<Integer> {
             if (ssh.options.askBecomePassword) {
                 words.add("-K");
             }
-            messages.println("next: " + String.join(" ", words));
+            messages.line("next: %s", SafeText.uncut(String.join(" ", words)));
         }
     }
 

@@ -1,12 +1,12 @@
 package holdfast.cli.inventory;
 
-import holdfast.base.text.Clean;
+import holdfast.cli.console.Printer;
+import holdfast.cli.console.SafeText;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
 import holdfast.inventory.discovery.Discovered;
 import holdfast.inventory.discovery.KeyCheck;
 import holdfast.remote.node.HostKey;
-import java.io.PrintStream;
 import java.util.stream.Collectors;
 
 /** Prints a discovered cluster: each member and the result of verifying its host keys. */
@@ -15,19 +15,18 @@ final class DiscoveryView {
     private static final int INDENT = 6;
 
     private final Terminal terminal;
-    private final PrintStream out;
+    private final Printer out;
 
-    DiscoveryView(Terminal terminal, PrintStream out) {
+    DiscoveryView(Terminal terminal, Printer out) {
         this.terminal = terminal;
         this.out = out;
     }
 
     void show(Discovered found) {
-        out.println(found.roster()
-                        .cluster()
-                        .map(name -> "  cluster " + Clean.line(name, 60))
-                        .orElse("  standalone node")
-                + ", as reported by " + found.roster().self());
+        out.line(
+                "%s, as reported by %s",
+                found.roster().cluster().map(name -> "  cluster " + name).orElse("  standalone node"),
+                found.roster().self());
         int names = found.members().stream()
                 .mapToInt(member -> member.name().length())
                 .max()
@@ -37,12 +36,12 @@ final class DiscoveryView {
                 .max()
                 .orElse(4);
         for (Discovered.Member member : found.members()) {
-            out.println("  %s %s  %s  %s"
-                    .formatted(
-                            symbol(member.check().state()),
-                            Text.pad(member.name(), names),
-                            Text.pad(member.host(), hosts),
-                            word(member.check().state())));
+            out.line(
+                    "  %s %s  %s  %s",
+                    symbol(member.check().state()),
+                    Text.pad(member.name(), names),
+                    Text.pad(member.host(), hosts),
+                    word(member.check().state()));
             if (member.check().state() == KeyCheck.State.VERIFIED) {
                 wrapped(member.check().keys().stream().map(HostKey::toString).collect(Collectors.joining(", ")));
             }
@@ -56,7 +55,7 @@ final class DiscoveryView {
             }
         }
         found.roster().warnings().forEach(warning -> {
-            out.println("  " + symbol(KeyCheck.State.UNVERIFIED) + " warning");
+            out.line("  %s warning", symbol(KeyCheck.State.UNVERIFIED));
             wrapped(warning);
         });
     }
@@ -70,7 +69,7 @@ final class DiscoveryView {
         };
     }
 
-    private String symbol(KeyCheck.State state) {
+    private SafeText symbol(KeyCheck.State state) {
         return switch (state) {
             case VERIFIED -> terminal.paint(terminal.unicode() ? "✓" : "+", "32");
             case MISMATCH -> terminal.paint(terminal.unicode() ? "✗" : "x", "31;1");
@@ -79,7 +78,6 @@ final class DiscoveryView {
     }
 
     private void wrapped(String text) {
-        Text.wrap(text, Math.max(40, terminal.columns() - INDENT))
-                .forEach(line -> out.println(" ".repeat(INDENT) + line));
+        out.wrapped(" ".repeat(INDENT), text);
     }
 }

@@ -1,6 +1,7 @@
 package holdfast.cli.inventory;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.UsageError;
 import holdfast.remote.node.HostKey;
@@ -23,7 +24,7 @@ public final class FingerprintOption {
             if (!fingerprint.matches("SHA256:[A-Za-z0-9+/]{43}")) {
                 throw new UsageError(
                         "--fingerprint: '%s' is not a fingerprint; use the word that starts with SHA256: in the output of this command on the node: ssh-keygen -lf /etc/ssh/ssh_host_rsa_key.pub"
-                                .formatted(Clean.line(fingerprint, 80)));
+                                .formatted(Clean.line(fingerprint, TextSize.NAME)));
             }
         }
     }

@@ -1,11 +1,11 @@
 package holdfast.cli.inventory;
 
 import holdfast.base.problem.ExitCode;
-import holdfast.base.text.Clean;
 import holdfast.base.text.Names;
 import holdfast.base.text.Plural;
 import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
+import holdfast.cli.console.SafeText;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
 import holdfast.cli.console.UsageError;
@@ -86,31 +86,27 @@ public final class InventoryCommand implements Runnable {
             Inventory loaded = inventory.load();
             List<Host> hosts = inventory.select(loaded);
             Stream.concat(inventory.chosen().stream(), loaded.notices(hosts).stream())
-                    .forEach(notice -> terminal.err().println("note: " + Clean.line(notice)));
+                    .forEach(notice -> terminal.err().line("note: %s", notice));
             if (json) {
                 List<Host> listed = inventory.options.limit == null ? loaded.hosts() : hosts;
-                terminal.out().println(loaded.toAnsibleJson(listed).stripTrailing());
+                terminal.out().document(loaded.toAnsibleJson(listed).stripTrailing() + "\n");
                 if (!loaded.withheld().isEmpty()) {
                     terminal.err()
-                            .println("note: omitted the values of variables that %slook like secrets: "
-                                            .formatted(
-                                                    inventory
-                                                                    .options
-                                                                    .ansible
-                                                                    .pluginProgram()
-                                                                    .isPresent()
-                                                            ? "come from a plugin or "
-                                                            : "")
-                                    + Clean.line(String.join(", ", loaded.withheld())));
+                            .line(
+                                    "note: omitted the values of variables that %slook like secrets: %s",
+                                    inventory.options.ansible.pluginProgram().isPresent()
+                                            ? "come from a plugin or "
+                                            : "",
+                                    String.join(", ", loaded.withheld()));
                 }
                 return ExitCode.OK;
             }
             if (showPolicy) {
-                loaded.describePolicies(hosts).forEach(terminal.out()::println);
+                terminal.out().lines(loaded.describePolicies(hosts));
                 return ExitCode.OK;
             }
             if (inventory.options.limit == null && !inventory.outside().isEmpty()) {
-                terminal.err().println("note: outside the project's limit: " + Plural.list(inventory.outside(), 10));
+                terminal.err().line("note: outside the project's limit: %s", Plural.list(inventory.outside(), 10));
             }
             Login login = ssh.options.login(hosts);
             hosts.stream()
@@ -119,20 +115,19 @@ public final class InventoryCommand implements Runnable {
                     .filter(user -> !user.equals(login.user().orElse(user)))
                     .findFirst()
                     .ifPresent(user -> terminal.err()
-                            .println(
-                                    "note: for hosts without ansible_user, holdfast uses your user setting, and Ansible uses "
-                                            + user));
+                            .line(
+                                    "note: for hosts without ansible_user, holdfast uses your user setting, and Ansible uses %s",
+                                    user));
             int width =
                     hosts.stream().mapToInt(host -> host.name().length()).max().orElse(4);
             for (Host host : hosts) {
                 terminal.out()
-                        .println("%s  %s  %s"
+                        .line("%s  %s  %s"
                                 .formatted(
                                         Text.pad(host.name(), width), Text.pad(address(host, login), 24), groups(host))
                                 .stripTrailing());
                 host.unusable()
-                        .ifPresent(why ->
-                                terminal.out().println("%s  cannot be used: %s".formatted(Text.pad("", width), why)));
+                        .ifPresent(why -> terminal.out().line("%s  cannot be used: %s", Text.pad("", width), why));
             }
             return ExitCode.OK;
         }
@@ -144,14 +139,14 @@ public final class InventoryCommand implements Runnable {
             Target target = host.target(login);
             String address = target.host();
             OptionalInt port = target.port();
-            return Clean.line(target.user()
+            return target.user()
                             .map(user -> shown(host, "ansible_user", user) + "@")
                             .orElse("")
                     + shown(
                             host,
                             "ansible_host",
                             port.isPresent() && Names.isIpv6(address) ? "[" + address + "]" : address)
-                    + (port.isPresent() ? ":" + shown(host, "ansible_port", "" + port.getAsInt()) : ""));
+                    + (port.isPresent() ? ":" + shown(host, "ansible_port", "" + port.getAsInt()) : "");
         }
 
         private static String shown(Host host, String variable, String value) {
@@ -192,7 +187,7 @@ public final class InventoryCommand implements Runnable {
                 throw new UsageError(
                         "graph always shows the entire inventory; to filter hosts, use 'inventory list -l PATTERN'");
             }
-            terminal.out().println(inventory.load().graph().stripTrailing());
+            terminal.out().line(SafeText.block(inventory.load().graph().stripTrailing()));
             return ExitCode.OK;
         }
     }

@@ -2,6 +2,7 @@ package holdfast.cli.inventory;
 
 import holdfast.base.text.Clean;
 import holdfast.base.text.Names;
+import holdfast.base.text.TextSize;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.Connections;
 import holdfast.remote.node.Target;
@@ -61,6 +62,6 @@ public record MemberAddress(String text, String host, OptionalInt port, Optional
 
     private static UsageError invalidMember(String member, String why) {
         return new UsageError("invalid cluster member '%s': %s (example: root@pve1.example.com)"
-                .formatted(Clean.line(member, 100), why));
+                .formatted(Clean.line(member, TextSize.NAME), why));
     }
 }

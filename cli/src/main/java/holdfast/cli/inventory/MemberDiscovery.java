@@ -1,11 +1,11 @@
 package holdfast.cli.inventory;
 
 import holdfast.audit.scan.Discovery;
-import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.cli.console.LiveProgress;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.OutputFile;
+import holdfast.cli.console.Printer;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Version;
 import holdfast.cli.options.Connections;
@@ -17,7 +17,6 @@ import holdfast.remote.node.Phase;
 import holdfast.remote.node.ScannedHostKeys;
 import holdfast.remote.node.Target;
 import holdfast.remote.session.Sessions;
-import java.io.PrintStream;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -71,11 +70,9 @@ public record MemberDiscovery(Connections ssh, AddressOption addresses, Notices 
             } catch (NodeException e) {
                 if (!resolves.test(e)) {
                     screen.err()
-                            .println("holdfast: %s: %s: %s"
-                                    .formatted(
-                                            Clean.line(first.host(), 100),
-                                            e.phase().label(),
-                                            Clean.line(e.why(), 1000)));
+                            .line(
+                                    "holdfast: %s: %s: %s",
+                                    first.host(), e.phase().label(), e.why());
                     return Optional.empty();
                 }
             }
@@ -122,7 +119,7 @@ public record MemberDiscovery(Connections ssh, AddressOption addresses, Notices 
         return ssh.options.login().become() && !found.user().equals("root");
     }
 
-    public void show(Discovered found, PrintStream out) {
+    public void show(Discovered found, Printer out) {
         new DiscoveryView(screen, out).show(found);
     }
 
@@ -141,7 +138,7 @@ public record MemberDiscovery(Connections ssh, AddressOption addresses, Notices 
         }
         HostKeyFile existing = new HostKeyFile(file);
         List<String> conflicts = existing.conflicts(found.keyLines());
-        conflicts.forEach(conflict -> screen.err().println("holdfast: " + Clean.line(conflict, 1000)));
+        conflicts.forEach(conflict -> screen.err().line("holdfast: %s", conflict));
         return new SavedKeys(
                 "added to %s: %s".formatted(file.file(), Plural.count(existing.add(found.keyLines()), "key")),
                 !conflicts.isEmpty());

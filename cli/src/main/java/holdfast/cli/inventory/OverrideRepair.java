@@ -2,6 +2,7 @@ package holdfast.cli.inventory;
 
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.base.text.TextSize;
 import holdfast.base.yaml.YamlEditor;
 import holdfast.cli.console.EditedFile;
 import holdfast.cli.console.Prompts;
@@ -122,7 +123,8 @@ public final class OverrideRepair {
         for (String name : names) {
             if (inventory.hosts().stream()
                     .noneMatch(host -> host.name().equals(name) || host.groups().contains(name))) {
-                throw new UsageError("'%s' matches no host of the inventory".formatted(Clean.line(name, 80)));
+                throw new UsageError(
+                        "'%s' matches no host of the inventory".formatted(Clean.line(name, TextSize.NAME)));
             }
         }
         return names;

@@ -11,6 +11,7 @@ import holdfast.base.template.Templates;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
+import holdfast.base.text.TextSize;
 import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
@@ -156,7 +157,7 @@ final class SyncCommand implements Callable<Integer> {
         for (String name : restored) {
             if (hosts.stream().noneMatch(host -> host.name().equals(name))) {
                 throw new UsageError("--restored: no selected host is named '%s'; see holdfast inventory list"
-                        .formatted(Clean.line(name, 80)));
+                        .formatted(Clean.line(name, TextSize.NAME)));
             }
         }
         inventory.chosen().forEach(notices);
@@ -211,7 +212,7 @@ final class SyncCommand implements Callable<Integer> {
         if (plans.stream().anyMatch(SyncPlan::hasChanges)) {
             boolean isConfirmed = confirm.confirmation().confirmsAction(terminal, "change the inventory");
             if (!isConfirmed) {
-                terminal.out().println("the inventory was not changed");
+                terminal.out().line("the inventory was not changed");
             }
             differs |= !isConfirmed || !apply(plans, loaded, keys, view);
         }
@@ -531,7 +532,7 @@ final class SyncCommand implements Callable<Integer> {
             }
         }
         if (scan.clusters().isEmpty() && !isIncomplete && explained.isEmpty()) {
-            terminal.out().println("no selected host is a cluster member");
+            terminal.out().line("no selected host is a cluster member");
         }
     }
 

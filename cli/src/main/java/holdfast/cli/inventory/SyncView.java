@@ -1,10 +1,8 @@
 package holdfast.cli.inventory;
 
-import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.cli.console.ProgramName;
 import holdfast.cli.console.Terminal;
-import holdfast.cli.console.Text;
 import holdfast.inventory.Host;
 import holdfast.inventory.InventoryPlugins;
 import holdfast.inventory.OverrideGap;
@@ -69,8 +67,8 @@ record SyncView(Terminal terminal) {
                                         ? "Check the plugin's source, filters and cache, or use a static file to add"
                                         : "Add",
                                 sibling.name()));
-        terminal.out().println("  " + Discovered.scalar(member.name()) + ":");
-        variables.forEach((name, value) -> terminal.out().println("    " + name + ": " + value));
+        terminal.out().line("  %s:", Discovered.scalar(member.name()));
+        variables.forEach((name, value) -> terminal.out().line("    %s: %s", name, value));
     }
 
     void removed(Host host) {
@@ -102,7 +100,7 @@ record SyncView(Terminal terminal) {
         } else if (change.witnesses().isEmpty()) {
             print("  ! ", "no cluster member can verify it, and the address may lead to another machine");
             print("  ! ", "compare the fingerprint on the node's console:");
-            terminal.out().println("    for key in /etc/ssh/ssh_host_*.pub; do ssh-keygen -lf $key; done");
+            terminal.out().line("    for key in /etc/ssh/ssh_host_*.pub; do ssh-keygen -lf $key; done");
         } else {
             print("  * ", "it matches the cluster's record on " + Plural.list(change.witnesses(), 5));
         }
@@ -133,10 +131,10 @@ record SyncView(Terminal terminal) {
         if (usesRoot) {
             print("", "-k prompts for root's password; omit it if root accepts your key");
         }
-        terminal.out().println("next: %s fix%s".formatted(ProgramName.asTyped(), usesRoot ? " -k" : ""));
+        terminal.out().line("next: %s fix%s", ProgramName.asTyped(), usesRoot ? " -k" : "");
     }
 
     private void print(String prefix, String text) {
-        Text.wrap(prefix, Clean.line(text, 1500), terminal.columns()).forEach(terminal.out()::println);
+        terminal.out().wrapped(prefix, text);
     }
 }

@@ -1,7 +1,6 @@
 package holdfast.cli.maintain;
 
 import holdfast.base.problem.ExitCode;
-import holdfast.base.text.Clean;
 import holdfast.cli.console.Notices;
 import holdfast.operation.maintenance.LockTakeover;
 import holdfast.operation.maintenance.SshOperations;
@@ -36,7 +35,7 @@ record ForeignAbort(LockTakeover takeover, String run, MaintainView console, Not
                                 "the run has made progress recently, so it may still be active; contact the holder first"));
             }
         }
-        takeover.unread().forEach(why -> notices.error("the lock could not be read on " + Clean.line(why, 500)));
+        takeover.unread().forEach(why -> notices.error("the lock could not be read on " + why));
         if (takeover.locks().isEmpty() && takeover.unread().isEmpty()) {
             notices.error("run %s holds no maintenance lock on the selected nodes, so there is nothing to abort"
                     .formatted(run));
@@ -65,7 +64,7 @@ record ForeignAbort(LockTakeover takeover, String run, MaintainView console, Not
             takeover.transfer(to);
             return true;
         } catch (NodeException e) {
-            notices.error("the run was not aborted: %s".formatted(Clean.line(e.why(), 500)));
+            notices.error("the run was not aborted: %s".formatted(e.why()));
             if (takeover.locks().size() > 1) {
                 notices.error("run %1$s may now hold the locks of other clusters: %2$s --from-nodes"
                         .formatted(to.origin(), MaintainHints.command("--abort", to.origin())));

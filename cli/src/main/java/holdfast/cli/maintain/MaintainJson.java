@@ -1,6 +1,7 @@
 package holdfast.cli.maintain;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.operation.maintenance.GuestMove;
 import holdfast.operation.maintenance.MaintainedNode;
 import holdfast.operation.maintenance.MaintenanceRequest;
@@ -103,6 +104,6 @@ final class MaintainJson {
 
     private static void texts(ObjectNode json, String name, List<String> texts) {
         ArrayNode array = json.putArray(name);
-        texts.forEach(text -> array.add(Clean.line(text.replace('\n', ' '), 2000)));
+        texts.forEach(text -> array.add(Clean.line(text.replace('\n', ' '), TextSize.PARAGRAPH)));
     }
 }

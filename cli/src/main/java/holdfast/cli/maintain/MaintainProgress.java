@@ -1,6 +1,7 @@
 package holdfast.cli.maintain;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.cli.console.Notices;
 import holdfast.operation.maintenance.Pacing;
 import holdfast.operation.maintenance.Step;
@@ -10,6 +11,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -44,7 +46,7 @@ final class MaintainProgress implements Maintenance.Listener, Pacing {
 
     @Override
     public void progress(String node, Step step, String message) {
-        log(List.of(label(node, step) + "  " + Clean.line(message, 300)));
+        log(List.of(label(node, step) + "  " + Clean.line(message, TextSize.VALUE)));
     }
 
     @Override
@@ -53,12 +55,16 @@ final class MaintainProgress implements Maintenance.Listener, Pacing {
     }
 
     private static String label(String node, Step step) {
-        return "%s  %-9s".formatted(Clean.line(node, 60), step.label());
+        return "%s  %-9s".formatted(node, step.label());
     }
 
     private void log(List<String> lines) {
         if (!quiet) {
-            notices.progress().interrupt(TIME.format(now()) + "  " + String.join("\n" + " ".repeat(10), lines));
+            List<String> timed = new ArrayList<>();
+            for (String line : lines) {
+                timed.add("%-8s  %s".formatted(timed.isEmpty() ? TIME.format(now()) : "", line));
+            }
+            notices.progress().interrupt(timed);
         }
     }
 

@@ -4,6 +4,7 @@ import holdfast.audit.result.Run;
 import holdfast.base.problem.ExitCode;
 import holdfast.cli.console.LiveProgress;
 import holdfast.cli.console.Notices;
+import holdfast.cli.console.SafeText;
 import holdfast.cli.history.Archive;
 import holdfast.cli.operation.JournaledRun;
 import holdfast.operation.journal.JournalException;
@@ -38,7 +39,7 @@ record MaintainRun(
         try (LiveProgress progress = notices.progress()) {
             run.begin(new JournaledRun.Scope(nodes, List.of(), Optional.empty(), directory), /* isDryRun= */ false);
             // Printed first, because a killed process prints nothing.
-            progress.interrupt("if this run is interrupted: " + again);
+            progress.interrupt(SafeText.uncut("if this run is interrupted: " + again));
             if (isLive) {
                 progress.start(shown.waits()::lines);
             }

@@ -1,10 +1,10 @@
 package holdfast.cli.maintain;
 
 import holdfast.base.text.AdviceLayout;
-import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.cli.console.Printer;
+import holdfast.cli.console.SafeText;
 import holdfast.cli.console.Terminal;
-import holdfast.cli.console.Text;
 import holdfast.model.quorum.Headroom;
 import holdfast.operation.maintenance.GuestMove;
 import holdfast.operation.maintenance.MaintainedNode;
@@ -16,7 +16,6 @@ import holdfast.operation.maintenance.Remark;
 import holdfast.operation.maintenance.Step;
 import holdfast.operation.maintenance.run.Maintenance;
 import holdfast.operation.maintenance.run.NodeOutcome;
-import java.io.PrintStream;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.Comparator;
@@ -39,7 +38,7 @@ final class MaintainView {
             DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm z", Locale.ROOT).withZone(ZoneId.systemDefault());
 
     private final Terminal screen;
-    private final PrintStream out;
+    private final Printer out;
     private final boolean json;
     private final boolean verbose;
     private final MaintenanceRequest request;
@@ -70,20 +69,20 @@ final class MaintainView {
             }
             remarks(plan.remarks());
         }
-        out.println();
-        out.println("Plan: %s to maintain, %d with nothing to do, %d blocked by a refusal."
-                .formatted(
-                        Plural.count(possible.size(), "node"),
-                        plans.stream().filter(plan -> !plan.hasWork()).count(),
-                        plans.stream().filter(NodePlan::hasWork).count() - possible.size()));
+        out.blankLine();
+        out.line(
+                "Plan: %s to maintain, %d with nothing to do, %d blocked by a refusal.",
+                Plural.count(possible.size(), "node"),
+                plans.stream().filter(plan -> !plan.hasWork()).count(),
+                plans.stream().filter(NodePlan::hasWork).count() - possible.size());
         if (possible.stream().anyMatch(plan -> !plan.packages().isEmpty())) {
-            out.println("An upgrade cannot be undone.");
+            out.line("An upgrade cannot be undone.");
         }
         deadline();
     }
 
     private void deadline() {
-        request.deadline().ifPresent(end -> out.println("No node is started after %s.".formatted(TIME.format(end))));
+        request.deadline().ifPresent(end -> out.line("No node is started after %s.", TIME.format(end)));
     }
 
     private void remarks(Map<Remark, List<String>> remarks) {
@@ -132,7 +131,7 @@ final class MaintainView {
                                 .formatted(String.join(", ", plan.removals())));
             }
         }
-        request.command().ifPresent(command -> line("run", command));
+        request.command().ifPresent(command -> line("run", SafeText.uncut(command)));
         if (request.reboot() != MaintenanceRequest.Reboot.NEVER) {
             line("reboot", plan.rebootReason().map(reason -> "yes: " + reason).orElse("only if needed afterward"));
         }
@@ -218,7 +217,7 @@ final class MaintainView {
 
     void result(Optional<String> run, List<NodePlan> plans, List<NodeOutcome> outcomes, int code) {
         if (!outcomes.isEmpty()) {
-            out.println();
+            out.blankLine();
         }
         for (NodeOutcome outcome : outcomes) {
             String status = label(outcome);
@@ -233,17 +232,18 @@ final class MaintainView {
             outcome.stillSet().forEach(set -> lines("still set", set.lines().toList()));
         }
         if (!outcomes.isEmpty()) {
-            out.println();
-            out.println(
-                    totals(outcomes) + run.map(id -> " (run %s)".formatted(id)).orElse(""));
+            out.blankLine();
+            out.line(
+                    "%s%s",
+                    totals(outcomes), run.map(id -> " (run %s)".formatted(id)).orElse(""));
         }
         if (json) {
-            screen.out().println(MaintainJson.render(run, plans, outcomes, code));
+            screen.out().document(MaintainJson.render(run, plans, outcomes, code) + "\n");
         }
     }
 
     void next(List<String> lines) {
-        lines.forEach(out::println);
+        out.lines(lines);
     }
 
     private static String label(NodeOutcome outcome) {
@@ -271,10 +271,12 @@ final class MaintainView {
                                 "package change"));
     }
 
-    void heading(MaintainedNode node, String status) {
-        out.println(screen.bold(Clean.line(node.name(), 80))
-                + (node.cluster().isEmpty() ? "" : " (cluster %s)".formatted(Clean.line(node.cluster(), 80)))
-                + (status.isEmpty() ? "" : ": " + status));
+    void heading(MaintainedNode node, CharSequence status) {
+        out.line(
+                "%s%s%s",
+                screen.bold(node.name()),
+                node.cluster().isEmpty() ? "" : " (cluster %s)".formatted(node.cluster()),
+                status.isEmpty() ? "" : SafeText.concat(": ", status));
     }
 
     void lines(String label, List<String> texts) {
@@ -290,15 +292,15 @@ final class MaintainView {
         for (String step : parts.subList(1, parts.size())) {
             AdviceLayout layout = AdviceLayout.of(step);
             if (layout.instruction().isEmpty() || layout.command().isEmpty()) {
-                line("", step);
+                line("", SafeText.uncut(step));
             } else {
                 line("", layout.instruction() + ":");
-                line("", "  " + layout.command());
+                line("", SafeText.uncut("  " + layout.command()));
             }
         }
     }
 
-    private void line(String label, String text) {
-        out.println("  %s  %s".formatted(Text.pad(Clean.line(label, 20), 9), Clean.line(text, 1000)));
+    private void line(String label, CharSequence text) {
+        out.line("  %-9s  %s", label, text);
     }
 }

@@ -1,6 +1,5 @@
 package holdfast.cli.maintain;
 
-import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +26,7 @@ final class PlanDisplay {
             current.remove(node);
             planned.incrementAndGet();
         } else {
-            String line = "%s  plan  %s".formatted(Clean.line(node, 60), activity);
+            String line = "%s  plan  %s".formatted(node, activity);
             current.put(node, line);
             log.accept(line);
         }

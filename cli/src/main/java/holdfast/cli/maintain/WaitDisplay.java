@@ -1,6 +1,7 @@
 package holdfast.cli.maintain;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -74,8 +75,8 @@ final class WaitDisplay {
                 .formatted(
                         wait.label(),
                         left < 60 ? left + " s" : "%d min %02d s".formatted(left / 60, left % 60),
-                        Clean.line(wait.unmet().getFirst(), 300)));
-        wait.unmet().stream().skip(1).forEach(line -> lines.add("    " + Clean.line(line, 300)));
+                        Clean.line(wait.unmet().getFirst(), TextSize.VALUE)));
+        wait.unmet().stream().skip(1).forEach(line -> lines.add("    " + Clean.line(line, TextSize.VALUE)));
         return lines;
     }
 }

@@ -3,8 +3,8 @@ package holdfast.cli.notify;
 import holdfast.base.problem.ExitCode;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Operator;
+import holdfast.cli.console.SafeText;
 import holdfast.cli.console.Terminal;
-import holdfast.cli.console.Text;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.ColourOption;
 import holdfast.output.notify.Channel;
@@ -60,15 +60,18 @@ final class NotifyTestCommand implements Callable<Integer> {
             try {
                 channel.send(Notice.test(Operator.machine(), environment.now()));
                 screen.out()
-                        .println("%s %s: test notification accepted"
-                                .formatted(screen.paint(screen.unicode() ? "✓" : "ok", "32"), channel.name()));
+                        .line(
+                                "%s %s: test notification accepted",
+                                screen.paint(screen.unicode() ? "✓" : "ok", "32"), channel.name());
             } catch (NotifyException e) {
                 code = ExitCode.INCOMPLETE;
                 List<String> lines = e.why().lines().toList();
-                Text.wrap(screen.paint(screen.unicode() ? "✗" : "x", "31") + " ", lines.getFirst(), screen.columns())
-                        .forEach(screen.out()::println);
+                screen.out()
+                        .wrapped(
+                                SafeText.concat(screen.paint(screen.unicode() ? "✗" : "x", "31"), " "),
+                                lines.getFirst());
                 // A command must stay on one line.
-                lines.stream().skip(1).forEach(screen.out()::println);
+                screen.out().lines(lines.subList(1, lines.size()));
             }
         }
         return code;

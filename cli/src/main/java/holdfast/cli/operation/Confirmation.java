@@ -1,5 +1,6 @@
 package holdfast.cli.operation;
 
+import holdfast.cli.console.SafeText;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 
@@ -38,21 +39,21 @@ public record Confirmation(boolean isDryRun, boolean isGiven) {
     }
 
     /** Returns whether to proceed, and prompts with the question if necessary. */
-    public boolean confirms(Terminal terminal, String question) {
-        return confirms(terminal, question + " ", "continue");
+    public boolean confirms(Terminal terminal, CharSequence question) {
+        return confirms(terminal, SafeText.concat(question, " "), "continue");
     }
 
-    /** Like {@link #confirms(Terminal, String)}, directly after a plan. */
+    /** Like {@link #confirms(Terminal, CharSequence)}, directly after a plan. */
     public boolean confirmsAction(Terminal terminal, String action) {
         return confirms(terminal, "", action);
     }
 
-    private boolean confirms(Terminal terminal, String lead, String action) {
+    private boolean confirms(Terminal terminal, CharSequence lead, String action) {
         if (!needsPrompt()) {
             return !isDryRun;
         }
         try {
-            return terminal.readLine("%sType 'yes' to %s: ".formatted(lead, action))
+            return terminal.readLine(SafeText.format("%sType 'yes' to %s: ", lead, action))
                     .equals("yes");
         } catch (UsageError e) {
             throw new UsageError(e.why() + "; use --yes to skip the confirmation");

@@ -8,7 +8,6 @@ import holdfast.audit.framework.FrameworkFile;
 import holdfast.audit.result.Run;
 import holdfast.base.problem.Problems;
 import holdfast.base.problem.ProblemsException;
-import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
 import holdfast.checks.Library;
 import holdfast.checks.updates.Vulnerabilities;
@@ -172,7 +171,7 @@ public final class CheckSources implements SettingsAware {
                 .distinct()
                 .forEach(name -> notices.accept(
                         "the framework %s is not loaded, so its controls are omitted; to load it, use --checks-dir"
-                                .formatted(Clean.line(name, 80))));
+                                .formatted(name)));
         try {
             CheckRegistry ofRun = Library.read(names, policy.editions(), registry.with(customs(registry)), frameworks)
                     .addTo(registry, names);
@@ -182,7 +181,7 @@ public final class CheckSources implements SettingsAware {
                 if (known.contains(name) && !found.contains(name)) {
                     notices.accept(
                             "the run used edition %s of the framework %s, which is not loaded, so its controls are omitted; use the holdfast version and the framework files of that run"
-                                    .formatted(Clean.line(edition, 40), name));
+                                    .formatted(edition, name));
                 }
             });
             return ofRun;

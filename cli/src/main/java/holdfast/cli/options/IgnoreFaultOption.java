@@ -1,6 +1,7 @@
 package holdfast.cli.options;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.UsageError;
 import holdfast.model.quorum.IgnoredFault;
@@ -25,8 +26,8 @@ public final class IgnoreFaultOption {
 
     private static IgnoredFault parse(String value) {
         return IgnoredFault.parse(value)
-                .orElseThrow(
-                        () -> new UsageError("%s requires NODE=FAULT, but got '%s'; copy the option from the refusal"
-                                .formatted(IgnoredFault.OPTION, Clean.line(value, 80))));
+                .orElseThrow(() ->
+                        new UsageError("%s requires NODE=FAULT, but got '%s'; copy the option from the refusal"
+                                .formatted(IgnoredFault.OPTION, Clean.line(value, TextSize.NAME))));
     }
 }

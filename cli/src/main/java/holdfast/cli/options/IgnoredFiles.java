@@ -1,7 +1,6 @@
 package holdfast.cli.options;
 
 import holdfast.base.problem.ProblemsException;
-import holdfast.base.text.Clean;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.settings.Settings;
 import holdfast.cli.settings.UnsafeFile;
@@ -36,7 +35,6 @@ public final class IgnoredFiles {
             settings = Settings.NONE;
         }
         of(settings, searchesAnsibleConfig)
-                .forEach((file, why) ->
-                        terminal.err().println(Clean.line("note: ignoring %s: %s".formatted(file, why), 2000)));
+                .forEach((file, why) -> terminal.err().line("note: ignoring %s: %s", file, why));
     }
 }

@@ -52,12 +52,11 @@ final class LoginSecrets implements Prompter {
     @Override
     public boolean trusts(String host, String type, String fingerprint) {
         return progress.whileHidden(() -> {
-            environment.terminal().err().println("""
+            environment.terminal().err().line("""
                             The host key of %s is unknown. Its fingerprint is:
                               %s %s
                             Compare it on the host's console:
-                              ssh-keygen -lf /etc/ssh/ssh_host_%s_key.pub""".formatted(
-                            host, type, fingerprint, type.replaceAll("^ssh-|-.*", "")));
+                              ssh-keygen -lf /etc/ssh/ssh_host_%s_key.pub""", host, type, fingerprint, type.replaceAll("^ssh-|-.*", ""));
             String answer = environment.terminal().readLine("Trust this key and continue (yes/no/fingerprint)? ");
             while (answer.equalsIgnoreCase("y")) {
                 answer = environment.terminal().readLine("Type 'yes', 'no' or the fingerprint: ");

@@ -103,7 +103,7 @@ public record ReportFile(ReportFormat format, Path file) {
                 environment,
                 format,
                 reported,
-                new OutputStreamWriter(environment.terminal().out(), StandardCharsets.UTF_8));
+                new OutputStreamWriter(environment.terminal().out().documentStream(), StandardCharsets.UTF_8));
     }
 
     /** Every report is written here, so that none has the paths of a project's checkout. */

@@ -91,29 +91,22 @@ public final class ResultOptions {
     private boolean put(Terminal screen, Optional<OutputFile> file, OutputFile.Content content) {
         if (file.isPresent()) {
             file.get().write(content, force);
-            screen.err().println("wrote " + file.get().file());
+            screen.err().line("wrote %s", file.get().file());
             return true;
         }
         try {
-            content.to(screen.out());
+            content.to(screen.out().documentStream());
         } catch (IOException e) {
             throw new IllegalStateException("a PrintStream does not throw", e);
         }
-        return !screen.out().checkError();
+        return !screen.out().hasFailed();
     }
 
     /** Renders a view for the terminal or for a file. */
     public static String render(Terminal screen, Optional<OutputFile> file, Consumer<Terminal> view) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(bytes, true, StandardCharsets.UTF_8);
-        view.accept(new Terminal(
-                out,
-                screen.err(),
-                screen.outIsTerminal() && file.isEmpty(),
-                screen.errIsTerminal(),
-                screen.colour() && file.isEmpty(),
-                screen.unicode() || file.isPresent(),
-                screen.columns()));
+        view.accept(file.isPresent() ? screen.redirectedTo(out) : screen.bufferedIn(out));
         return bytes.toString(StandardCharsets.UTF_8);
     }
 }

@@ -3,6 +3,7 @@ package holdfast.cli.options;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.checks.sshd.SshRootLogin;
 import holdfast.model.policy.Admin;
 import holdfast.operation.journal.Entry;
@@ -106,7 +107,7 @@ final class RootLoginHint implements Connector {
                             "%s: %s is your user setting. If the node is new or restored and lacks that account, run 'holdfast inventory sync --restored %s'; otherwise %s",
                             refused.problem(),
                             refused.user(),
-                            Clean.line(target.name(), 100),
+                            Clean.line(target.name(), TextSize.NAME),
                             refused.advice())
                     : naming(account, refused, e);
         }

@@ -1,6 +1,7 @@
 package holdfast.cli.options;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.cli.arguments.Arguments;
 import holdfast.cli.arguments.Repeated;
 import holdfast.cli.arguments.Repeated.Hint;
@@ -146,7 +147,9 @@ public final class VaultOptions {
                 .filter(Terminal::canPrompt)
                 .map(screen -> entered.computeIfAbsent(
                         "vault password"
-                                + (id.equals(VaultId.PROMPT) ? "" : " (%s)".formatted(Clean.line(id.label(), 60))),
+                                + (id.equals(VaultId.PROMPT)
+                                        ? ""
+                                        : " (%s)".formatted(Clean.line(id.label(), TextSize.NAME))),
                         prompt -> Secret.of(
                                 new String(screen.readPassword(prompt)).strip().toCharArray())));
     }

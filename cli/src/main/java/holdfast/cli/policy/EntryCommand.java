@@ -4,12 +4,14 @@ import holdfast.base.problem.ExitCode;
 import holdfast.base.problem.Problem;
 import holdfast.base.problem.Problems;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.base.yaml.Value;
 import holdfast.base.yaml.YamlEditor;
 import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.EditedFile;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
+import holdfast.cli.console.Printer;
 import holdfast.cli.console.ProgramName;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.InventoryLoader;
@@ -27,7 +29,6 @@ import holdfast.model.policy.PolicyTarget;
 import holdfast.model.policy.ShortRemovals;
 import holdfast.model.policy.ValueSyntax;
 import holdfast.operation.fix.plan.PlannedFile;
-import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -111,9 +112,7 @@ abstract class EntryCommand implements Callable<Integer> {
         Notices notices = new Notices(environment, false);
         notes.all().forEach(notices);
         removals.all(loaded.hosts().size()).forEach(removals.keepsAccess() ? notices::error : notices);
-        problems.list()
-                .forEach(problem ->
-                        notices.accept("the policy has another error: " + Clean.line(problem.message(), 600)));
+        problems.list().forEach(problem -> notices.accept("the policy has another error: " + problem.message()));
         if (editor.hasKeptItemForOtherHosts()) {
             notices.accept(
                     "the other hosts keep the item through an override that names them, so a new host will not have it");
@@ -122,7 +121,7 @@ abstract class EntryCommand implements Callable<Integer> {
             environment
                     .terminal()
                     .out()
-                    .println(
+                    .line(
                             isDryRun
                                     ? "dry run: the policy is unchanged"
                                     : "next: %s fix".formatted(ProgramName.asTyped()));
@@ -157,7 +156,7 @@ abstract class EntryCommand implements Callable<Integer> {
         List<String> keys = PolicyKeys.all().stream().map(PolicyKey::path).toList();
         return PolicyEntry.definitionOf(key)
                 .orElseThrow(() -> new UsageError("no policy key is named '%s' (see holdfast policy list)%s"
-                        .formatted(Clean.line(key, 80), Problems.hint(key, keys))));
+                        .formatted(Clean.line(key, TextSize.NAME), Problems.hint(key, keys))));
     }
 
     private PolicyEntry requested(PolicyFiles files, Inventory loaded, PolicyTarget target) {
@@ -184,7 +183,7 @@ abstract class EntryCommand implements Callable<Integer> {
         if (!entry.isList() && !isUnset && (operation != PolicyEntry.Operation.SET || values.size() > 1)) {
             throw new UsageError(
                     "%s takes one value; run 'holdfast policy set %1$s VALUE', or 'holdfast policy unset %1$s' to use the profile's"
-                            .formatted(Clean.line(key, 80)));
+                            .formatted(Clean.line(key, TextSize.NAME)));
         }
         if (operation == PolicyEntry.Operation.REMOVE) {
             Set<Policy> seen = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -238,19 +237,19 @@ abstract class EntryCommand implements Callable<Integer> {
         if (!problems.isEmpty()) {
             List<String> messages =
                     problems.list().stream().map(Problem::message).distinct().toList();
-            throw new UsageError("the policy is unchanged, because " + Clean.line(String.join("; ", messages), 2000));
+            throw new UsageError(
+                    "the policy is unchanged, because " + Clean.line(String.join("; ", messages), TextSize.PARAGRAPH));
         }
     }
 
     private UsageError manually(PolicyEntry entry) {
-        PolicyEntry.document(List.of(entry))
-                .forEach(line -> environment.terminal().out().println(Clean.line(line)));
+        environment.terminal().out().lines(PolicyEntry.document(List.of(entry)));
         return new UsageError(
                 "cannot edit the policy safely, as with JSON, anchors, or a list that a later file replaces; it is unchanged, so make the change above manually");
     }
 
     private void write(List<EditedFile> files, PolicyFiles after, boolean keepsAccess) {
-        PrintStream out = environment.terminal().out();
+        Printer out = environment.terminal().out();
         for (int i = 0; i < files.size(); i++) {
             if (!isDryRun && !after.texts().get(i).equals(files.get(i).text())) {
                 files.get(i).requireWritable();
@@ -267,10 +266,11 @@ abstract class EntryCommand implements Callable<Integer> {
                 diff.addAll(PlannedFile.diff(file.path().toString(), Optional.of(file.text()), Optional.of(text)));
             }
         }
-        diff.forEach(line -> out.println(Clean.line(line)));
+        out.lines(diff);
         if (diff.isEmpty() && !keepsAccess) {
-            out.println("nothing to change"
-                    + (operation == PolicyEntry.Operation.REMOVE ? ": the policy files have no such item" : ""));
+            out.line(
+                    "nothing to change%s",
+                    operation == PolicyEntry.Operation.REMOVE ? ": the policy files have no such item" : "");
         }
     }
 }

@@ -3,6 +3,7 @@ package holdfast.cli.policy;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.base.text.TextSize;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
@@ -97,19 +98,17 @@ abstract class ReadCommand implements Callable<Integer> {
                         .formatted(value.isEmpty() ? "nothing" : String.join(", ", value), Plural.list(names, 3))));
                 throw new UsageError(
                         "the hosts have different values for %s: %s; choose one with --host NAME, --group or --cluster"
-                                .formatted(key, Clean.line(String.join("; ", values), 1000)));
+                                .formatted(key, Clean.line(String.join("; ", values), TextSize.MESSAGE)));
             }
             // Scripts pass each line to 'policy add' or 'policy remove'.
             boolean isForReader = terminal.outIsTerminal() && key.equals(definition.path()) && !hosts.isEmpty();
             List<String> block =
                     isForReader ? PolicyText.block(definition, hosts.getFirst().policy()) : List.of();
             if (!block.isEmpty()) {
-                block.forEach(terminal.out()::println);
+                terminal.out().lines(block);
                 return;
             }
-            hostsByValue
-                    .keySet()
-                    .forEach(value -> value.forEach(line -> terminal.out().println(Clean.line(line))));
+            hostsByValue.keySet().forEach(terminal.out()::lines);
         }
     }
 
@@ -126,7 +125,7 @@ abstract class ReadCommand implements Callable<Integer> {
 
         @Override
         void print(Inventory loaded, List<Host> hosts) {
-            loaded.describePolicies(hosts).forEach(terminal.out()::println);
+            terminal.out().lines(loaded.describePolicies(hosts));
         }
     }
 }

@@ -3,6 +3,7 @@ package holdfast.cli.policy;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
+import holdfast.base.text.TextSize;
 import holdfast.cli.console.ProgramName;
 import holdfast.model.policy.Admin;
 import holdfast.model.policy.Policy;
@@ -80,7 +81,8 @@ final class RemovalNotes {
     List<String> all(int hosts) {
         List<String> notes = new ArrayList<>();
         hostsByNote.forEach((note, names) -> notes.add(Clean.line(
-                names.size() == hosts ? note : "for %s, %s".formatted(Plural.list(names, SHOWN), note), 2000)));
+                names.size() == hosts ? note : "for %s, %s".formatted(Plural.list(names, SHOWN), note),
+                TextSize.PARAGRAPH)));
         return notes;
     }
 

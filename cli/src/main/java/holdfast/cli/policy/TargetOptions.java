@@ -6,6 +6,7 @@ import holdfast.audit.result.Run;
 import holdfast.audit.result.Series;
 import holdfast.base.problem.Problems;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.RunIdentity;
@@ -107,7 +108,7 @@ final class TargetOptions {
     private static void require(String kind, String name, Collection<String> known) {
         if (!known.contains(name)) {
             throw new UsageError("the inventory has no %s named '%s'%s; see holdfast inventory graph"
-                    .formatted(kind, Clean.line(name, 80), Problems.hint(name, known)));
+                    .formatted(kind, Clean.line(name, TextSize.NAME), Problems.hint(name, known)));
         }
     }
 
@@ -135,7 +136,7 @@ final class TargetOptions {
             throw new UsageError("%s cluster named '%s'; run holdfast scan, or name the hosts with --group or --host"
                     .formatted(
                             members.isEmpty() ? "no recent scan has found a" : "recent scans have found more than one",
-                            Clean.line(name, 80)));
+                            Clean.line(name, TextSize.NAME)));
         }
         return members;
     }

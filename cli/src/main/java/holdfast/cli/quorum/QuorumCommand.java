@@ -8,6 +8,7 @@ import holdfast.audit.query.StartPoll;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Names;
+import holdfast.base.text.TextSize;
 import holdfast.checks.host.Boots;
 import holdfast.checks.host.RejoinObstacles;
 import holdfast.cli.arguments.NotRepeated;
@@ -191,7 +192,7 @@ public final class QuorumCommand implements Callable<Integer> {
             return tasks.addTo(last);
         });
         if (format.json()) {
-            screen.out().print(QuorumReport.render(run));
+            screen.out().document(QuorumReport.render(run));
         } else {
             new QuorumView(screen).show(run);
         }
@@ -287,7 +288,7 @@ public final class QuorumCommand implements Callable<Integer> {
             if (named.words().contains(word) && !word.contains("@")) {
                 throw new UsageError(
                         "'%s' after --without is ambiguous; separate the nodes with commas, or put HOST before --without"
-                                .formatted(Clean.line(word, 80)));
+                                .formatted(Clean.line(word, TextSize.NAME)));
             }
         }
     }

@@ -1,8 +1,9 @@
 package holdfast.cli.quorum;
 
 import holdfast.audit.query.QuorumRun;
-import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.cli.console.Printer;
+import holdfast.cli.console.SafeText;
 import holdfast.cli.console.StepPrinter;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
@@ -13,7 +14,6 @@ import holdfast.model.quorum.MaintenanceOrder;
 import holdfast.model.quorum.QuorumDecision;
 import holdfast.model.quorum.QuorumDecision.Decision;
 import holdfast.remote.probe.Reading;
-import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -26,7 +26,7 @@ final class QuorumView {
     private static final int MARGIN = 13;
 
     private final Terminal terminal;
-    private final PrintStream out;
+    private final Printer out;
 
     QuorumView(Terminal terminal) {
         this.terminal = terminal;
@@ -35,30 +35,30 @@ final class QuorumView {
 
     void show(QuorumRun run) {
         run.standalone()
-                .forEach(node -> out.println(line(Decision.GO, "standalone")
-                        + "%s is not in a cluster, so quorum does not apply".formatted(clean(node))));
+                .forEach(node -> out.line(
+                        "%s%s is not in a cluster, so quorum does not apply", line(Decision.GO, "standalone"), node));
         run.unplaced()
-                .forEach(node -> wrapped(
-                        line(Decision.CANNOT_TELL, "") + clean(node.node()) + " ",
-                        "did not respond and is not a member of any cluster that did: " + clean(node.why())
+                .forEach(node -> out.wrapped(
+                        SafeText.concat(line(Decision.CANNOT_TELL, ""), node.node(), " "),
+                        "did not respond and is not a member of any cluster that did: " + node.why()
                                 + (run.clusters().isEmpty()
                                         ? ""
                                         : "; if the node was removed, delete it from the inventory")));
-        run.unknown().forEach(why -> wrapped(line(Decision.CANNOT_TELL, ""), clean(why)));
+        run.unknown().forEach(why -> out.wrapped(line(Decision.CANNOT_TELL, ""), why));
         if (!run.standalone().isEmpty()
                 || !run.unplaced().isEmpty()
                 || !run.unknown().isEmpty()) {
-            out.println();
+            out.blankLine();
         }
         for (QuorumRun.ClusterQuorum result : run.clusters()) {
             cluster(result);
-            out.println();
+            out.blankLine();
         }
-        out.println("%s   %s, %s s"
-                .formatted(
-                        terminal.bold(decision(run.decision())),
-                        Plural.count(run.clusters().size(), "cluster"),
-                        String.format(Locale.ROOT, "%.1f", run.millis() / 1000.0)));
+        out.line(
+                "%s   %s, %s s",
+                terminal.bold(decision(run.decision())),
+                Plural.count(run.clusters().size(), "cluster"),
+                String.format(Locale.ROOT, "%.1f", run.millis() / 1000.0));
     }
 
     /** Returns the reasons of the first cluster that is not GO. */
@@ -77,25 +77,27 @@ final class QuorumView {
 
     private void cluster(QuorumRun.ClusterQuorum result) {
         QuorumDecision assessment = result.answer();
-        String head = line(result.decision(), clean(result.cluster().name()));
+        SafeText head = line(result.decision(), result.cluster().name());
         List<String> reasons = assessment.reasons();
         for (int i = 0; i < reasons.size(); i++) {
-            wrapped(i == 0 ? head : indent(), clean(reasons.get(i)));
+            out.wrapped(i == 0 ? head : indent(), reasons.get(i));
         }
-        StepPrinter next = new StepPrinter(terminal, out, indent() + terminal.bold("next: "), TypedCommand.NOTHING);
-        assessment.next().forEach(step -> next.print(clean(step)));
+        StepPrinter next = new StepPrinter(
+                terminal, out, SafeText.concat(indent(), terminal.bold("next: ")), TypedCommand.NOTHING);
+        assessment.next().forEach(step -> next.print(SafeText.uncut(step)));
         members(assessment);
         assessment.device().ifPresent(this::device);
         assessment.losses().forEach(this::loss);
         result.order().ifPresent(order -> {
             switch (order) {
-                case Reading.Unknown<MaintenanceOrder>(var why) -> wrapped(indent(), "no plan: " + clean(why));
+                case Reading.Unknown<MaintenanceOrder>(var why) -> out.wrapped(indent(), "no plan: " + why);
                 case Reading.Known<MaintenanceOrder>(var known) -> plan(known);
             }
         });
         assessment
                 .notes()
-                .forEach(note -> wrapped(indent() + terminal.paint("! ", Terminal.WARNING_COLOR), clean(note)));
+                .forEach(note ->
+                        out.wrapped(SafeText.concat(indent(), terminal.paint("! ", Terminal.WARNING_COLOR)), note));
     }
 
     private void members(QuorumDecision assessment) {
@@ -106,26 +108,29 @@ final class QuorumView {
         for (QuorumDecision.Member member : assessment.members()) {
             String name = indent() + Text.pad(label(member), width) + "  ";
             switch (member.view()) {
-                case QuorumDecision.View.NotQueried none -> out.println(name + "not queried" + seen(member));
+                case QuorumDecision.View.NotQueried none -> out.line("%snot queried%s", name, seen(member));
                 case QuorumDecision.View.NoResponse(var why, var reached) ->
-                    wrapped(
+                    out.wrapped(
                             name,
-                            (reached
-                                            ? terminal.paint(clean(why), Terminal.WARNING_COLOR)
-                                            : terminal.paint("no response", Terminal.WARNING_COLOR) + "  " + clean(why))
-                                    + seen(member));
+                            SafeText.concat(
+                                    reached ? terminal.paint(why, Terminal.WARNING_COLOR) : noResponse(why),
+                                    seen(member)));
                 case QuorumDecision.View.Reported status ->
-                    out.println(name + status(status, terminal.columns() - Text.width(name)));
+                    out.line("%s%s", name, status(status, terminal.columns() - Text.width(name)));
             }
         }
     }
 
     /** Returns the member's name, followed by its inventory name if that differs. */
+    private SafeText noResponse(String why) {
+        return SafeText.format("%s  %s", terminal.paint("no response", Terminal.WARNING_COLOR), why);
+    }
+
     private static String label(QuorumDecision.Member member) {
-        String name = clean(member.name());
+        String name = member.name();
         return member.node()
                 .filter(node -> !node.equals(member.name()))
-                .map(node -> name + " (" + clean(node) + ")")
+                .map(node -> name + " (" + node + ")")
                 .orElse(name);
     }
 
@@ -136,34 +141,34 @@ final class QuorumView {
     }
 
     /** Returns the member's status, shortened if it does not fit. */
-    private String status(QuorumDecision.View.Reported status, int width) {
-        List<String> words = new ArrayList<>();
+    private SafeText status(QuorumDecision.View.Reported status, int width) {
+        List<CharSequence> words = new ArrayList<>();
         words.add(status.quorate() ? terminal.paint("quorate    ", "32") : terminal.paint("NOT QUORATE", "31"));
         words.add("%d of %d votes".formatted(status.present(), status.expected()));
-        List<String> more = new ArrayList<>(words);
-        more.add("ring " + clean(status.ringId()));
+        List<CharSequence> more = new ArrayList<>(words);
+        more.add("ring " + status.ringId());
         status.links().ifPresent(links -> more.add(Plural.count(links, "link")));
         status.configVersion().ifPresent(version -> more.add("config " + version));
-        String files =
+        CharSequence files =
                 status.files().isEmpty() ? "/etc/pve ok" : terminal.paint("/etc/pve not ok", Terminal.WARNING_COLOR);
         words.add(files);
         more.add(files);
-        String full = String.join("  ", more);
-        return Text.width(full) <= width ? full : String.join("  ", words);
+        SafeText full = SafeText.join("  ", more);
+        return full.length() <= width ? full : SafeText.join("  ", words);
     }
 
     private void device(QuorumDecision.DeviceView device) {
-        out.println(indent()
-                + "QDevice  %s, %s on %s: %s"
-                        .formatted(
-                                Plural.count(device.votes(), "vote"),
-                                clean(device.algorithm()),
-                                clean(device.host()),
-                                device.counting().isEmpty()
-                                        ? terminal.paint("not counted by any member", Terminal.WARNING_COLOR)
-                                        : device.notCounting().isEmpty()
-                                                ? "counted by all members"
-                                                : "counted by " + clean(String.join(", ", device.counting()))));
+        out.line(
+                "%sQDevice  %s, %s on %s: %s",
+                indent(),
+                Plural.count(device.votes(), "vote"),
+                device.algorithm(),
+                device.host(),
+                device.counting().isEmpty()
+                        ? terminal.paint("not counted by any member", Terminal.WARNING_COLOR)
+                        : device.notCounting().isEmpty()
+                                ? "counted by all members"
+                                : "counted by " + String.join(", ", device.counting()));
     }
 
     private void loss(QuorumDecision.Loss loss) {
@@ -173,7 +178,7 @@ final class QuorumView {
         }
         words.add(
                 switch (loss.guests()) {
-                    case Reading.Unknown<List<Guest>>(var why) -> "guests unknown (%s)".formatted(clean(why));
+                    case Reading.Unknown<List<Guest>>(var why) -> "guests unknown (%s)".formatted(why);
                     case Reading.Known<List<Guest>>(var guests) ->
                         guests.isEmpty()
                                 ? "no guests"
@@ -196,12 +201,12 @@ final class QuorumView {
             words.add(
                     "watchdog armed: HA fences the node one minute after it loses quorum or stops uncleanly, and restarts its resources elsewhere");
         }
-        wrapped(indent() + "- " + clean(loss.name()) + ": ", String.join("; ", words));
+        out.wrapped(indent() + "- " + loss.name() + ": ", String.join("; ", words));
     }
 
     private static String services(List<HighAvailability.Service> services) {
         return listed(services.stream()
-                .map(service -> "%s %s".formatted(clean(service.id()), clean(service.state())))
+                .map(service -> "%s %s".formatted(service.id(), service.state()))
                 .toList());
     }
 
@@ -212,10 +217,11 @@ final class QuorumView {
     }
 
     private void plan(MaintenanceOrder order) {
-        out.println(indent()
-                + "plan: take down one node at a time; wait until it rejoins and the result is GO before continuing");
+        out.line(
+                "%splan: take down one node at a time; wait until it rejoins and the result is GO before continuing",
+                indent());
         int width = order.steps().stream()
-                .mapToInt(step -> clean(step.name()).length())
+                .mapToInt(step -> step.name().length())
                 .max()
                 .orElse(4);
         int number = 0;
@@ -233,33 +239,29 @@ final class QuorumView {
                             step.master() ? "HA master" : "")
                     .filter(text -> !text.isEmpty())
                     .collect(Collectors.joining(", "));
-            String text = !step.present() && step.possible()
-                    ? "already offline"
-                    : step.possible()
-                            ? "%s%s"
-                                    .formatted(
-                                            load,
-                                            load.isEmpty()
-                                                    ? clean(step.forecast().because())
-                                                    : "; "
-                                                            + clean(step.forecast()
-                                                                    .because()))
-                            : terminal.paint("not possible: ", "31")
-                                    + clean(step.forecast().because());
-            wrapped(indent() + " %d  %s  ".formatted(number, Text.pad(clean(step.name()), width)), text);
+            out.wrapped(indent() + " %d  %s  ".formatted(number, Text.pad(step.name(), width)), forecast(step, load));
         }
+    }
+
+    private CharSequence forecast(MaintenanceOrder.Step step, String load) {
+        String because = step.forecast().because();
+        if (!step.possible()) {
+            return SafeText.concat(terminal.paint("not possible: ", "31"), because);
+        }
+        if (!step.present()) {
+            return "already offline";
+        }
+        return load.isEmpty() ? because : load + "; " + because;
     }
 
     // ------------------------------------------------------------------ formatting
 
-    private String line(Decision decision, String name) {
-        String word = decision(decision);
-        return terminal.bold(word)
-                + " ".repeat(Math.max(1, MARGIN - decision.label().length()))
-                + (name.isEmpty() ? "" : name + "  ");
+    private SafeText line(Decision decision, String name) {
+        String padding = " ".repeat(Math.max(1, MARGIN - decision.label().length()));
+        return SafeText.concat(terminal.bold(decision(decision)), padding, name.isEmpty() ? "" : name + "  ");
     }
 
-    private String decision(Decision decision) {
+    private SafeText decision(Decision decision) {
         return switch (decision) {
             case GO -> terminal.paint(decision.label(), "32");
             case NO_GO -> terminal.paint(decision.label(), "31");
@@ -272,11 +274,4 @@ final class QuorumView {
     }
 
     /** Wraps text with a hanging indent. */
-    private void wrapped(String head, String text) {
-        Text.wrap(head, text, terminal.columns()).forEach(out::println);
-    }
-
-    private static String clean(String text) {
-        return Clean.line(text, 600);
-    }
 }

@@ -3,7 +3,6 @@ package holdfast.cli.report;
 import holdfast.audit.drift.Drift;
 import holdfast.audit.result.Run;
 import holdfast.base.problem.ExitCode;
-import holdfast.base.text.Clean;
 import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
@@ -89,9 +88,9 @@ final class ReportDiffCommand implements Callable<Integer> {
             RunLookup.ReferenceRun reference = archive.runs().comparedWith(earlier, after);
             Drift drift = Drift.between(reference.run(), after, reference.what());
             if (format.json()) {
-                screen.out().print(DriftReport.render(after.id(), drift));
+                screen.out().document(DriftReport.render(after.id(), drift));
             } else {
-                screen.out().println("run " + Clean.line(after.id(), 64));
+                screen.out().line("run %s", after.id());
                 new DriftView(screen, verbose).show(drift, after);
             }
             return failOn != null && failOn.reached(drift) ? ExitCode.NEGATIVE : ExitCode.OK;

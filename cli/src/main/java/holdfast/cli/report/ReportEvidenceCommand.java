@@ -155,7 +155,7 @@ final class ReportEvidenceCommand implements Callable<Integer> {
         environment
                 .terminal()
                 .out()
-                .println("wrote %s (%s): %s".formatted(output, signs ? "signed" : "not signed", evidence.summary()));
+                .line("wrote %s (%s): %s", output, signs ? "signed" : "not signed", evidence.summary());
         Notices notices = new Notices(environment, false);
         evidence.omissions().forEach(notices);
         if (!verification.intact()) {

@@ -2,7 +2,6 @@ package holdfast.cli.scan;
 
 import holdfast.audit.check.FaultEntry;
 import holdfast.audit.result.Finding;
-import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -76,7 +75,7 @@ final class AccountFindings {
                                 first -> new ArrayList<>())
                         .add(id));
         return accounts.entrySet().stream()
-                .map(same -> Clean.line("also for %s: %s".formatted(Plural.list(same.getValue(), 3), same.getKey())))
+                .map(same -> "also for %s: %s".formatted(Plural.list(same.getValue(), 3), same.getKey()))
                 .toList();
     }
 }

@@ -7,9 +7,9 @@ import holdfast.audit.result.ControlEvidence;
 import holdfast.audit.result.ControlStatus;
 import holdfast.audit.result.Run;
 import holdfast.audit.result.Score;
-import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.cli.console.ProgramName;
+import holdfast.cli.console.SafeText;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
 import java.util.ArrayList;
@@ -53,9 +53,9 @@ final class ComplianceView {
     void showControls() {
         for (Assessment assessment : assessments) {
             for (Compliance version : assessment.versions()) {
-                terminal.out().println();
+                terminal.out().blankLine();
                 Text.wrap("  ", version.framework().title(), terminal.columns())
-                        .forEach(line -> terminal.out().println(terminal.bold(line)));
+                        .forEach(line -> terminal.out().line(terminal.bold(line)));
                 boolean isSelection = assessment.omittedChecks() > 0;
                 if (all) {
                     version.controls().stream()
@@ -74,14 +74,14 @@ final class ComplianceView {
                     .forEach(notice -> print("  ", notice));
         }
         if (!assessments.isEmpty()) {
-            terminal.out().println();
+            terminal.out().blankLine();
         }
     }
 
     /** Prints the results of the checks that are evidence for a framework without a score. */
     void showEvidence(Run run, Framework framework) {
-        terminal.out().println();
-        terminal.out().println(terminal.bold("  Evidence for " + framework.title()));
+        terminal.out().blankLine();
+        terminal.out().line(terminal.bold("  Evidence for " + framework.title()));
         for (ControlEvidence evidence : ControlEvidence.of(run, framework)) {
             String results = evidence.checks().entrySet().stream()
                     .map(same -> all || same.getKey().compareTo(ControlStatus.WAIVED) <= 0
@@ -98,7 +98,7 @@ final class ComplianceView {
                 "%s; to list them: %s checks --framework %s"
                         .formatted(ControlEvidence.uncovered(framework), ProgramName.asTyped(), framework.name()));
         print("  ", framework.notice());
-        terminal.out().println();
+        terminal.out().blankLine();
     }
 
     /** Prints the score of the fleet, and what it lacks. */
@@ -137,19 +137,16 @@ final class ComplianceView {
                 rows.keySet().stream().mapToInt(String::length).max().orElse(0));
         List<String> headings = Stream.concat(COUNTED.stream().map(ControlStatus::displayName), Stream.of("other"))
                 .toList();
-        terminal.out().println(INDENT + Text.pad("controls", width) + " " + String.join(" ", headings));
+        terminal.out().line("%s%s %s", INDENT, Text.pad("controls", width), String.join(" ", headings));
         rows.forEach((section, score) -> {
-            StringBuilder line = new StringBuilder(INDENT + Text.pad(section, width));
+            List<CharSequence> line = new ArrayList<>(List.of(INDENT, Text.pad(section, width)));
             for (int i = 0; i < headings.size(); i++) {
                 long count = i < COUNTED.size() ? score.count(COUNTED.get(i)) : score.other();
                 String cell = count == 0 ? "-" : Long.toString(count);
-                line.append(" ".repeat(headings.get(i).length() + 1 - cell.length()))
-                        .append(
-                                count > 0 && i == COUNTED.indexOf(ControlStatus.FAIL)
-                                        ? terminal.paint(cell, "31")
-                                        : cell);
+                line.add(" ".repeat(headings.get(i).length() + 1 - cell.length()));
+                line.add(count > 0 && i == COUNTED.indexOf(ControlStatus.FAIL) ? terminal.paint(cell, "31") : cell);
             }
-            terminal.out().println(line);
+            terminal.out().line(SafeText.join("", line));
         });
     }
 
@@ -169,7 +166,7 @@ final class ComplianceView {
             print(INDENT + label + ": ", Plural.list(numbers, CONTROLS) + " (on at least one node; -v shows why)");
             return;
         }
-        terminal.out().println(INDENT + label + ":");
+        terminal.out().line("%s%s:", INDENT, label);
         accepted.forEach(one -> print(
                 INDENT + "  " + Text.pad(one.control().number(), 11),
                 "%s (on %s)".formatted(one.reason(), Plural.list(one.nodes(), NAMES))));
@@ -205,6 +202,6 @@ final class ComplianceView {
     }
 
     private void print(String head, String text) {
-        Text.wrap(head, Clean.line(text, 100_000), terminal.columns()).forEach(terminal.out()::println);
+        terminal.out().wrapped(head, SafeText.uncut(text));
     }
 }

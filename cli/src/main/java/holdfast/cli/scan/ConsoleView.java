@@ -13,8 +13,9 @@ import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Run;
 import holdfast.audit.result.WaiverReview;
 import holdfast.base.text.AdviceLayout;
-import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.cli.console.Printer;
+import holdfast.cli.console.SafeText;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
 import holdfast.cli.console.TypedCommand;
@@ -22,7 +23,6 @@ import holdfast.inventory.discovery.InventoryComparison;
 import holdfast.model.policy.Waiver;
 import holdfast.output.report.ExemptedCheck;
 import holdfast.remote.remedy.Advice;
-import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -43,7 +43,7 @@ public final class ConsoleView {
 
     private final Terminal terminal;
     private final CheckRegistry registry;
-    private final PrintStream out;
+    private final Printer out;
     private final StatusSymbols symbols;
     private final boolean verbose;
     private final boolean all;
@@ -87,12 +87,10 @@ public final class ConsoleView {
      */
     void show(Run run, Optional<Drift> drift, List<String> omitted, List<String> offline) {
         found(run, drift, check -> true, /* isScan= */ true);
-        first(omitted, DIFFERENCES)
-                .forEach(sentence ->
-                        Text.wrap("  ", sentence, terminal.columns()).forEach(out::println));
+        first(omitted, DIFFERENCES).forEach(sentence -> out.wrapped("  ", sentence));
         more(omitted.size(), DIFFERENCES, "line");
         if (!offline.isEmpty() && !typed.arguments().isEmpty() && !typed.lacksProject()) {
-            OfflineAdvice.lines(offline, typed::completed).forEach(line -> out.println("  " + line));
+            OfflineAdvice.lines(offline, typed::completed).forEach(line -> out.line("  %s", SafeText.uncut(line)));
         }
         next(run, true);
     }
@@ -101,7 +99,7 @@ public final class ConsoleView {
     public void beforePlan(Run run) {
         if (all) {
             showBriefly(run);
-            out.println();
+            out.blankLine();
         } else {
             new Overview(terminal, registry, typed, check -> false).showUnplanned(run);
         }
@@ -122,7 +120,7 @@ public final class ConsoleView {
         Optional<String> worst = Optional.empty();
         if (all) {
             matrix(run);
-            out.println();
+            out.blankLine();
             reasons(run);
         } else {
             worst = new Overview(terminal, registry, typed, inFull).show(run);
@@ -144,7 +142,7 @@ public final class ConsoleView {
             new Overview(terminal, registry, typed, inFull).counts(run);
         }
         summary(run);
-        worst.ifPresent(text -> Text.wrap("  worst: ", text, terminal.columns()).forEach(out::println));
+        worst.ifPresent(text -> out.wrapped("  worst: ", text));
     }
 
     /** A skipped check is otherwise silent, and this one would look like a configuration without changes. */
@@ -155,7 +153,7 @@ public final class ConsoleView {
                 .toList();
         if (!places.isEmpty() && !all) {
             String text = "config.drift on %s, until you approve a scan".formatted(few(places));
-            Text.wrap("  skipped: ", Clean.line(text, 400), terminal.columns()).forEach(out::println);
+            out.wrapped("  skipped: ", text);
         }
     }
 
@@ -183,18 +181,18 @@ public final class ConsoleView {
         seen.forEach((state, count) -> more(count, WAIVERS, state.displayName() + " waiver"));
         Counts counts = run.counts();
         if ((all && counts.of(Finding.Status.WAIVED) > 0) || counts.expired() > 0) {
-            out.println("  failures: %d before waivers, %d after%s"
-                    .formatted(
-                            counts.beforeWaivers(),
-                            counts.of(Finding.Status.FAIL),
-                            counts.expired() == 0 ? "" : "; %d with an expired waiver".formatted(counts.expired())));
+            out.line(
+                    "  failures: %d before waivers, %d after%s",
+                    counts.beforeWaivers(),
+                    counts.of(Finding.Status.FAIL),
+                    counts.expired() == 0 ? "" : "; %d with an expired waiver".formatted(counts.expired()));
         }
     }
 
     private void exemption(ExemptedCheck exempted) {
         String text =
                 "%s on %s (%s)".formatted(exempted.check(), Plural.list(exempted.subjects(), 10), exempted.exemption());
-        Text.wrap("  exempted: ", Clean.line(text, 400), terminal.columns()).forEach(out::println);
+        out.wrapped("  exempted: ", text);
     }
 
     private static String shortLine(Waiver waiver) {
@@ -205,24 +203,20 @@ public final class ConsoleView {
 
     private void waiver(WaiverReview review) {
         Waiver waiver = review.waiver();
-        String check = terminal.bold(Clean.line(waiver.check(), 80));
-        String scope = "for %s by %s"
-                .formatted(Clean.line(String.join(", ", waiver.nodes()), 200), Clean.line(waiver.owner(), 80));
-        String reason = Clean.line(waiver.reason(), 200);
+        SafeText check = terminal.bold(waiver.check());
+        String scope = "for %s by %s".formatted(String.join(", ", waiver.nodes()), waiver.owner());
+        String reason = waiver.reason();
         if (review.needsAttention()) {
             boolean expired = review.state() == WaiverReview.State.EXPIRED;
-            String symbol = symbols.of(expired ? Finding.Status.FAIL : Finding.Status.UNKNOWN);
-            out.println(
-                    "  %s %s  waiver %s".formatted(symbol, check, review.state().label()));
+            SafeText symbol = symbols.of(expired ? Finding.Status.FAIL : Finding.Status.UNKNOWN);
+            out.line("  %s %s  waiver %s", symbol, check, review.state().label());
             wrapped("%s (%s): %s".formatted(scope, reason, review.message()));
         } else if (all) {
-            out.println(
-                    "  %s %s  waived until %s".formatted(symbols.of(Finding.Status.WAIVED), check, waiver.expires()));
+            out.line("  %s %s  waived until %s", symbols.of(Finding.Status.WAIVED), check, waiver.expires());
             wrapped("%s: %s".formatted(scope, reason));
-            wrapped("covers " + Clean.line(waiver.scope(), 400));
+            wrapped("covers " + waiver.scope());
         } else {
-            Text.wrap("  waived: ", Clean.line(shortLine(waiver), 400), terminal.columns())
-                    .forEach(out::println);
+            out.wrapped("  waived: ", shortLine(waiver));
         }
     }
 
@@ -242,34 +236,32 @@ public final class ConsoleView {
         int left = 10 + idWidth + 2;
         boolean titles = left + titleWidth + 2 + nodesWidth <= terminal.columns();
         boolean columns = left + nodesWidth <= terminal.columns() && run.nodes().size() <= 24;
-        out.println("  " + legend());
+        out.line("  %s", legend());
         if (columns) {
             int start = left + (titles ? titleWidth + 2 : 0);
             StringBuilder head = new StringBuilder(" ".repeat(start));
             run.nodes()
                     .forEach(node -> head.append(
                             Text.pad(node.name(), Math.max(3, node.name().length()) + 2)));
-            out.println(head.toString().stripTrailing());
+            out.line(head.toString().stripTrailing());
         }
         for (Row row : rows) {
-            StringBuilder line = new StringBuilder("  ")
-                    .append(symbols.column(row.severity()))
-                    .append(Text.pad(row.check(), idWidth + 2));
+            List<CharSequence> line =
+                    new ArrayList<>(List.of("  ", symbols.column(row.severity()), Text.pad(row.check(), idWidth + 2)));
             if (columns) {
                 if (titles) {
-                    line.append(Text.pad(row.title(), titleWidth + 2));
+                    line.add(Text.pad(row.title(), titleWidth + 2));
                 }
                 for (int i = 0; i < run.nodes().size(); i++) {
                     int width = Math.max(3, run.nodes().get(i).name().length()) + 2;
                     Optional<Finding> cell = row.cells().get(i);
-                    line.append(cell.map(finding -> symbols.of(finding.status()))
-                                    .orElse(" "))
-                            .append(" ".repeat(width - 1));
+                    line.add(cell.map(finding -> symbols.of(finding.status())).orElse(SafeText.of(" ")));
+                    line.add(" ".repeat(width - 1));
                 }
             } else {
-                line.append(counts(row));
+                line.add(counts(row));
             }
-            out.println(line.toString().stripTrailing());
+            out.line(SafeText.join("", line).stripTrailing());
         }
     }
 
@@ -301,28 +293,28 @@ public final class ConsoleView {
                 .findFirst();
     }
 
-    private String counts(Row row) {
-        StringBuilder text = new StringBuilder();
+    private SafeText counts(Row row) {
+        List<SafeText> counts = new ArrayList<>();
         for (Finding.Status status : Finding.Status.values()) {
             long count = row.cells().stream()
                     .flatMap(Optional::stream)
                     .filter(finding -> finding.status() == status)
                     .count();
             if (count > 0) {
-                text.append(symbols.of(status)).append(' ').append(Text.pad(Long.toString(count), 5));
+                counts.add(SafeText.format("%s %-5d", symbols.of(status), count));
             }
         }
-        return text.toString();
+        return SafeText.join("", counts);
     }
 
-    private String legend() {
-        return "%s pass   %s fail   %s unknown   %s skipped   %s waived"
-                .formatted(
-                        symbols.of(Finding.Status.PASS),
-                        symbols.of(Finding.Status.FAIL),
-                        symbols.of(Finding.Status.UNKNOWN),
-                        symbols.of(Finding.Status.SKIP),
-                        symbols.of(Finding.Status.WAIVED));
+    private SafeText legend() {
+        return SafeText.format(
+                "%s pass   %s fail   %s unknown   %s skipped   %s waived",
+                symbols.of(Finding.Status.PASS),
+                symbols.of(Finding.Status.FAIL),
+                symbols.of(Finding.Status.UNKNOWN),
+                symbols.of(Finding.Status.SKIP),
+                symbols.of(Finding.Status.WAIVED));
     }
 
     // ------------------------------------------------------------------ details
@@ -331,15 +323,15 @@ public final class ConsoleView {
         FindingGroup.of(run, verbose).forEach(this::reason);
         for (NodeResult node : run.nodes()) {
             if (isNotProxmox(node)) {
-                out.println("  %s %s".formatted(symbols.of(Finding.Status.SKIP), terminal.bold(node.name())));
+                out.line("  %s %s", symbols.of(Finding.Status.SKIP), terminal.bold(node.name()));
                 wrapped("not a Proxmox VE node (pve-manager is not installed): most checks do not apply");
             }
             node.error().ifPresent(error -> {
-                out.println("  %s %s  %s"
-                        .formatted(
-                                symbols.of(Finding.Status.UNKNOWN),
-                                terminal.bold(node.name()),
-                                error.phase().label()));
+                out.line(
+                        "  %s %s  %s",
+                        symbols.of(Finding.Status.UNKNOWN),
+                        terminal.bold(node.name()),
+                        error.phase().label());
                 wrapped(error.message()
                         + "; %s not evaluated"
                                 .formatted(Plural.count(node.findings().size(), "check")));
@@ -355,8 +347,7 @@ public final class ConsoleView {
                                 .map(kind -> "  [" + kind.displayName() + "]")
                                 .orElse("")
                 : "";
-        out.println("  %s %s  %s%s"
-                .formatted(symbols.of(finding.status()), terminal.bold(reason.names(8)), finding.check(), rank));
+        out.line("  %s %s  %s%s", symbols.of(finding.status()), terminal.bold(reason.names(8)), finding.check(), rank);
         wrapped(finding.explained());
         if (finding.status() == Finding.Status.FAIL || finding.status() == Finding.Status.WAIVED) {
             if (!finding.expected().isEmpty()) {
@@ -386,7 +377,7 @@ public final class ConsoleView {
             for (Finding.RenderedFile file : last ? finding.files() : List.<Finding.RenderedFile>of()) {
                 labelled(label, "write " + file.path() + (verbose ? ":" : " (use -v to show its content)"));
                 if (verbose) {
-                    file.content().lines().forEach(line -> out.println(" ".repeat(INDENT + 14) + line));
+                    indented(INDENT + 14, file.content());
                 }
                 label = "";
             }
@@ -401,23 +392,26 @@ public final class ConsoleView {
         AdviceLayout layout = advice.layout();
         if (AdviceLayout.isBlock(step)) {
             labelled(label, layout.instruction() + ":");
-            Clean.block(layout.command()).lines().forEach(line -> out.println(" ".repeat(INDENT + 10) + line));
+            indented(INDENT + 10, layout.command());
             return;
         }
         String copy = layout.command();
         String head = " ".repeat(INDENT) + Text.pad(label.isEmpty() ? "" : label + ":", 10);
         Text.wrap(head, step.substring(0, step.length() - copy.length()) + copy.replace(' ', '\0'), terminal.columns())
-                .forEach(line -> out.println(line.replace('\0', ' ')));
+                .forEach(line -> out.line(SafeText.block(line.replace('\0', ' '))));
+    }
+
+    private void indented(int indent, String block) {
+        SafeText.block(block).lines().forEach(line -> out.line(SafeText.concat(" ".repeat(indent), line)));
     }
 
     private void labelled(String label, String text) {
         String head = " ".repeat(INDENT) + Text.pad(label.isEmpty() ? "" : label + ":", 10);
-        Text.wrap(head, text, terminal.columns()).forEach(out::println);
+        out.wrapped(head, text);
     }
 
     private void wrapped(String text) {
-        Text.wrap(text, Math.max(40, terminal.columns() - INDENT))
-                .forEach(line -> out.println(" ".repeat(INDENT) + line));
+        out.wrapped(" ".repeat(INDENT), text);
     }
 
     // ------------------------------------------------------------------ summary
@@ -434,24 +428,25 @@ public final class ConsoleView {
                                 .isEmpty())
                         .toList();
         first(listed, DIFFERENCES)
-                .forEach(cluster -> out.println("  cluster %s: %s"
-                        .formatted(
-                                cluster.name(),
-                                cluster.count()
-                                        .map(count -> "%s, %d of %d votes, %s"
-                                                .formatted(
-                                                        count.quorate() ? "quorate" : "not quorate",
-                                                        count.votes(),
-                                                        count.expected(),
-                                                        count.margin() >= 0
-                                                                ? "can lose " + count.margin()
-                                                                : "needs %d more".formatted(-count.margin())))
-                                        .orElse("quorum status unknown"))));
+                .forEach(cluster -> out.line(
+                        "  cluster %s: %s",
+                        cluster.name(),
+                        cluster.count()
+                                .map(count -> "%s, %d of %d votes, %s"
+                                        .formatted(
+                                                count.quorate() ? "quorate" : "not quorate",
+                                                count.votes(),
+                                                count.expected(),
+                                                count.margin() >= 0
+                                                        ? "can lose " + count.margin()
+                                                        : "needs %d more".formatted(-count.margin())))
+                                .orElse("quorum status unknown")));
         more(listed.size(), DIFFERENCES, "cluster");
         int healthy = run.clusters().size() - listed.size();
         if (healthy > 0) {
-            out.println("  %s: quorate, with at least one spare vote"
-                    .formatted(Plural.count(healthy, listed.isEmpty() ? "cluster" : "other cluster")));
+            out.line(
+                    "  %s: quorate, with at least one spare vote",
+                    Plural.count(healthy, listed.isEmpty() ? "cluster" : "other cluster"));
         }
     }
 
@@ -460,43 +455,42 @@ public final class ConsoleView {
     private void discovery(InventoryComparison found) {
         String count = Plural.count(found.clusters(), "cluster");
         if (!found.differs() && found.unknown().isEmpty()) {
-            out.println("  discovery: "
-                    + (found.clusters() == 0
+            out.line(
+                    "  discovery: %s",
+                    found.clusters() == 0
                             ? "no cluster was read, so the inventory could not be compared"
-                            : "the inventory contains all members of " + count));
+                            : "the inventory contains all members of " + count);
             return;
         }
-        out.println("  discovery: the inventory does not match the membership of %s".formatted(count));
+        out.line("  discovery: the inventory does not match the membership of %s", count);
         first(found.missing(), DIFFERENCES).forEach(member -> {
-            out.println("  %s %s  not in the inventory"
-                    .formatted(symbols.of(Finding.Status.FAIL), terminal.bold(Clean.line(member.member(), 80))));
+            out.line("  %s %s  not in the inventory", symbols.of(Finding.Status.FAIL), terminal.bold(member.member()));
             wrapped("member of cluster %s%s, according to %s"
                     .formatted(
-                            Clean.line(member.cluster(), 80),
-                            member.addresses().isEmpty()
-                                    ? ""
-                                    : " at " + Clean.line(String.join(", ", member.addresses()), 200),
+                            member.cluster(),
+                            member.addresses().isEmpty() ? "" : " at " + String.join(", ", member.addresses()),
                             few(member.reportedBy())));
         });
         more(found.missing().size(), DIFFERENCES, "member");
         first(found.notInCluster(), DIFFERENCES).forEach(mismatch -> {
-            out.println("  %s %s  %s"
-                    .formatted(
-                            symbols.of(Finding.Status.FAIL),
-                            terminal.bold(mismatch.host()),
-                            switch (mismatch.reason()) {
-                                case UNLISTED -> "not listed by any cluster";
-                                case STANDALONE -> "standalone node";
-                                case OTHER_CLUSTER -> "in another cluster";
-                                case REMOVED -> "no longer a member";
-                            }));
-            wrapped(Clean.line(mismatch.message(), 1000));
+            out.line(
+                    "  %s %s  %s",
+                    symbols.of(Finding.Status.FAIL),
+                    terminal.bold(mismatch.host()),
+                    switch (mismatch.reason()) {
+                        case UNLISTED -> "not listed by any cluster";
+                        case STANDALONE -> "standalone node";
+                        case OTHER_CLUSTER -> "in another cluster";
+                        case REMOVED -> "no longer a member";
+                    });
+            wrapped(mismatch.message());
         });
         more(found.notInCluster().size(), DIFFERENCES, "host");
         first(found.unknown(), DIFFERENCES).forEach(host -> {
-            out.println("  %s %s  cluster membership unknown"
-                    .formatted(symbols.of(Finding.Status.UNKNOWN), terminal.bold(host.host())));
-            wrapped(Clean.line(host.why(), 600));
+            out.line(
+                    "  %s %s  cluster membership unknown",
+                    symbols.of(Finding.Status.UNKNOWN), terminal.bold(host.host()));
+            wrapped(host.why());
         });
         more(found.unknown().size(), DIFFERENCES, "host");
     }
@@ -574,16 +568,16 @@ public final class ConsoleView {
             parts.add(missing + " unreadable");
         }
         double seconds = Duration.between(run.startedAt(), run.finishedAt()).toMillis() / 1000.0;
-        out.println("  %s: %s, %s s"
-                .formatted(
-                        Plural.count(run.nodes().size(), "node"),
-                        String.join(", ", parts),
-                        String.format(Locale.ROOT, "%.1f", seconds)));
+        out.line(
+                "  %s: %s, %s s",
+                Plural.count(run.nodes().size(), "node"),
+                String.join(", ", parts),
+                String.format(Locale.ROOT, "%.1f", seconds));
         long results = run.findings()
                 .filter(finding -> finding.status() == Finding.Status.UNKNOWN)
                 .count();
         if (results > 0 && failing + clusters > 0) {
-            out.println("  %s, so there may be further failures".formatted(Plural.count(results, "unknown result")));
+            out.line("  %s, so there may be further failures", Plural.count(results, "unknown result"));
         }
     }
 
@@ -595,7 +589,7 @@ public final class ConsoleView {
     public void next(Run run, boolean fixable) {
         new NextSteps(typed, verbose)
                 .lines(run, fixable, !all && Overview.isCrowded(registry, run))
-                .forEach(line -> out.println("  " + line));
+                .forEach(line -> out.line("  %s", SafeText.uncut(line)));
     }
 
     private static boolean isAllSkipped(List<Finding> findings) {

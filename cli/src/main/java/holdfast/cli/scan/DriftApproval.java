@@ -2,9 +2,7 @@ package holdfast.cli.scan;
 
 import holdfast.audit.result.ConfigFindings;
 import holdfast.audit.result.Finding;
-import holdfast.base.text.Clean;
 import holdfast.cli.console.Prompts;
-import holdfast.cli.console.Text;
 import java.util.List;
 
 /** Shows the changes that {@code config.drift} reports, which an approval accepts and a waiver would hide. */
@@ -38,7 +36,6 @@ record DriftApproval(List<OpenFailures.Found> drift, Prompts prompts) {
     }
 
     private void print(String prefix, String text) {
-        Text.wrap(prefix, Clean.line(text, 2000), prompts.terminal().columns())
-                .forEach(prompts.terminal().out()::println);
+        prompts.terminal().out().wrapped(prefix, text);
     }
 }

@@ -4,11 +4,10 @@ import holdfast.audit.drift.Difference;
 import holdfast.audit.drift.DifferenceCauses;
 import holdfast.audit.drift.Drift;
 import holdfast.audit.result.Run;
-import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.cli.console.Printer;
+import holdfast.cli.console.SafeText;
 import holdfast.cli.console.Terminal;
-import holdfast.cli.console.Text;
-import java.io.PrintStream;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -27,7 +26,7 @@ public final class DriftView {
     private static final int NAMES = 8;
 
     private final Terminal terminal;
-    private final PrintStream out;
+    private final Printer out;
     private final boolean verbose;
 
     /**
@@ -48,16 +47,10 @@ public final class DriftView {
         String since = "%s%s (%s)"
                 .formatted(
                         drift.since().what().isEmpty() ? "run " : drift.since().what() + " ",
-                        Clean.line(drift.since().run(), 64),
+                        drift.since().run(),
                         drift.since().at().truncatedTo(ChronoUnit.SECONDS));
-        out.println(
-                drift.any()
-                        ? "  since %s: %s".formatted(since, summary(drift))
-                        : "  since %s: no changes".formatted(since));
-        drift.remarks()
-                .forEach(remark -> Text.wrap(
-                                "note: " + Clean.line(remark, 600), Math.max(40, terminal.columns() - INDENT))
-                        .forEach(line -> out.println(" ".repeat(INDENT) + line)));
+        out.line("  since %s: %s", since, drift.any() ? summary(drift) : "no changes");
+        drift.remarks().forEach(remark -> out.wrapped(" ".repeat(INDENT), "note: " + remark));
         DifferenceCauses causes = new DifferenceCauses(drift, later);
         for (Difference.Kind kind : Difference.Kind.values()) {
             List<DifferenceGroup> grouped = verbose
@@ -65,8 +58,7 @@ public final class DriftView {
                     : grouped(causes.independent(), kind, causes::consequencesOf);
             grouped.stream().limit(verbose ? Integer.MAX_VALUE : SHOWN).forEach(this::line);
             if (!verbose && grouped.size() > SHOWN) {
-                out.println(
-                        "    and %d more %s; use -v to show all".formatted(grouped.size() - SHOWN, kind.displayName()));
+                out.line("    and %d more %s; use -v to show all", grouped.size() - SHOWN, kind.displayName());
             }
         }
     }
@@ -98,46 +90,30 @@ public final class DriftView {
                     .forEach(next -> group.consequences()
                             .add("%s (%s)"
                                     .formatted(
-                                            Clean.line(next.check().orElse(""), 80),
-                                            next.kind().displayName())));
+                                            next.check().orElse(""), next.kind().displayName())));
         });
         return List.copyOf(grouped.values());
     }
 
     private void line(DifferenceGroup grouped) {
         Difference difference = grouped.difference();
-        String names = Clean.line(
-                String.join(
-                        ", ",
-                        grouped.where()
-                                .subList(0, Math.min(NAMES, grouped.where().size()))),
-                300);
+        String names = String.join(
+                ", ", grouped.where().subList(0, Math.min(NAMES, grouped.where().size())));
         String more = Plural.more(grouped.where().size(), NAMES);
-        out.println("    %s %s  %s%s%s"
-                .formatted(
-                        sign(difference.kind()),
-                        names + more,
-                        difference.label(),
-                        difference
-                                .check()
-                                .map(check -> "  " + Clean.line(check, 80))
-                                .orElse(""),
-                        difference
-                                .severity()
-                                .map(severity -> "  " + severity.label())
-                                .orElse("")));
-        Text.wrap(Clean.line(difference.message(), 2400), Math.max(40, terminal.columns() - INDENT - 2))
-                .forEach(text -> out.println(" ".repeat(INDENT + 2) + text));
+        out.line(
+                "    %s %s  %s%s%s",
+                sign(difference.kind()),
+                names + more,
+                difference.label(),
+                difference.check().map(check -> "  " + check).orElse(""),
+                difference.severity().map(severity -> "  " + severity.label()).orElse(""));
+        out.wrapped(" ".repeat(INDENT + 2), difference.message());
         if (!grouped.consequences().isEmpty()) {
-            Text.wrap(
-                            " ".repeat(INDENT + 2) + "also causes: ",
-                            String.join(", ", grouped.consequences()),
-                            terminal.columns())
-                    .forEach(out::println);
+            out.wrapped(" ".repeat(INDENT + 2) + "also causes: ", String.join(", ", grouped.consequences()));
         }
     }
 
-    private String sign(Difference.Kind kind) {
+    private SafeText sign(Difference.Kind kind) {
         return switch (kind) {
             case FAILING, LOST, GONE -> terminal.paint("-", "31;1");
             case CHANGED, UNTOLD, UNCHECKED -> terminal.paint("~", Terminal.WARNING_COLOR);

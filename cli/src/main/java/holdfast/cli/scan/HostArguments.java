@@ -4,6 +4,7 @@ import holdfast.audit.check.CheckRegistry;
 import holdfast.base.problem.Problems;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
+import holdfast.base.text.TextSize;
 import holdfast.cli.arguments.Argument;
 import holdfast.cli.arguments.Arguments;
 import holdfast.cli.console.TypedCommand;
@@ -117,7 +118,7 @@ public final class HostArguments {
     }
 
     private void validate(String host, List<String> known, boolean mustBeListed, CheckRegistry registry) {
-        String shown = Clean.line(host, 200);
+        String shown = Clean.line(host, TextSize.VALUE);
         if (FILE_NAME.matcher(host).matches() || new File(host).isFile()) {
             throw new UsageError("'%s' looks like a file, not a host; to use it as the inventory: holdfast %s -i %s"
                     .formatted(shown, command, Shell.word(shown)));
@@ -132,7 +133,7 @@ public final class HostArguments {
             throw new UsageError("'%s' is not in the inventory%s To %s it without the inventory: holdfast %s -i %s"
                     .formatted(
                             shown,
-                            similar.map(name -> "; did you mean %s?".formatted(Clean.line(name, 80)))
+                            similar.map(name -> "; did you mean %s?".formatted(Clean.line(name, TextSize.NAME)))
                                     .orElse("."),
                             command.equals("quorum") ? "query" : command,
                             command,

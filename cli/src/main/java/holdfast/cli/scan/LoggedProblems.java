@@ -1,6 +1,7 @@
 package holdfast.cli.scan;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.cli.console.Notices;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +22,7 @@ public final class LoggedProblems {
                 output.replaceAll("\n {4,}", " ").lines().map(String::strip).toList()) {
             for (String mark : MARKS) {
                 if (line.startsWith(mark)) {
-                    problems.add(Clean.line(line.substring(mark.length()), 200));
+                    problems.add(Clean.line(line.substring(mark.length()), TextSize.VALUE));
                 }
             }
         }

@@ -84,7 +84,7 @@ record NextSteps(TypedCommand typed, boolean verbose) {
                 && typed.is("scan")) {
             List<String> unknown = run.findings()
                     .filter(finding -> finding.status() == Finding.Status.UNKNOWN)
-                    .map(finding -> Shell.word(Clean.line(finding.check(), 80)))
+                    .map(finding -> Shell.word(Clean.line(finding.check())))
                     .distinct()
                     .toList();
             // Many unknown results have a common cause, such as a slow node, which a waiver would hide.
@@ -144,7 +144,7 @@ record NextSteps(TypedCommand typed, boolean verbose) {
         return run.findings()
                 .filter(finding -> finding.status() == Finding.Status.FAIL)
                 .max(Comparator.comparing(Finding::severity))
-                .map(finding -> Shell.word(Clean.line(finding.check(), 80)));
+                .map(finding -> Shell.word(Clean.line(finding.check())));
     }
 
     private boolean needsInit(Run run) {

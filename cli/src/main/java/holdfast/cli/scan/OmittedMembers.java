@@ -2,7 +2,6 @@ package holdfast.cli.scan;
 
 import holdfast.audit.result.ClusterResult;
 import holdfast.audit.scan.Scan;
-import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.model.proxmox.Membership;
 import holdfast.remote.probe.Reading;
@@ -45,11 +44,10 @@ final class OmittedMembers {
                     .flatMap(view -> view.memberNames().stream())
                     .distinct()
                     .filter(member -> !scanned.contains(member) && !unread.contains(member))
-                    .map(member -> Clean.line(member, 80))
                     .toList();
             if (!omitted.isEmpty()) {
                 sentences.add("members of cluster %s that were not scanned: %s"
-                        .formatted(Clean.line(cluster.name(), 80), Plural.list(omitted, NAMES)));
+                        .formatted(cluster.name(), Plural.list(omitted, NAMES)));
             }
         }
         return sentences;

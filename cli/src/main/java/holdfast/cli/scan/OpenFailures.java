@@ -6,10 +6,8 @@ import holdfast.audit.result.Finding;
 import holdfast.audit.result.Headlines;
 import holdfast.audit.result.Subjects;
 import holdfast.audit.scan.Scan;
-import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.cli.console.Prompts;
-import holdfast.cli.console.Text;
 import holdfast.cli.console.UsageError;
 import holdfast.model.policy.Waiver;
 import holdfast.model.policy.WaiverRequest.Place;
@@ -193,7 +191,6 @@ record OpenFailures(List<Found> open, CheckRegistry registry, Prompts prompts) {
     }
 
     private void print(String prefix, String text) {
-        Text.wrap(prefix, Clean.line(text, 2000), prompts.terminal().columns())
-                .forEach(prompts.terminal().out()::println);
+        prompts.terminal().out().wrapped(prefix, text);
     }
 }

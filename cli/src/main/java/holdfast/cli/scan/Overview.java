@@ -17,13 +17,15 @@ import holdfast.audit.result.WaiverReview;
 import holdfast.base.text.AdviceLayout;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.base.text.TextSize;
+import holdfast.cli.console.Printer;
+import holdfast.cli.console.SafeText;
 import holdfast.cli.console.StepPrinter;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
 import holdfast.cli.console.TypedCommand;
 import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Lockout;
-import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -68,7 +70,7 @@ final class Overview {
 
     private final Terminal terminal;
     private final CheckRegistry registry;
-    private final PrintStream out;
+    private final Printer out;
     private final StatusSymbols symbols;
     private final StepPrinter steps;
     private final Predicate<String> inFull;
@@ -162,7 +164,7 @@ final class Overview {
             } else if (full.size() == IN_FULL) {
                 wrapped("use --all to see how to fix these");
             }
-            out.println();
+            out.blankLine();
         }
         reasons.stream().filter(reason -> isPending(reason.finding())).forEach(this::pending);
         unknowns(run, reasons);
@@ -170,14 +172,17 @@ final class Overview {
         unreachable(run, consequences::ofAbsent);
         notProxmox(run);
         if (isClean(run, reasons)) {
-            out.println("  " + symbols.of(Finding.Status.PASS) + " " + terminal.bold("no problems found")
-                    + (run.checks().size()
+            out.line(
+                    "  %s %s%s",
+                    symbols.of(Finding.Status.PASS),
+                    terminal.bold("no problems found"),
+                    run.checks().size()
                                     < registry.all().stream()
                                             .filter(Check::runsByDefault)
                                             .count()
                             ? " (%s selected)"
                                     .formatted(Plural.count(run.checks().size(), "check"))
-                            : ""));
+                            : "");
         }
         worst(run);
 
@@ -207,18 +212,16 @@ final class Overview {
         List<String> users =
                 faults.stream().flatMap(fault -> fault.value().stream()).toList();
         boolean areAllNew = faults.stream().allMatch(fault -> fault.key().equals("no-account"));
-        Text.wrap(
-                        "  " + StepPrinter.bullet(terminal),
-                        Clean.line("pending: 'holdfast fix' %s the administrator %s %s on %s (%s)"
-                                .formatted(
-                                        areAllNew ? "creates" : "adds its own sudo rule, which offboarding needs, for",
-                                        Plural.of(users.size(), "account", "accounts"),
-                                        Plural.list(users, NAMES),
-                                        group.names(NAMES),
-                                        group.finding().check())),
-                        terminal.columns())
-                .forEach(out::println);
-        out.println();
+        out.wrapped(
+                "  " + StepPrinter.bullet(terminal),
+                "pending: 'holdfast fix' %s the administrator %s %s on %s (%s)"
+                        .formatted(
+                                areAllNew ? "creates" : "adds its own sudo rule, which offboarding needs, for",
+                                Plural.of(users.size(), "account", "accounts"),
+                                Plural.list(users, NAMES),
+                                group.names(NAMES),
+                                group.finding().check()));
+        out.blankLine();
     }
 
     /** Whether a framework or the user's check files cause more failures than fit on a few screens. */
@@ -258,12 +261,8 @@ final class Overview {
                         .distinct()
                         .toList();
         if (!manual.isEmpty()) {
-            Text.wrap(
-                            "  " + symbols.of(Finding.Status.FAIL) + " ",
-                            "to fix manually: " + Plural.list(manual, NAMES),
-                            terminal.columns())
-                    .forEach(out::println);
-            out.println();
+            out.wrapped(marker(Finding.Status.FAIL), "to fix manually: " + Plural.list(manual, NAMES));
+            out.blankLine();
         }
         unknowns(run, reasons);
         unreachable(run, node -> List.of());
@@ -275,7 +274,7 @@ final class Overview {
         if (unknownsByCause.size() > MAX_UNKNOWN_CAUSES) {
             wrapped("and %s of unknown results; use --all to list them"
                     .formatted(Plural.count(unknownsByCause.size() - MAX_UNKNOWN_CAUSES, "more cause")));
-            out.println();
+            out.blankLine();
         }
     }
 
@@ -307,26 +306,31 @@ final class Overview {
         return registry.find(id)
                 .map(Check::definition)
                 .map(info -> Clean.line(
-                        Headlines.of(reasons.stream().map(FindingGroup::finding).toList(), info.problem()), 200))
-                .orElseGet(() ->
-                        Clean.line(reasons.get(0).finding().message(), 200).replaceFirst(": .*", ""));
+                        Headlines.of(reasons.stream().map(FindingGroup::finding).toList(), info.problem()),
+                        TextSize.VALUE))
+                .orElseGet(() -> Clean.line(reasons.get(0).finding().message(), TextSize.VALUE)
+                        .replaceFirst(": .*", ""));
     }
 
     private void headline(Finding.Status status, String headline) {
         List<String> lines = Text.wrap(headline, terminal.columns() - INDENT.length());
         for (int i = 0; i < lines.size(); i++) {
-            out.println((i == 0 ? "  " + symbols.of(status) + " " : INDENT) + terminal.bold(lines.get(i)));
+            out.line(SafeText.concat(i == 0 ? marker(status) : INDENT, terminal.bold(lines.get(i))));
         }
+    }
+
+    private SafeText marker(Finding.Status status) {
+        return SafeText.format("  %s ", symbols.of(status));
     }
 
     private void failure(CheckGroup group, Consumer<CheckGroup> related) {
         headline(Finding.Status.FAIL, group.headline());
-        wrapped("%s  %s  on %s%s"
-                .formatted(
-                        symbols.of(group.severity()),
-                        Clean.line(group.reasons().get(0).finding().check(), 80),
-                        group.everywhere().names(NAMES),
-                        group.resolution(lacksProject)));
+        wrapped(SafeText.format(
+                "%s  %s  on %s%s",
+                symbols.of(group.severity()),
+                group.reasons().get(0).finding().check(),
+                group.everywhere().names(NAMES),
+                group.resolution(lacksProject)));
         List<FindingGroup> shown = group.reasons()
                 .subList(0, Math.min(MAX_MESSAGES, group.reasons().size()));
         boolean sameAdvice = group.reasons().stream()
@@ -337,7 +341,7 @@ final class Overview {
                         .count()
                 == 1;
         for (FindingGroup reason : shown) {
-            String message = Clean.line(reason.finding().message());
+            String message = reason.finding().message();
             wrapped(group.reasons().size() == 1 ? message : "%s: %s".formatted(reason.names(NAMES), message));
             if (!sameAdvice) {
                 steps(reason);
@@ -351,22 +355,19 @@ final class Overview {
             steps(group.everywhere());
         }
         related.accept(group);
-        out.println();
+        out.blankLine();
     }
 
     private void brief(CheckGroup group, Consumer<CheckGroup> related) {
-        Text.wrap(
-                        "  " + symbols.of(Finding.Status.FAIL) + " ",
-                        "%s  (%s, %s, on %s)%s"
-                                .formatted(
-                                        terminal.bold(group.headline()),
-                                        group.severity().label(),
-                                        Clean.line(
-                                                group.reasons().get(0).finding().check(), 80),
-                                        group.everywhere().names(2),
-                                        group.resolution(lacksProject)),
-                        terminal.columns())
-                .forEach(out::println);
+        out.wrapped(
+                marker(Finding.Status.FAIL),
+                SafeText.format(
+                        "%s  (%s, %s, on %s)%s",
+                        terminal.bold(group.headline()),
+                        group.severity().label(),
+                        group.reasons().get(0).finding().check(),
+                        group.everywhere().names(2),
+                        group.resolution(lacksProject)));
         related.accept(group);
     }
 
@@ -381,14 +382,13 @@ final class Overview {
                     String level = finding.undetermined()
                             ? "unknown"
                             : finding.severity().label();
-                    checks.add("%s (%s)".formatted(Clean.line(finding.check(), 80), level));
+                    checks.add("%s (%s)".formatted(finding.check(), level));
                 }
             }
             if (countsUnknown) {
                 checks.add("unknown results of %d checks (-v lists them)".formatted(unknown.size()));
             }
-            Text.wrap(INDENT + "also causes: ", String.join(", ", checks), terminal.columns())
-                    .forEach(out::println);
+            out.wrapped(INDENT + "also causes: ", String.join(", ", checks));
         }
     }
 
@@ -399,7 +399,7 @@ final class Overview {
         if (finding.fixable() || (lacksProject && NextSteps.isResolvedByInit(finding))) {
             return;
         }
-        finding.refusal().ifPresent(why -> wrapped("not fixed automatically: " + Clean.line(why)));
+        finding.refusal().ifPresent(why -> wrapped("not fixed automatically: " + why));
         List<Advice> advice = new ArrayList<>(Advice.recommended(finding.steps()));
         boolean hasAlternatives = advice.size() < finding.steps().size();
         boolean omitsFiles = hasAlternatives
@@ -410,10 +410,9 @@ final class Overview {
         for (int i = 0; i < advice.size(); i++) {
             if (i == advice.size() - 1 && !omitsFiles) {
                 finding.files()
-                        .forEach(file -> steps.print(
-                                "write %s (use -v to show its content)".formatted(Clean.line(file.path()))));
+                        .forEach(file -> steps.print("write %s (use -v to show its content)".formatted(file.path())));
             }
-            steps.print(advice.get(i).reworded(Clean::block), group.where());
+            steps.print(advice.get(i), group.where());
         }
     }
 
@@ -440,24 +439,22 @@ final class Overview {
 
     private void unknown(List<FindingGroup> same) {
         CheckGroup group = new CheckGroup("", same);
-        String message = Clean.line(same.get(0).finding().message());
-        List<String> checks = same.stream()
-                .map(reason -> reason.finding().check())
-                .distinct()
-                .map(check -> Clean.line(check, 80))
-                .toList();
+        String message = same.get(0).finding().message();
+        List<String> checks =
+                same.stream().map(reason -> reason.finding().check()).distinct().toList();
+
         headline(
                 Finding.Status.UNKNOWN,
                 checks.size() == 1
-                        ? "Unknown: " + Clean.line(same.get(0).finding().title())
+                        ? "Unknown: " + same.get(0).finding().title()
                         : "Unknown: %d checks with the same cause".formatted(checks.size()));
         wrapped("unknown  %s  on %s"
                 .formatted(Plural.list(checks, MAX_MESSAGES), group.everywhere().names(NAMES)));
         wrapped(message);
         List<String> evidence = same.get(0).finding().evidence();
         // The message quotes the first line.
-        evidence.stream().skip(1).limit(MAX_MESSAGES).map(Clean::line).forEach(this::wrapped);
-        out.println();
+        evidence.stream().skip(1).limit(MAX_MESSAGES).forEach(this::wrapped);
+        out.blankLine();
     }
 
     /** Prints results that affect neither the exit code nor the failure counts but are not a full pass. */
@@ -476,28 +473,29 @@ final class Overview {
                 .toList();
         lines.forEach(this::printNote);
         if (!lines.isEmpty()) {
-            out.println();
+            out.blankLine();
         }
     }
 
     private void printNote(String note) {
-        wrapped("  " + symbols.of(Finding.Status.SKIP) + " ", Clean.line(note));
+        wrapped(marker(Finding.Status.SKIP), note);
     }
 
-    private void wrapped(String text) {
+    private void wrapped(CharSequence text) {
         wrapped(INDENT, text);
     }
 
     /** A command at the end of a long text gets a line of its own, so that it can be pasted. */
-    private void wrapped(String prefix, String text) {
-        List<String> wrapped = Text.wrap(prefix, text, terminal.columns());
-        AdviceLayout layout = AdviceLayout.of(text);
-        if (layout.instruction().isEmpty() || wrapped.getLast().contains(layout.command())) {
-            wrapped.forEach(out::println);
+    private void wrapped(CharSequence prefix, CharSequence text) {
+        SafeText safe = SafeText.of(text);
+        List<SafeText> wrapped = safe.wrappedAfter(prefix, terminal.columns());
+        AdviceLayout layout = AdviceLayout.of(safe.toString());
+        if (layout.instruction().isEmpty() || wrapped.getLast().toString().contains(layout.command())) {
+            out.lines(wrapped);
             return;
         }
-        Text.wrap(prefix, layout.instruction() + ":", terminal.columns()).forEach(out::println);
-        out.println("    " + layout.command());
+        out.wrapped(prefix, layout.instruction() + ":");
+        out.line("    %s", layout.command());
     }
 
     private static Stream<String> notesOfPasses(Run run) {
@@ -573,13 +571,10 @@ final class Overview {
         List<NodeResult> unreachable =
                 run.nodes().stream().filter(NodeResult::isMissing).toList();
         for (NodeResult node : unreachable.subList(0, Math.min(MAX_UNREACHABLE, unreachable.size()))) {
-            new StepPrinter(terminal, out, "  " + symbols.of(Finding.Status.UNKNOWN) + " ", TypedCommand.NOTHING)
-                    .print("%s could not be read: %s"
-                            .formatted(
-                                    terminal.bold(node.name()),
-                                    Clean.line(node.error()
-                                            .map(NodeResult.NodeError::message)
-                                            .orElse(""))));
+            new StepPrinter(terminal, out, marker(Finding.Status.UNKNOWN), TypedCommand.NOTHING)
+                    .printAbout(
+                            SafeText.format("%s could not be read", terminal.bold(node.name())),
+                            node.error().map(NodeResult.NodeError::message).orElse(""));
             consequences(consequences.apply(node.name()));
         }
         if (unreachable.size() > MAX_UNREACHABLE) {
@@ -587,7 +582,7 @@ final class Overview {
                     .formatted(Plural.count(unreachable.size() - MAX_UNREACHABLE, "more node")));
         }
         if (!unreachable.isEmpty()) {
-            out.println();
+            out.blankLine();
         }
     }
 
@@ -597,11 +592,9 @@ final class Overview {
                 .map(NodeResult::name)
                 .toList();
         if (!names.isEmpty()) {
-            Text.wrap(
-                            "  " + symbols.of(Finding.Status.SKIP) + " ",
-                            "not Proxmox VE, so most checks do not apply: %s".formatted(Plural.list(names, NAMES)),
-                            terminal.columns())
-                    .forEach(out::println);
+            out.wrapped(
+                    marker(Finding.Status.SKIP),
+                    "not Proxmox VE, so most checks do not apply: %s".formatted(Plural.list(names, NAMES)));
         }
     }
 
@@ -619,11 +612,9 @@ final class Overview {
                 .map(Map.Entry::getKey)
                 .toList();
         if (!worst.isEmpty()) {
-            Text.wrap(
-                            "  most affected: ",
-                            "%s (to scan just one, use -l %s)".formatted(String.join(", ", worst), worst.get(0)),
-                            terminal.columns())
-                    .forEach(out::println);
+            out.wrapped(
+                    "  most affected: ",
+                    "%s (to scan just one, use -l %s)".formatted(String.join(", ", worst), worst.get(0)));
         }
     }
 
@@ -661,7 +652,7 @@ final class Overview {
             }
         }
         if (!words.isEmpty()) {
-            out.println("  checks: " + String.join(", ", words));
+            out.line("  checks: %s", String.join(", ", words));
         }
     }
 }

@@ -2,6 +2,7 @@ package holdfast.cli.scan;
 
 import holdfast.audit.check.Severity;
 import holdfast.audit.result.Finding;
+import holdfast.cli.console.SafeText;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
 import java.util.Locale;
@@ -10,7 +11,7 @@ import java.util.Locale;
 record StatusSymbols(Terminal terminal) {
     static final String UNKNOWN = "?";
 
-    String of(Finding.Status status) {
+    SafeText of(Finding.Status status) {
         return switch (status) {
             case PASS -> terminal.paint(terminal.unicode() ? "✓" : "+", "32");
             case FAIL -> terminal.paint(terminal.unicode() ? "✗" : "x", "31;1");
@@ -21,20 +22,20 @@ record StatusSymbols(Terminal terminal) {
     }
 
     /** Returns the severity padded to its column width. */
-    String column(Severity severity) {
+    SafeText column(Severity severity) {
         return paint(severity, Text.pad(severity.label().toUpperCase(Locale.ROOT), 10));
     }
 
-    String of(Severity severity) {
+    SafeText of(Severity severity) {
         return paint(severity, severity.label());
     }
 
-    private String paint(Severity severity, String label) {
+    private SafeText paint(Severity severity, String label) {
         return switch (severity) {
             case CRITICAL -> terminal.paint(label, "31;1");
             case HIGH -> terminal.paint(label, "31");
             case MEDIUM -> terminal.paint(label, Terminal.WARNING_COLOR);
-            case LOW -> label;
+            case LOW -> SafeText.of(label);
         };
     }
 }

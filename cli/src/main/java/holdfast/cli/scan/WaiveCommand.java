@@ -13,6 +13,7 @@ import holdfast.base.template.Templates;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Glob;
 import holdfast.base.text.Shell;
+import holdfast.base.text.TextSize;
 import holdfast.checks.TemplatesIndex;
 import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.baseline.ProjectBaseline;
@@ -20,6 +21,7 @@ import holdfast.cli.console.EditedFile;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Prompts;
+import holdfast.cli.console.SafeText;
 import holdfast.cli.console.TypedCommand;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.history.ApproveCommand;
@@ -304,7 +306,7 @@ public final class WaiveCommand implements Callable<Integer> {
         for (String name : offline) {
             if (!known.contains(name)) {
                 throw new UsageError("--offline: '%s' is not the name of a selected host%s"
-                        .formatted(Clean.line(name, 80), Problems.hint(name, known)));
+                        .formatted(Clean.line(name, TextSize.NAME), Problems.hint(name, known)));
             }
         }
         WaiverRequest terms = terms(prompts).apply(Waiver.OFFLINE_CHECK);
@@ -465,15 +467,16 @@ public final class WaiveCommand implements Callable<Integer> {
     }
 
     private void println(String line) {
-        environment.terminal().out().println(Clean.line(line, 2000));
+        environment.terminal().out().line(SafeText.uncut(line));
     }
 
     private UsageError manually(List<WaiverChanges> all, String reason) {
-        environment.terminal().err().println("waivers:");
+        environment.terminal().err().line("waivers:");
         all.stream()
                 .flatMap(changes -> changes.written().stream())
                 .flatMap(waiver -> WaiverEditor.yaml(waiver).lines().skip(1))
-                .forEach(environment.terminal().err()::println);
+                .map(SafeText::uncut)
+                .forEach(environment.terminal().err()::line);
         return new UsageError(reason);
     }
 
@@ -482,8 +485,8 @@ public final class WaiveCommand implements Callable<Integer> {
             sources.ignored(inventory.options.sources).forEach(new Notices(environment, false));
         }
         return registry.find(id)
-                .orElseThrow(() -> new UsageError(
-                        "no check is named '%s'%s".formatted(Clean.line(id, 80), Problems.hint(id, registry.ids()))));
+                .orElseThrow(() -> new UsageError("no check is named '%s'%s"
+                        .formatted(Clean.line(id, TextSize.NAME), Problems.hint(id, registry.ids()))));
     }
 
     private LocalDate expiry(String option, String text) {
@@ -495,7 +498,7 @@ public final class WaiveCommand implements Callable<Integer> {
                     : LocalDate.parse(text);
         } catch (DateTimeParseException e) {
             throw new UsageError("%s'%s' is not a valid date; use YYYY-MM-DD or a number of days such as 30d"
-                    .formatted(option, Clean.line(text, 80)));
+                    .formatted(option, Clean.line(text, TextSize.NAME)));
         }
         if (last.isBefore(today)) {
             throw new UsageError("%s%s is in the past".formatted(option, last));
@@ -581,7 +584,7 @@ public final class WaiveCommand implements Callable<Integer> {
         for (String name : on) {
             if (known.stream().noneMatch(candidate -> Glob.matches(name, candidate))) {
                 throw new UsageError("--on: '%s' is not a node or cluster that %s applies to%s"
-                        .formatted(Clean.line(name, 80), id, Problems.hint(name, known)));
+                        .formatted(Clean.line(name, TextSize.NAME), id, Problems.hint(name, known)));
             }
         }
     }

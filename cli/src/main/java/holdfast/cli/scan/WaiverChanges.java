@@ -4,6 +4,7 @@ import holdfast.audit.result.Subjects;
 import holdfast.base.text.Attribution;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.base.text.TextSize;
 import holdfast.cli.console.UsageError;
 import holdfast.model.policy.Waiver;
 import holdfast.model.policy.WaiverEditor;
@@ -112,7 +113,7 @@ record WaiverChanges(
                                                                     String.join(", ", one.nodes())))
                                                     .toList(),
                                             5),
-                                    2000)));
+                                    TextSize.PARAGRAPH)));
         }
     }
 
@@ -141,7 +142,7 @@ record WaiverChanges(
                 throw new UsageError("--subject: no fault of %s names '%s'; %s"
                         .formatted(
                                 request.check(),
-                                Clean.line(selector, 80),
+                                Clean.line(selector, TextSize.NAME),
                                 known.isEmpty()
                                         ? "it fails on no node that was read"
                                         : "use one or more words of: " + Plural.list(known, 10)));

@@ -125,9 +125,9 @@ final class LoginCheck implements Prompter {
         }
         if (attempt == 1) {
             terminal.out()
-                    .println(
-                            "The timer needs the passphrase of %s. It will be stored encrypted, readable only by root and the timer."
-                                    .formatted(keyFile));
+                    .line(
+                            "The timer needs the passphrase of %s. It will be stored encrypted, readable only by root and the timer.",
+                            keyFile);
         }
         Secret entered =
                 Secret.of(terminal.readPassword(attempt == 1 ? "passphrase" : "passphrase (incorrect, try again)"));

@@ -6,12 +6,15 @@ import holdfast.audit.result.Run;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.base.text.TextSize;
 import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Operator;
+import holdfast.cli.console.Printer;
 import holdfast.cli.console.ProgramName;
 import holdfast.cli.console.Prompts;
+import holdfast.cli.console.SafeText;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.history.Baseline;
@@ -23,7 +26,6 @@ import holdfast.output.schedule.Schedule;
 import holdfast.output.schedule.UnitFile;
 import holdfast.remote.node.Secret;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -138,9 +140,9 @@ record ProjectInstall(Environment environment, ScheduleOptions options, Options 
         String again = InstalledTimer.read(systemd, schedule.name()).installCommand();
         InstalledService.read(systemd.file(schedule.service()))
                 .describe(Settings.NONE, again)
-                .forEach(line -> terminal.out().println("  " + Clean.line(line, 1000)));
+                .forEach(line -> terminal.out().line("  %s", SafeText.uncut(line)));
         if (options.userUnit) {
-            terminal.out().println(ScheduleInstallCommand.LINGER);
+            terminal.out().line(ScheduleInstallCommand.LINGER);
         }
         if (!planned.scan().has("--notify")) {
             notices.accept(
@@ -185,7 +187,7 @@ record ProjectInstall(Environment environment, ScheduleOptions options, Options 
                     "a timer cannot use %s, because it is not trusted; review it, then run: %s schedule install --trust"
                             .formatted(project.get(), ProgramName.asTyped()));
         }
-        environment.terminal().out().println(Trust.add(project.get()));
+        environment.terminal().out().line(Trust.add(project.get()));
     }
 
     private List<String> errors(ScheduleOptions.Planned planned) {
@@ -237,7 +239,7 @@ record ProjectInstall(Environment environment, ScheduleOptions options, Options 
                         systemd.user(),
                         units.getOrDefault(systemd.file(schedule.service()), ""),
                         units.getOrDefault(systemd.file(schedule.timer()), "")))
-                .map(why -> schedule.service() + " " + Clean.line(why, 400));
+                .map(why -> schedule.service() + " " + Clean.line(why, TextSize.SENTENCE));
         if (!force && conflict.isPresent() && !prompts.confirm(conflict.get() + ". Replace it?", false)) {
             throw new UsageError(conflict.get() + "; choose another --name, or replace it with --force");
         }
@@ -246,7 +248,7 @@ record ProjectInstall(Environment environment, ScheduleOptions options, Options 
     /** Shows the current state before it is approved. */
     private void offerBaseline(ScanArguments.Parsed scan, Baseline baseline, Prompts prompts)
             throws InterruptedException {
-        PrintStream out = environment.terminal().out();
+        Printer out = environment.terminal().out();
         List<String> sources = scan.inventory().options.sources;
         Optional<String> before = baseline.last(sources).map(Run::id);
         // The timer's arguments name the project's files, so the scan would not know that it is in a project.
@@ -254,17 +256,17 @@ record ProjectInstall(Environment environment, ScheduleOptions options, Options 
             scan.inventory().enterProject();
         }
         scan.run();
-        out.println();
+        out.blankLine();
         Optional<Run> run = baseline.last(sources)
                 .filter(last ->
                         !before.equals(Optional.of(last.id())) && last.missing().isEmpty());
         if (run.isEmpty()) {
-            out.println("baseline not approved: a baseline must be a stored scan of every node");
+            out.line("baseline not approved: a baseline must be a stored scan of every node");
         } else if (run.get().findings().anyMatch(Finding::isUnsettled)) {
-            out.println("baseline not approved: a change is pending on a node; afterward, scan and approve");
+            out.line("baseline not approved: a change is pending on a node; afterward, scan and approve");
         } else if (choices.approve != null || confirmBaseline(baseline.openDrift(run.get()), prompts)) {
             baseline.approve(run.get(), "baseline for scheduled scans, approved in holdfast schedule install");
-            out.println("approved run " + run.get().id());
+            out.line("approved run %s", run.get().id());
         }
     }
 
@@ -272,7 +274,7 @@ record ProjectInstall(Environment environment, ScheduleOptions options, Options 
     static boolean confirmBaseline(List<String> openDrift, Prompts prompts) {
         if (!openDrift.isEmpty()) {
             prompts.terminal().say("An approval would accept these changes since the approved scan:");
-            openDrift.forEach(change -> prompts.terminal().say("  - " + Clean.line(change, 2000)));
+            openDrift.forEach(change -> prompts.terminal().say("  - %s", change));
         }
         return prompts.confirm("Approve this state as the baseline for the scheduled scans?", openDrift.isEmpty());
     }
@@ -290,7 +292,7 @@ record ProjectInstall(Environment environment, ScheduleOptions options, Options 
                         "-",
                         file.toString())
                 .require("cannot encrypt the passphrase (systemd 250 or later is required)");
-        environment.terminal().out().println("stored the encrypted passphrase in " + file);
+        environment.terminal().out().line("stored the encrypted passphrase in %s", file);
         return new Schedule.Credential(Credentials.PASSPHRASE, file, true);
     }
 
@@ -317,8 +319,7 @@ record ProjectInstall(Environment environment, ScheduleOptions options, Options 
             environment
                     .terminal()
                     .out()
-                    .println("this machine does not permit a user namespace, so %s sets PrivateUsers=no"
-                            .formatted(dropIn));
+                    .line("this machine does not permit a user namespace, so %s sets PrivateUsers=no", dropIn);
         }
         return started;
     }
@@ -331,14 +332,14 @@ record ProjectInstall(Environment environment, ScheduleOptions options, Options 
 
     private boolean runOnce(Systemd systemd, Schedule schedule, String again) throws IOException {
         Terminal terminal = environment.terminal();
-        terminal.out().println("running %s once".formatted(schedule.service()));
+        terminal.out().line("running %s once", schedule.service());
         Systemd.CommandOutcome started = start(systemd, schedule);
         Map<String, String> service =
                 systemd.properties(schedule.service(), "Result", "ExecMainStatus", "InvocationID");
         String result = service.getOrDefault("Result", "");
         String meaning = TimerState.meaning(result, service.getOrDefault("ExecMainStatus", ""));
         if (started.succeeded()) {
-            terminal.out().println("the timer works: the scan " + meaning);
+            terminal.out().line("the timer works: the scan %s", meaning);
             return true;
         }
         String invocation = service.getOrDefault("InvocationID", "");
@@ -355,28 +356,29 @@ record ProjectInstall(Environment environment, ScheduleOptions options, Options 
                             "_SYSTEMD_INVOCATION_ID=" + invocation)
                     .output()
                     .lines()
-                    .forEach(line -> terminal.err().println("  " + Clean.line(line, 400)));
+                    .forEach(line -> terminal.err().line("  %s", line));
         }
         terminal.err()
-                .println("holdfast: the timer is installed, but its first run "
-                        + (result.equals("success") ? "did not start: " + started.why() : meaning));
+                .line(
+                        "holdfast: the timer is installed, but its first run %s",
+                        result.equals("success") ? "did not start: " + started.why() : meaning);
         TimerState.read(systemd, schedule.name(), environment)
                 .reason()
-                .ifPresent(why -> terminal.err().println("reason: " + Clean.line(why, 600)));
-        terminal.err().println("resolve the cause, then test it again: " + again);
+                .ifPresent(why -> terminal.err().line("reason: %s", why));
+        terminal.err().line("resolve the cause, then test it again: %s", SafeText.uncut(again));
         return false;
     }
 
     private void summarize(Run run) {
         Counts counts = run.counts();
-        PrintStream out = environment.terminal().out();
-        out.println("  %s: %d passed, %d failed, %d unknown, %d waived"
-                .formatted(
-                        Plural.count(counts.nodes(), "node"),
-                        counts.of(Finding.Status.PASS),
-                        counts.of(Finding.Status.FAIL),
-                        counts.of(Finding.Status.UNKNOWN),
-                        counts.of(Finding.Status.WAIVED)));
-        out.println("  %s report show %s".formatted(ProgramName.asTyped(), run.id()));
+        Printer out = environment.terminal().out();
+        out.line(
+                "  %s: %d passed, %d failed, %d unknown, %d waived",
+                Plural.count(counts.nodes(), "node"),
+                counts.of(Finding.Status.PASS),
+                counts.of(Finding.Status.FAIL),
+                counts.of(Finding.Status.UNKNOWN),
+                counts.of(Finding.Status.WAIVED));
+        out.line("  %s report show %s", ProgramName.asTyped(), run.id());
     }
 }

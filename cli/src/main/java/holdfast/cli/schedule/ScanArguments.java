@@ -3,6 +3,7 @@ package holdfast.cli.schedule;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.base.problem.Problems;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.base.text.UnitArgument;
 import holdfast.cli.arguments.Argument;
 import holdfast.cli.arguments.Arguments;
@@ -330,7 +331,8 @@ record ScanArguments(List<ScanArguments.Word> words) {
                     .neverPrompt();
             return parsed;
         } catch (ParameterException e) {
-            throw new UsageError("invalid scan arguments after --: " + Clean.line(Commands.reason(e), 400));
+            throw new UsageError(
+                    "invalid scan arguments after --: " + Clean.line(Commands.reason(e), TextSize.SENTENCE));
         }
     }
 
@@ -393,7 +395,7 @@ record ScanArguments(List<ScanArguments.Word> words) {
         try {
             return new Word.Named(use, before, Path.of(value).toAbsolutePath().normalize());
         } catch (InvalidPathException e) {
-            throw new UsageError("'%s' is not a valid path".formatted(Clean.line(value, 200)));
+            throw new UsageError("'%s' is not a valid path".formatted(Clean.line(value, TextSize.VALUE)));
         }
     }
 
@@ -509,7 +511,7 @@ record ScanArguments(List<ScanArguments.Word> words) {
             if (word instanceof Word.Credential(String before, String id)
                     && credentials.stream().noneMatch(one -> one.id().equals(id))) {
                 throw new UsageError("%s%%d/%s: no such credential; add --credential %s=FILE"
-                        .formatted(before, Clean.line(id, 60), Clean.line(id, 60)));
+                        .formatted(before, Clean.line(id, TextSize.NAME), Clean.line(id, TextSize.NAME)));
             }
         }
         ParseResult parsed = parse(environment, forValidation(credentials));

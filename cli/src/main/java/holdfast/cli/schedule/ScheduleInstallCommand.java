@@ -4,6 +4,7 @@ import holdfast.base.problem.ExitCode;
 import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.ProgramName;
+import holdfast.cli.console.SafeText;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.output.schedule.Schedule;
@@ -98,19 +99,19 @@ final class ScheduleInstallCommand implements Callable<Integer> {
                     "%s is not writable; run as root, or use --user-unit for a user timer".formatted(systemd.units()));
         }
         installer.check(force);
-        ScheduleOptions.notes(planned).forEach(note -> terminal.err().println("note: " + note));
+        ScheduleOptions.notes(planned).forEach(note -> terminal.err().line("note: %s", note));
         Map<Path, Optional<String>> before = installer.installed();
-        wanted.forEach((file, text) -> terminal.out().println("# " + file + "\n" + text));
+        wanted.forEach((file, text) -> terminal.out().line("# %s\n%s", file, SafeText.block(text)));
         installer.install(before, planned.commands());
         terminal.out()
-                .println("to run it now: systemctl%s start %s; to check it: %s schedule status%s"
-                        .formatted(
-                                options.userUnit ? " --user" : "",
-                                schedule.service(),
-                                ProgramName.asTyped(),
-                                options.userUnit ? " --user-unit" : ""));
+                .line(
+                        "to run it now: systemctl%s start %s; to check it: %s schedule status%s",
+                        options.userUnit ? " --user" : "",
+                        schedule.service(),
+                        ProgramName.asTyped(),
+                        options.userUnit ? " --user-unit" : "");
         if (options.userUnit) {
-            terminal.out().println(LINGER);
+            terminal.out().line(LINGER);
         }
         return ExitCode.OK;
     }

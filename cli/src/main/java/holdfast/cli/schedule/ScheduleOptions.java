@@ -463,7 +463,7 @@ final class ScheduleOptions {
     /** Ends the installation if there are errors. */
     static void refuse(List<String> errors, Terminal terminal) {
         if (!errors.isEmpty()) {
-            errors.forEach(error -> terminal.err().println("holdfast: " + error));
+            errors.forEach(error -> terminal.err().line("holdfast: %s", error));
             throw new UsageError("the scheduled scan would fail because of the errors above; nothing was installed");
         }
     }

@@ -98,18 +98,18 @@ final class SchedulePrintCommand implements Callable<Integer> {
                             .values()
                             .forEach(
                                     file -> note("the entry reads its --notify command from the private file " + file));
-                    terminal.out().print(entry);
+                    terminal.out().document(entry);
                 }
-                case "kubernetes" -> terminal.out().print(cronJob.yaml(planned));
+                case "kubernetes" -> terminal.out().document(cronJob.yaml(planned));
                 default -> {
                     Systemd systemd = Systemd.of(options.userUnit);
                     ScheduleOptions.errors(planned).forEach(this::note);
                     ScheduleOptions.notes(planned).forEach(this::note);
                     printCommandFiles(planned);
-                    terminal.out().println("# " + systemd.file(schedule.service()));
-                    terminal.out().println(units.service(schedule));
-                    terminal.out().println("# " + systemd.file(schedule.timer()));
-                    terminal.out().print(units.timer(schedule));
+                    terminal.out().line("# %s", systemd.file(schedule.service()));
+                    terminal.out().document(units.service(schedule) + "\n");
+                    terminal.out().line("# %s", systemd.file(schedule.timer()));
+                    terminal.out().document(units.timer(schedule));
                 }
             }
         } catch (IllegalArgumentException e) {
@@ -123,14 +123,14 @@ final class SchedulePrintCommand implements Callable<Integer> {
         if (planned.commands().isEmpty()) {
             return;
         }
-        terminal.out().println("# Before you start the service, install its --notify commands:");
+        terminal.out().line("# Before you start the service, install its --notify commands:");
         CommandFiles.save(environment.state(), options.name, planned.scan().commands())
                 .forEach((command, saved) -> terminal.out()
-                        .println("#   %s -D -m 600 %s %s"
-                                .formatted(
-                                        options.userUnit ? "install" : "sudo install -o " + Shell.word(Operator.name()),
-                                        Shell.word(saved.toString()),
-                                        planned.commands().get(command))));
+                        .line(
+                                "#   %s -D -m 600 %s %s",
+                                options.userUnit ? "install" : "sudo install -o " + Shell.word(Operator.name()),
+                                Shell.word(saved.toString()),
+                                planned.commands().get(command)));
     }
 
     private boolean hasBaseline(ScanArguments.Parsed scan) {
@@ -165,6 +165,6 @@ final class SchedulePrintCommand implements Callable<Integer> {
     }
 
     private void note(String text) {
-        terminal.err().println("note: " + text);
+        terminal.err().line("note: %s", text);
     }
 }

@@ -86,7 +86,7 @@ final class ScheduleRemoveCommand implements Callable<Integer> {
         systemd.systemctl("clean", "--what=state", timer);
         for (Path file : files) {
             Files.deleteIfExists(file);
-            terminal.out().println("removed " + file);
+            terminal.out().line("removed %s", file);
         }
         CommandFiles.ofUnit(systemd, name).removeUnused(systemd, /* service= */ "");
         requireSuccess(
@@ -96,9 +96,9 @@ final class ScheduleRemoveCommand implements Callable<Integer> {
         if (!"not-found".equals(systemd.properties(timer, "LoadState").get("LoadState"))) {
             throw new UsageError("%s is still loaded; check it with: systemctl status %s".formatted(timer, timer));
         }
-        terminal.out().println("retained: the history and reports in %s, and the credential files".formatted(retained));
+        terminal.out().line("retained: the history and reports in %s, and the credential files", retained);
         if (!dropIns.isEmpty()) {
-            terminal.out().println("also retained: the drop-ins " + dropIns);
+            terminal.out().line("also retained: the drop-ins %s", dropIns);
         }
         return ExitCode.OK;
     }

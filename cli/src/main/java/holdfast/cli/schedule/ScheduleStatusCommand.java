@@ -2,16 +2,16 @@ package holdfast.cli.schedule;
 
 import holdfast.base.problem.ExitCode;
 import holdfast.base.problem.ProblemsException;
-import holdfast.base.text.Clean;
 import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
+import holdfast.cli.console.Printer;
+import holdfast.cli.console.SafeText;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.settings.Settings;
 import holdfast.output.schedule.Schedule;
 import holdfast.output.schedule.UnitFile;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -57,8 +57,7 @@ final class ScheduleStatusCommand implements Callable<Integer> {
         List<String> names = name == null ? systemd.schedules() : List.of(checked(systemd, name));
         if (names.isEmpty()) {
             terminal.out()
-                    .println("no schedules found in %s; install one with: holdfast schedule install"
-                            .formatted(systemd.units()));
+                    .line("no schedules found in %s; install one with: holdfast schedule install", systemd.units());
             return ExitCode.OK;
         }
         systemd.require();
@@ -101,36 +100,37 @@ final class ScheduleStatusCommand implements Callable<Integer> {
 
         boolean enabled = "enabled".equals(timer.get("UnitFileState"));
 
-        PrintStream out = terminal.out();
-        out.println("%s: %s".formatted(one, scanned(systemd.file(serviceUnit))));
-        out.println("  timer       %s, %s".formatted(timer.get("ActiveState"), timer.get("UnitFileState")));
-        out.println("  next run    %s".formatted(state.nextRun().isEmpty() ? "none" : state.nextRun()));
-        out.println("  last run    " + state.lastRun());
-        state.reason().ifPresent(why -> out.println("  reason      " + Clean.line(why, 600)));
+        Printer out = terminal.out();
+        out.line("%s: %s", one, scanned(systemd.file(serviceUnit)));
+        out.line("  timer       %s, %s", timer.get("ActiveState"), timer.get("UnitFileState"));
+        out.line("  next run    %s", state.nextRun().isEmpty() ? "none" : state.nextRun());
+        out.line("  last run    %s", state.lastRun());
+        state.reason().ifPresent(why -> out.line("  reason      %s", why));
         InstalledService installed = InstalledService.read(systemd.file(serviceUnit));
         describe(systemd, installed, InstalledTimer.read(systemd, one).installCommand())
-                .forEach(line -> out.println("  " + Clean.line(line, 1000)));
+                .forEach(line -> out.line("  %s", SafeText.uncut(line)));
         for (String unit : List.of(serviceUnit, timerUnit)) {
             Path file = systemd.file(unit);
             String text = Files.exists(file) ? Files.readString(file) : "";
             switch (UnitFile.of(text)) {
                 case UNMODIFIED -> {}
-                case CHANGED -> out.println("  modified    %s was edited manually".formatted(file));
-                case FOREIGN ->
-                    out.println("  unmanaged   %s is missing or was not written by holdfast".formatted(file));
+                case CHANGED -> out.line("  modified    %s was edited manually", file);
+                case FOREIGN -> out.line("  unmanaged   %s is missing or was not written by holdfast", file);
             }
         }
         for (Map<String, String> unit : List.of(service, timer)) {
             String paths = unit.getOrDefault("DropInPaths", "");
             if (!paths.isEmpty()) {
-                out.println("  drop-ins    " + paths);
+                out.line("  drop-ins    %s", paths);
             }
         }
-        out.println("  history     %s; for the last run's output: journalctl%s -u %s"
-                .formatted(installed.history(systemd, environment), userUnit ? " --user" : "", serviceUnit));
+        out.line(
+                "  history     %s; for the last run's output: journalctl%s -u %s",
+                installed.history(systemd, environment), userUnit ? " --user" : "", serviceUnit);
         if (!enabled) {
-            out.println("  action      enable the timer: systemctl%s enable --now %s"
-                    .formatted(userUnit ? " --user" : "", timerUnit));
+            out.line(
+                    "  action      enable the timer: systemctl%s enable --now %s",
+                    userUnit ? " --user" : "", timerUnit);
         }
         return state.isActive() && !state.hasFailed();
     }
@@ -149,7 +149,7 @@ final class ScheduleStatusCommand implements Callable<Integer> {
                     hasTimer && !installed.hasInventoryOf(settings) ? Settings.NONE : settings, install);
         } catch (ProblemsException e) {
             terminal.err()
-                    .println(
+                    .line(
                             "note: the current settings are invalid and were not compared with the timer's; for details, run: holdfast config");
             return installed.describe(Settings.NONE, install);
         }
@@ -163,7 +163,7 @@ final class ScheduleStatusCommand implements Callable<Integer> {
         return Files.readString(file)
                 .lines()
                 .filter(line -> line.startsWith("ExecStart="))
-                .map(line -> Clean.line(line.substring("ExecStart=".length()), 500))
+                .map(line -> line.substring("ExecStart=".length()))
                 .findFirst()
                 .orElse("no command");
     }

@@ -3,6 +3,7 @@ package holdfast.cli.schedule;
 import holdfast.base.process.Subprocess;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Reasons;
+import holdfast.base.text.TextSize;
 import holdfast.cli.console.Operator;
 import holdfast.cli.console.OutputFile;
 import holdfast.cli.console.ProgramName;
@@ -73,7 +74,7 @@ record Systemd(boolean user, Path units, List<String> sudo) {
             return this;
         }
         List<String> prefix = terminal.canPrompt() ? List.of("sudo") : List.of("sudo", "-n");
-        terminal.out().println("using sudo to install the timer in " + units);
+        terminal.out().line("using sudo to install the timer in %s", units);
         String why;
         try {
             if (interactive(Stream.concat(prefix.stream(), Stream.of("true")).toList()) == 0) {
@@ -154,7 +155,7 @@ record Systemd(boolean user, Path units, List<String> sudo) {
             return output.isBlank()
                     ? "exit code " + exit
                     : Clean.line(
-                            output.strip().lines().reduce((one, later) -> later).orElse(""), 300);
+                            output.strip().lines().reduce((one, later) -> later).orElse(""), TextSize.VALUE);
         }
     }
 
@@ -243,7 +244,7 @@ record Systemd(boolean user, Path units, List<String> sudo) {
                     .filter(line -> line.indexOf('=') > 0)
                     .forEach(line -> properties.put(
                             line.substring(0, line.indexOf('=')),
-                            Clean.line(line.substring(line.indexOf('=') + 1), 300)));
+                            Clean.line(line.substring(line.indexOf('=') + 1), TextSize.VALUE)));
         }
         return properties;
     }

@@ -64,8 +64,7 @@ record UnitInstaller(Systemd systemd, Schedule schedule, Terminal terminal) {
         removeUnusedCommands();
         Map<String, String> timer = systemd.properties(schedule.timer(), "NextElapseUSecRealtime");
         terminal.out()
-                .println("%s is active; next run: %s"
-                        .formatted(schedule.timer(), timer.getOrDefault("NextElapseUSecRealtime", "")));
+                .line("%s is active; next run: %s", schedule.timer(), timer.getOrDefault("NextElapseUSecRealtime", ""));
     }
 
     private void removeUnusedCommands() throws IOException {
@@ -141,8 +140,9 @@ record UnitInstaller(Systemd systemd, Schedule schedule, Terminal terminal) {
             }
         } catch (IOException | UsageError e) {
             terminal.err()
-                    .println("holdfast: failed to restore the previous units: %s; check %s"
-                            .formatted(e.getMessage(), before.keySet()));
+                    .line(
+                            "holdfast: failed to restore the previous units: %s; check %s",
+                            e.getMessage(), before.keySet());
         }
     }
 }

@@ -4,6 +4,7 @@ import holdfast.base.problem.Problems;
 import holdfast.base.problem.SourceLocation;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
+import holdfast.base.text.TextSize;
 import holdfast.base.yaml.TextFile;
 import holdfast.base.yaml.Value;
 import holdfast.base.yaml.Value.Kind;
@@ -149,7 +150,7 @@ final class SettingsReader {
             if (!key.accepts(text)) {
                 problems.add(
                         SourceLocation.in(key.variable()),
-                        "expects %s, not \"%s\"".formatted(key.form().wanted(), Clean.line(text, 80)));
+                        "expects %s, not \"%s\"".formatted(key.form().wanted(), Clean.line(text, TextSize.NAME)));
                 continue;
             }
             settings.put(key, new Setting(key, List.of(text), Level.VARIABLE, key.variable(), true));
@@ -166,7 +167,7 @@ final class SettingsReader {
                                         .map(one -> one.substring("HOLDFAST_".length()))
                                         .toList())
                         .ifPresent(near -> ignored.add("ignoring unknown variable %s; did you mean HOLDFAST_%s?"
-                                .formatted(Clean.line(name, 80), near))));
+                                .formatted(Clean.line(name, TextSize.NAME), near))));
         return settings;
     }
 
@@ -336,7 +337,7 @@ final class SettingsReader {
                         entry.where(),
                         "unknown setting \"%s\"%s"
                                 .formatted(
-                                        Clean.line(label, 80),
+                                        Clean.line(label, TextSize.NAME),
                                         hint.isEmpty()
                                                 ? "; valid settings: " + String.join(", ", SettingKey.labels())
                                                 : hint));
@@ -370,7 +371,7 @@ final class SettingsReader {
                 found(key, scalar, file).ifPresent(values::add);
             } else {
                 String what = item instanceof Scalar scalar && !scalar.isNull() && scalar.kind() != Kind.VAULT
-                        ? "\"%s\"".formatted(Clean.line(scalar.text(), 80))
+                        ? "\"%s\"".formatted(Clean.line(scalar.text(), TextSize.NAME))
                         : item.what();
                 problems.add(
                         item.where(),
@@ -394,7 +395,7 @@ final class SettingsReader {
                         case FORKS, FACTOR, SERIES, PATTERN, USER, SWITCH, TEXT, TEXTS -> text;
                     });
         } catch (InvalidPathException e) {
-            problems.add(scalar.where(), "\"%s\" is not a valid path".formatted(Clean.line(text, 80)));
+            problems.add(scalar.where(), "\"%s\" is not a valid path".formatted(Clean.line(text, TextSize.NAME)));
             return Optional.empty();
         }
     }

@@ -9,6 +9,7 @@ import holdfast.base.problem.Problem;
 import holdfast.base.problem.Problems;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
+import holdfast.base.text.TextSize;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.ProgramName;
@@ -104,12 +105,12 @@ public final class StatusCommand implements Callable<Integer> {
             if (status.run().isEmpty() && !source.matches(".*[,@].*") && !Files.exists(Path.of(source))) {
                 throw new UsageError(
                         "-i: %s does not exist, and the history has no scan of it; list the series with 'holdfast history'"
-                                .formatted(Clean.line(source, 200)));
+                                .formatted(Clean.line(source, TextSize.VALUE)));
             }
         }
         Optional<String> next = next(status);
         if (format.json()) {
-            environment.terminal().out().print(StatusJson.of(status, next));
+            environment.terminal().out().document(StatusJson.of(status, next));
         } else {
             new StatusView(environment.terminal(), status).show(next);
         }

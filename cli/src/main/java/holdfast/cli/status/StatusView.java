@@ -8,6 +8,7 @@ import holdfast.audit.result.TrendPoint;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
+import holdfast.cli.console.SafeText;
 import holdfast.cli.console.Sparkline;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
@@ -118,9 +119,11 @@ record StatusView(Terminal terminal, Status status) {
                         : status.timers().stream().map(StatusView::timer).toList());
         scope();
         terminal.out()
-                .println(Text.pad("next", 12)
-                        + (status.policyErrors().isEmpty() ? "" : "correct the policy, then: ")
-                        + next.orElse("nothing to do"));
+                .line(
+                        "%s%s%s",
+                        Text.pad("next", 12),
+                        status.policyErrors().isEmpty() ? "" : "correct the policy, then: ",
+                        SafeText.uncut(next.orElse("nothing to do")));
     }
 
     private void config() {
@@ -259,10 +262,9 @@ record StatusView(Terminal terminal, Status status) {
     private void rows(String label, List<String> rows) {
         for (int i = 0; i < Math.min(ROWS + 1, rows.size()); i++) {
             String row = i < ROWS
-                    ? Clean.line(rows.get(i), 600)
+                    ? rows.get(i)
                     : "and %d more; use --format json to list them".formatted(rows.size() - ROWS);
-            Text.wrap(Text.pad(i == 0 ? label : "", 12), row, terminal.columns())
-                    .forEach(terminal.out()::println);
+            terminal.out().wrapped(Text.pad(i == 0 ? label : "", 12), row);
         }
     }
 }

@@ -1,10 +1,9 @@
 package holdfast.cli.token;
 
-import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
 import holdfast.base.yaml.YamlWriter;
-import holdfast.cli.access.AccessView;
+import holdfast.cli.console.SafeText;
 import holdfast.cli.console.Terminal;
 import holdfast.model.access.AccessImpact;
 import holdfast.model.access.Principal;
@@ -27,11 +26,9 @@ import java.util.Map;
 final class NarrowingView {
 
     private final Terminal screen;
-    private final AccessView lines;
 
     NarrowingView(Terminal screen) {
         this.screen = screen;
-        this.lines = new AccessView(screen);
     }
 
     /** Prints what the proposal rests on. */
@@ -171,15 +168,15 @@ final class NarrowingView {
     }
 
     private void heading(String text) {
-        screen.out().println();
-        screen.out().println(screen.paint(text, "1"));
+        screen.out().blankLine();
+        screen.out().line(screen.paint(text, "1"));
     }
 
     private void print(String text) {
-        screen.out().println(Clean.line(text, 4000));
+        screen.out().line(SafeText.uncut(text));
     }
 
     private void wrapped(String head, String text) {
-        lines.wrapped(head, Clean.line(text, 4000));
+        screen.out().wrapped(head, text);
     }
 }

@@ -115,8 +115,8 @@ final class SecretSink {
         } else if (command != null) {
             run(command, token, secret);
         } else {
-            screen.out().println("%s=%s".formatted(token.id(), secret.reveal()));
-            if (screen.out().checkError()) {
+            screen.out().line("%s=%s", token.id(), secret.reveal());
+            if (screen.out().hasFailed()) {
                 throw new IOException("cannot write to the terminal");
             }
         }

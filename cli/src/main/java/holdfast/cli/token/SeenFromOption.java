@@ -2,7 +2,6 @@ package holdfast.cli.token;
 
 import holdfast.audit.query.AccessPoll;
 import holdfast.base.text.Cidr;
-import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.InvalidOptionValueException;
@@ -45,7 +44,7 @@ final class SeenFromOption {
             return Optional.empty();
         }
         SeenFrom seen = SeenFrom.of(source, cluster, context.history(cluster));
-        Consumer<String> note = text -> context.screen().err().println(Clean.line(cluster.name() + ": " + text, 2000));
+        Consumer<String> note = text -> context.screen().err().line("%s: %s", cluster.name(), text);
         note.accept("searched the calls from %s%s"
                 .formatted(
                         source.shortest(),

@@ -3,7 +3,6 @@ package holdfast.cli.token;
 import holdfast.audit.query.AccessPoll;
 import holdfast.audit.result.Series;
 import holdfast.base.problem.ExitCode;
-import holdfast.base.text.Clean;
 import holdfast.cli.access.AccessOptions;
 import holdfast.cli.console.LiveProgress;
 import holdfast.cli.console.Notices;
@@ -64,7 +63,7 @@ record TokenContext(FleetContext fleet, int forks, LiveProgress progress, List<A
                             progress,
                             earlier.addTo(nodes))));
         } catch (ClusterUnavailableException e) {
-            screen.err().println("holdfast: " + Clean.line(String.valueOf(e.getMessage()), 1000));
+            screen.err().line("holdfast: %s", String.valueOf(e.getMessage()));
             return ExitCode.INCOMPLETE;
         }
         return code;
@@ -128,7 +127,7 @@ record TokenContext(FleetContext fleet, int forks, LiveProgress progress, List<A
 
     /** Prints the failure and returns its exit code. */
     int failed(TokenException failure) {
-        screen().err().println("holdfast: " + Clean.line(failure.why(), 1500));
+        screen().err().line("holdfast: %s", failure.why());
         return failure.changed() ? ExitCode.UNCONFIRMED : ExitCode.CHANGE_FAILED;
     }
 
@@ -145,7 +144,7 @@ record TokenContext(FleetContext fleet, int forks, LiveProgress progress, List<A
     Optional<AccessList> list(AccessPoll.OfCluster cluster, ClusterAccess access) {
         Reading<Optional<AccessList>> list = cluster.policy().accessList(access);
         if (list instanceof Reading.Unknown<Optional<AccessList>>(var why)) {
-            notices().accept("%s: %s".formatted(Clean.line(cluster.name(), 100), why));
+            notices().accept("%s: %s".formatted(cluster.name(), why));
         }
         return list.orElse(Optional.empty());
     }

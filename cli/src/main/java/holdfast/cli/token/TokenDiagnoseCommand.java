@@ -144,7 +144,7 @@ final class TokenDiagnoseCommand implements Callable<Integer> {
                 steps.addAll(client.diagnose(members, environment.clock(), nativeForm(cluster), secret));
             }
             if (format.json()) {
-                context.screen().out().print(TokenReport.diagnosis(token, cluster, steps));
+                context.screen().out().document(TokenReport.diagnosis(token, cluster, steps));
             } else {
                 new TokenView(context.screen()).diagnosis(token, cluster, steps);
             }
@@ -159,7 +159,7 @@ final class TokenDiagnoseCommand implements Callable<Integer> {
         Terminal screen = options.access.screen.on(terminal);
         List<Diagnosis.Step> steps = client.diagnose(List.of(endpoint), environment.clock(), token, secret);
         if (format.json()) {
-            screen.out().print(TokenReport.diagnosis(token, endpoint.host(), steps));
+            screen.out().document(TokenReport.diagnosis(token, endpoint.host(), steps));
         } else {
             new TokenView(screen).diagnosis(token, endpoint.host(), steps);
         }

@@ -194,6 +194,6 @@ final class TokenLeaksCommand implements Callable<Integer> {
     }
 
     private static String safe(String text) {
-        return Clean.line(UUID.matcher(text).replaceAll("(UUID)"), 500);
+        return Clean.line(UUID.matcher(text).replaceAll("(UUID)"));
     }
 }

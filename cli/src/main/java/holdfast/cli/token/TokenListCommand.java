@@ -75,7 +75,7 @@ final class TokenListCommand implements Callable<Integer> {
                 }
             }
             if (format.json()) {
-                context.screen().out().print(TokenReport.list(polled, rows, now));
+                context.screen().out().document(TokenReport.list(polled, rows, now));
             } else {
                 new TokenView(context.screen()).list(polled, rows, now);
             }

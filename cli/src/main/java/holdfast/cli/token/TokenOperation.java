@@ -31,6 +31,9 @@ import java.util.OptionalInt;
 /** Confirms and journals a change to the tokens of one cluster. */
 final class TokenOperation {
 
+    /** This text is stored and compared, so its limit must not change. */
+    private static final int STORED_CLUSTER_NAME_LENGTH = 100;
+
     /** pveum waits up to ten seconds for a lock, and there may be one entry per role. */
     private static final Duration ROLLBACK_TIMEOUT = Duration.ofSeconds(60);
 
@@ -65,8 +68,7 @@ final class TokenOperation {
         view.print("effect on permissions");
         new ImpactView(context.screen())
                 .print(AccessImpact.between(context.known(cluster).files().config(), after, now.getEpochSecond()));
-        if (confirmation.confirms(
-                context.screen(), "Apply this plan to %s?".formatted(Clean.line(cluster.name(), 100)))) {
+        if (confirmation.confirms(context.screen(), "Apply this plan to %s?".formatted(cluster.name()))) {
             return OptionalInt.empty();
         }
         view.print("nothing was changed");
@@ -96,7 +98,9 @@ final class TokenOperation {
             List<ConfigChange> changes = new ArrayList<>();
             try (TokenOperator operator = TokenOperator.open(
                     fleet.sessions(),
-                    cluster.standalone() ? cluster.members().get(0) : "cluster " + Clean.line(cluster.name(), 100),
+                    cluster.standalone()
+                            ? cluster.members().get(0)
+                            : "cluster " + Clean.line(cluster.name(), STORED_CLUSTER_NAME_LENGTH),
                     cluster.assignments(),
                     context.progress(),
                     run::add,

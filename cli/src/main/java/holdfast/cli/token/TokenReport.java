@@ -6,6 +6,7 @@ import static holdfast.output.report.json.JsonOutput.lines;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import holdfast.audit.query.AccessPoll;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.model.access.Principal;
 import holdfast.operation.token.Diagnosis;
 import holdfast.operation.token.TokenRow;
@@ -112,13 +113,13 @@ final class TokenReport {
         List<GrantJson> scope = row.scope().stream()
                 .map(grant -> new GrantJson(
                         grant.path(),
-                        Clean.line(grant.role(), 200),
+                        Clean.line(grant.role(), TextSize.VALUE),
                         grant.propagate(),
-                        Clean.line(grant.subject().toString(), 300),
+                        Clean.line(grant.subject().toString(), TextSize.VALUE),
                         grant.line()))
                 .toList();
         return new TokenJson(
-                Clean.line(row.token().id(), 300),
+                Clean.line(row.token().id(), TextSize.VALUE),
                 text(row.owner()),
                 text(row.purpose()),
                 scope,
@@ -141,7 +142,7 @@ final class TokenReport {
             Principal principal, List<TraceEvent> rows, Map<String, String> unread, Optional<String> limit) {
         List<EventJson> events = rows.stream().map(TokenReport::event).toList();
         return JsonOutput.render(new TraceDocument(
-                SCHEMA, "trace", text(limit), Clean.line(principal.id(), 300), unanswered(unread), events));
+                SCHEMA, "trace", text(limit), Clean.line(principal.id(), TextSize.VALUE), unanswered(unread), events));
     }
 
     private static EventJson event(TraceEvent row) {
@@ -150,7 +151,7 @@ final class TokenReport {
                 row.node(),
                 row.address().isEmpty() ? null : row.address(),
                 line(row.what()),
-                Clean.line(row.status(), 300));
+                Clean.line(row.status(), TextSize.VALUE));
     }
 
     /** Renders the diagnosis of a token. */
@@ -160,12 +161,14 @@ final class TokenReport {
 
     /** Renders the diagnosis of one address, whose cluster is not known. */
     public static String diagnosis(Principal token, String host, List<Diagnosis.Step> steps) {
-        return diagnosis(token, new ClusterJson(Clean.line(host, 100), Optional.empty(), false, List.of()), steps);
+        return diagnosis(
+                token, new ClusterJson(Clean.line(host, TextSize.NAME), Optional.empty(), false, List.of()), steps);
     }
 
     private static String diagnosis(Principal token, ClusterJson cluster, List<Diagnosis.Step> steps) {
         List<StepJson> all = steps.stream().map(TokenReport::step).toList();
-        return JsonOutput.render(new DiagnosisDocument(SCHEMA, "diagnose", Clean.line(token.id(), 300), cluster, all));
+        return JsonOutput.render(
+                new DiagnosisDocument(SCHEMA, "diagnose", Clean.line(token.id(), TextSize.VALUE), cluster, all));
     }
 
     private static StepJson step(Diagnosis.Step step) {
@@ -181,10 +184,13 @@ final class TokenReport {
 
     private static ClusterJson cluster(AccessPoll.OfCluster cluster) {
         return new ClusterJson(
-                Clean.line(cluster.name(), 100), cluster.id(), cluster.standalone(), lines(cluster.members()));
+                Clean.line(cluster.name(), TextSize.NAME),
+                cluster.id(),
+                cluster.standalone(),
+                lines(cluster.members()));
     }
 
     private static Optional<String> text(Optional<String> value) {
-        return value.map(known -> Clean.line(known, 500));
+        return value.map(known -> Clean.line(known, TextSize.SENTENCE));
     }
 }

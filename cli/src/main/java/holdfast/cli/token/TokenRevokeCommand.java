@@ -2,10 +2,10 @@ package holdfast.cli.token;
 
 import holdfast.audit.query.AccessPoll;
 import holdfast.base.problem.ExitCode;
-import holdfast.base.text.Clean;
 import holdfast.cli.access.ImpactView;
 import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
+import holdfast.cli.console.SafeText;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.operation.Confirmation;
@@ -128,12 +128,12 @@ final class TokenRevokeCommand implements Callable<Integer> {
             List<TokenRow> rows = seen.map(found -> found.among(all)).orElseGet(() -> List.of(named(all, cluster)));
             int searched = seen.stream().allMatch(found -> found.gaps().isEmpty()) ? ExitCode.OK : ExitCode.INCOMPLETE;
             if (rows.isEmpty()) {
-                context.screen().out().println("no existing token was used from there; nothing was changed");
+                context.screen().out().line("no existing token was used from there; nothing was changed");
                 return searched;
             }
             show(context.screen(), rows, access.files().config());
             if (!new Confirmation(check, yes).confirms(context.screen(), prompt(rows, cluster))) {
-                context.screen().out().println("nothing was changed");
+                context.screen().out().line("nothing was changed");
                 return check ? searched : ExitCode.CHANGE_FAILED;
             }
             return ExitCode.combine(searched, revoke(context, cluster, rows));
@@ -155,7 +155,7 @@ final class TokenRevokeCommand implements Callable<Integer> {
             new TokenView(screen).row(row, environment.now());
             edit.remove(Principal.token(row.token().id()));
         }
-        screen.out().println("Effect (a revoked token cannot be restored):");
+        screen.out().line("Effect (a revoked token cannot be restored):");
         new ImpactView(screen)
                 .print(AccessImpact.between(
                         config, edit.result(), environment.now().getEpochSecond()));
@@ -163,13 +163,13 @@ final class TokenRevokeCommand implements Callable<Integer> {
 
     private static String prompt(List<TokenRow> rows, AccessPoll.OfCluster cluster) {
         long inUse = rows.stream().filter(TokenRow::inUse).count();
-        return Clean.line("Revoke %s on %s%s?"
+        return "Revoke %s on %s%s?"
                 .formatted(
                         rows.size() == 1 ? rows.getFirst().token().id() : rows.size() + " tokens",
                         cluster.name(),
                         inUse == 0
                                 ? ""
-                                : " (the policy marks %s as in use)".formatted(rows.size() == 1 ? "it" : inUse)));
+                                : " (the policy marks %s as in use)".formatted(rows.size() == 1 ? "it" : inUse));
     }
 
     /** Revokes each token in its own run, so that a failure does not leave the others valid. */
@@ -216,10 +216,7 @@ final class TokenRevokeCommand implements Callable<Integer> {
         if (remaining.isEmpty() || remaining.size() == rows.size()) {
             return worst;
         }
-        context.screen()
-                .err()
-                .println(Clean.line(
-                        "holdfast: not revoked: %s; run the command again".formatted(String.join(", ", remaining))));
+        context.screen().err().line("holdfast: not revoked: %s; run the command again", SafeText.join(", ", remaining));
         return ExitCode.UNCONFIRMED;
     }
 

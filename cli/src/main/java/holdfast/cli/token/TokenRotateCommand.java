@@ -2,7 +2,6 @@ package holdfast.cli.token;
 
 import holdfast.audit.query.AccessPoll;
 import holdfast.base.problem.ExitCode;
-import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
 import holdfast.cli.arguments.Arguments;
 import holdfast.cli.arguments.NotRepeated;
@@ -176,9 +175,7 @@ final class TokenRotateCommand implements Callable<Integer> {
             try {
                 code = ExitCode.combine(code, rotate(context, step.token(), Optional.of(step)));
             } catch (UsageError | ClusterUnavailableException e) {
-                context.screen()
-                        .err()
-                        .println("holdfast: " + Clean.line(step.token() + " was not rotated: " + e.getMessage(), 1500));
+                context.screen().err().line("holdfast: %s was not rotated: %s", step.token(), e.getMessage());
                 code = ExitCode.combine(code, ExitCode.CHANGE_FAILED);
             }
         }
@@ -344,8 +341,7 @@ final class TokenRotateCommand implements Callable<Integer> {
                 && !plan.confirmation()
                         .confirms(
                                 context.screen(),
-                                "Revoke %s? Clients that still use it will fail."
-                                        .formatted(Clean.line(old.id(), 200)))) {
+                                "Revoke %s? Clients that still use it will fail.".formatted(old.id()))) {
             view.print("nothing was changed");
             return ExitCode.NEGATIVE;
         }

@@ -75,7 +75,7 @@ final class TokenTraceCommand implements Callable<Integer> {
             if (format.json()) {
                 context.screen()
                         .out()
-                        .print(TokenReport.trace(
+                        .document(TokenReport.trace(
                                 who,
                                 traces.rows(),
                                 traces.unread(),

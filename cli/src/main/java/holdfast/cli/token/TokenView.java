@@ -1,9 +1,10 @@
 package holdfast.cli.token;
 
 import holdfast.audit.query.AccessPoll;
-import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.cli.access.AccessView;
+import holdfast.cli.console.Printer;
+import holdfast.cli.console.SafeText;
 import holdfast.cli.console.Terminal;
 import holdfast.model.access.Principal;
 import holdfast.model.access.UserConfig;
@@ -33,30 +34,28 @@ import java.util.stream.Collectors;
 final class TokenView {
 
     private final Terminal terminal;
-    private final AccessView lines;
+    private final Printer out;
 
     TokenView(Terminal terminal) {
         this.terminal = terminal;
-        this.lines = new AccessView(terminal);
+        this.out = terminal.out();
     }
 
     /** Prints every token with its owner, status and permissions. */
     void list(AccessPoll.Result polled, Map<AccessPoll.OfCluster, List<TokenRow>> rows, Instant now) {
-        lines.unplaced(new holdfast.audit.query.AccessRun(now, 0, polled));
+        new AccessView(terminal).unplaced(new holdfast.audit.query.AccessRun(now, 0, polled));
         boolean first = true;
         for (AccessPoll.OfCluster cluster : polled.clusters()) {
             if (!first) {
-                terminal.out().println();
+                out.blankLine();
             }
             first = false;
             List<TokenRow> tokens = rows.get(cluster);
             if (tokens == null) {
-                lines.wrapped(
-                        AccessView.name(cluster) + "  ",
-                        cluster.access() instanceof Reading.Unknown<?>(var why) ? AccessView.clean(why) : "");
+                out.wrapped(cluster.name() + "  ", cluster.access() instanceof Reading.Unknown<?>(var why) ? why : "");
                 continue;
             }
-            terminal.out().println("%s: %s".formatted(AccessView.name(cluster), Plural.count(tokens.size(), "token")));
+            out.line("%s: %s", cluster.name(), Plural.count(tokens.size(), "token"));
             for (TokenRow row : tokens) {
                 row(row, now);
             }
@@ -65,7 +64,7 @@ final class TokenView {
 
     /** Prints one token. */
     void row(TokenRow row, Instant now) {
-        terminal.out().println(terminal.paint(AccessView.clean(row.token().id()), "1"));
+        out.line(terminal.paint(row.token().id(), "1"));
         List<String> facts = new ArrayList<>();
         facts.add(row.owner().map(owner -> "owner: " + owner).orElse("no owner"));
         row.purpose().ifPresent(purpose -> facts.add("purpose: " + purpose));
@@ -83,30 +82,30 @@ final class TokenView {
         if (row.inUse()) {
             facts.add("marked as in use");
         }
-        lines.wrapped("  ", AccessView.clean(String.join("; ", facts)));
+        out.wrapped("  ", String.join("; ", facts));
         LocalDate today = LocalDate.ofInstant(now, ZoneOffset.UTC);
-        lines.wrapped(
+        out.wrapped(
                 "  ",
-                AccessView.clean("secret %s; %s"
+                "secret %s; %s"
                         .formatted(
                                 row.secretSince()
                                         .map(day -> "from %s (%s old)"
                                                 .formatted(
                                                         day, Plural.count(ChronoUnit.DAYS.between(day, today), "day")))
                                         .orElse("of unknown age"),
-                                use(row))));
+                                use(row)));
         if (row.token().separated()) {
-            lines.wrapped(
+            out.wrapped(
                     "  ",
                     row.scope().isEmpty()
                             ? "no ACL entries, so no permissions"
-                            : AccessView.clean(row.scope().stream()
+                            : row.scope().stream()
                                     .map(grant -> "%s on %s%s"
                                             .formatted(
                                                     grant.role(),
                                                     grant.path(),
                                                     grant.propagate() ? "" : " (not propagated)"))
-                                    .collect(Collectors.joining(", "))));
+                                    .collect(Collectors.joining(", ")));
         }
     }
 
@@ -135,17 +134,17 @@ final class TokenView {
 
     /** Prints a line. */
     void print(String text) {
-        lines.wrapped("", AccessView.clean(text));
+        out.wrapped("", text);
     }
 
     /** Prints the next step. */
     void next(String text) {
-        lines.wrapped("next: ", AccessView.clean(text));
+        out.wrapped("next: ", text);
     }
 
     /** Prints a command on one line, so that it can be pasted. */
     void command(String command) {
-        terminal.out().println("      " + Clean.line(command));
+        out.line("      %s", SafeText.uncut(command));
     }
 
     /** Prints a new token and its verification results. */
@@ -162,22 +161,21 @@ final class TokenView {
                                 : "expires " + Instant.ofEpochSecond(request.expires()),
                         destination));
         if (request.separated() && request.grants().isEmpty()) {
-            lines.wrapped("  ", "the token has no ACL entries, so it has no permissions yet");
+            out.wrapped("  ", "the token has no ACL entries, so it has no permissions yet");
         }
         for (UserConfig.Grant grant : request.separated() ? request.grants() : List.<UserConfig.Grant>of()) {
-            lines.wrapped("  ", AccessView.clean(grant.description()));
+            out.wrapped("  ", grant.description());
         }
         if (request.expires() == 0) {
-            lines.wrapped("  ! ", "access.token-expiry will fail: the token never expires");
+            out.wrapped("  ! ", "access.token-expiry will fail: the token never expires");
         }
         if (!request.separated()) {
-            lines.wrapped(
+            out.wrapped(
                     "  ! ", "access.token-privilege-separation will fail: the token has all of its user's permissions");
         }
-        created.verified().forEach(line -> lines.wrapped("  verified: ", AccessView.clean(line)));
-        created.warnings().forEach(line -> lines.wrapped("  ! ", AccessView.clean(line)));
-        unreached.forEach((node, why) ->
-                lines.wrapped("  ! ", AccessView.clean("%s could not be reached: %s".formatted(node, why))));
+        created.verified().forEach(line -> out.wrapped("  verified: ", line));
+        created.warnings().forEach(line -> out.wrapped("  ! ", line));
+        unreached.forEach((node, why) -> out.wrapped("  ! ", "%s could not be reached: %s".formatted(node, why)));
     }
 
     /** Prints a revoked token. */
@@ -190,20 +188,17 @@ final class TokenView {
                                 ? "no member"
                                 : String.join(", ", revoked.since().keySet())));
         revoked.unverified()
-                .forEach((node, why) ->
-                        lines.wrapped("  ! ", AccessView.clean("%s could not be checked: %s".formatted(node, why))));
+                .forEach((node, why) -> out.wrapped("  ! ", "%s could not be checked: %s".formatted(node, why)));
         revoked.unflushed()
-                .forEach((node, why) -> lines.wrapped(
+                .forEach((node, why) -> out.wrapped(
                         "  ! ",
-                        AccessView.clean(
-                                "a power failure could restore the token, because its removal could not be written to disk on %s: %s; %s"
-                                        .formatted(node, why, DiskFlush.ADVICE))));
+                        "a power failure could restore the token, because its removal could not be written to disk on %s: %s; %s"
+                                .formatted(node, why, DiskFlush.ADVICE)));
         revoked.cleanupError()
-                .ifPresent(why -> lines.wrapped(
+                .ifPresent(why -> out.wrapped(
                         "  ! ",
-                        AccessView.clean(
-                                "the token's ACL entries remain in user.cfg but have no effect: %s; see access.orphaned-acls"
-                                        .formatted(why))));
+                        "the token's ACL entries remain in user.cfg but have no effect: %s; see access.orphaned-acls"
+                                .formatted(why)));
     }
 
     /** Prints the members that were not checked because they were not selected. Returns false if there are any. */
@@ -212,8 +207,7 @@ final class TokenView {
             return true;
         }
         java.util.Set<String> unasked = cluster.notQueried();
-        unasked.forEach(node -> lines.wrapped(
-                "  ! ", AccessView.clean("%s was not checked, because it was not selected".formatted(node))));
+        unasked.forEach(node -> out.wrapped("  ! ", "%s was not checked, because it was not selected".formatted(node)));
         return unasked.isEmpty();
     }
 
@@ -228,8 +222,7 @@ final class TokenView {
         attempts.forEach((node, reading) -> {
             switch (reading) {
                 case Reading.Unknown<List<RejectedRequests>>(var why) ->
-                    lines.wrapped(
-                            "  ! ", AccessView.clean("%s: the access log could not be read: %s".formatted(node, why)));
+                    out.wrapped("  ! ", "%s: the access log could not be read: %s".formatted(node, why));
                 case Reading.Known<List<RejectedRequests>>(var rows) ->
                     rows.forEach(row -> calls.merge(row.address(), row.calls(), Integer::sum));
             }
@@ -298,48 +291,47 @@ final class TokenView {
             if (refused > 0) {
                 print("  %s denied with 403".formatted(Plural.count(refused, "request")));
             }
-            terminal.out().println();
+            out.blankLine();
             for (TokenReport.TraceEvent row : rows.subList(Math.max(0, rows.size() - last), rows.size())) {
-                lines.wrapped(
-                        "%s  %s  ".formatted(row.at(), Clean.line(row.node(), 60)),
-                        AccessView.clean("%s  %s%s"
+                out.wrapped(
+                        "%s  %s  ".formatted(row.at(), row.node()),
+                        "%s  %s%s"
                                 .formatted(
                                         row.status(),
                                         row.what(),
-                                        row.address().isEmpty() ? "" : "  from " + row.address())));
+                                        row.address().isEmpty() ? "" : "  from " + row.address()));
             }
         }
         traces.unread()
-                .forEach((node, why) -> lines.wrapped(
-                        "! ", AccessView.clean("%s: the logs could not be read: %s".formatted(node, why))));
+                .forEach((node, why) -> out.wrapped("! ", "%s: the logs could not be read: %s".formatted(node, why)));
     }
 
     /** Prints each step's result, followed by its evidence and next actions. */
     void diagnosis(Principal token, AccessPoll.OfCluster cluster, List<Diagnosis.Step> steps) {
-        diagnosis(token, AccessView.name(cluster), steps);
+        diagnosis(token, cluster.name(), steps);
     }
 
     void diagnosis(Principal token, String where, List<Diagnosis.Step> steps) {
-        terminal.out().println("%s on %s".formatted(AccessView.clean(token.id()), where));
+        out.line("%s on %s", token.id(), where);
         for (Diagnosis.Step step : steps) {
-            String symbol = switch (step.state()) {
+            CharSequence symbol = switch (step.state()) {
                 case RIGHT -> terminal.paint(terminal.unicode() ? "✓" : "+", "32");
                 case WRONG -> terminal.paint(terminal.unicode() ? "✗" : "x", "1;31");
                 case UNKNOWN -> terminal.paint("?", Terminal.WARNING_COLOR);
                 case SKIPPED -> "-";
             };
-            lines.wrapped("%s %-21s".formatted(symbol, step.name()), AccessView.clean(step.because()));
+            out.wrapped(SafeText.format("%s %-21s", symbol, step.name()), step.because());
             if (step.state() != Diagnosis.State.SKIPPED) {
                 step.evidence().stream()
                         .filter(line -> !line.equals(step.because()))
-                        .forEach(line -> lines.wrapped(" ".repeat(25), AccessView.clean(line)));
+                        .forEach(line -> out.wrapped(" ".repeat(25), line));
             }
-            step.next().forEach(line -> lines.wrapped(" ".repeat(23) + "next: ", AccessView.clean(line)));
+            step.next().forEach(line -> out.wrapped(" ".repeat(23) + "next: ", line));
         }
     }
 
     /** Prints one item of a list. */
     void step(String text) {
-        lines.wrapped("  - ", Clean.line(text, 2000));
+        out.wrapped("  - ", text);
     }
 }

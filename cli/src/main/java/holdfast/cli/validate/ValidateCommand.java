@@ -5,7 +5,6 @@ import holdfast.base.problem.Problem;
 import holdfast.base.problem.Problems;
 import holdfast.base.problem.ProblemsException;
 import holdfast.base.problem.SourceLocation;
-import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.yaml.TextFile;
 import holdfast.checks.TemplatesIndex;
@@ -13,6 +12,7 @@ import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.baseline.BaselineFile;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
+import holdfast.cli.console.Printer;
 import holdfast.cli.options.IgnoredFiles;
 import holdfast.cli.settings.CheckDirectories;
 import holdfast.cli.settings.Setting;
@@ -23,7 +23,6 @@ import holdfast.inventory.OfflineInventory;
 import holdfast.inventory.ansible.AnsibleConfig;
 import holdfast.model.policy.Policies;
 import holdfast.model.policy.Policy;
-import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.LocalDate;
@@ -232,16 +231,16 @@ public final class ValidateCommand implements Callable<Integer> {
     }
 
     private int finish(List<String> checked) {
-        PrintStream out = environment.terminal().out();
+        Printer out = environment.terminal().out();
         for (Problem gap : ValidationResult.forDisplay(result.unchecked)) {
-            out.println("not checked: " + gap);
+            out.line("not checked: %s", gap);
         }
-        out.println(
+        out.line(
                 "not checked: SSH configuration, keys, logins, the commands of checks and fixes, and the subjects of waivers, which need a node");
         if (!result.errors.isEmpty()) {
             throw new ProblemsException(ValidationResult.forDisplay(result.errors));
         }
-        out.println(Clean.line("No errors in " + String.join(", ", checked)));
+        out.line("No errors in %s", String.join(", ", checked));
         return ExitCode.OK;
     }
 }

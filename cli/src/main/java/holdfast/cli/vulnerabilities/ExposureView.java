@@ -1,7 +1,7 @@
 package holdfast.cli.vulnerabilities;
 
-import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.cli.console.SafeText;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
 import java.time.Duration;
@@ -42,7 +42,7 @@ record ExposureView(Terminal terminal, FleetExposure fleet, boolean verbose) {
                         "Debian %s, %s old".formatted(release, Plural.duration(Duration.between(time, fleet.now)))));
         fleet.notes.forEach(note -> print("note: ", note));
         if (fleet.isExposed()) {
-            terminal.out().println("next: " + upgrade);
+            terminal.out().line("next: %s", SafeText.uncut(upgrade));
         }
     }
 
@@ -85,6 +85,6 @@ record ExposureView(Terminal terminal, FleetExposure fleet, boolean verbose) {
     }
 
     private void print(String head, String text) {
-        Text.wrap(head, Clean.line(text, 1_000_000), terminal.columns()).forEach(terminal.out()::println);
+        terminal.out().wrapped(head, SafeText.uncut(text));
     }
 }

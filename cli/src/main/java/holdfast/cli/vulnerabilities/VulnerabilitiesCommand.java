@@ -151,7 +151,7 @@ public final class VulnerabilitiesCommand implements Callable<Integer> {
                                     return node.state();
                                 }));
         if (format.json()) {
-            screen.out().print(ExposureJson.of(fleet));
+            screen.out().document(ExposureJson.of(fleet));
         } else {
             new ExposureView(screen, fleet, verbose)
                     .show(ProgramName.asTyped() + " maintain --upgrade "

@@ -50,8 +50,8 @@ final class FixViewTest {
     private static String shown(Outcome... outcomes) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(bytes, true, UTF_8);
-        new FixView(new Terminal(out, out, false, false, false, true, 100), out, List.of(), Optional.empty())
-                .show("RUN", List.of(outcomes));
+        Terminal terminal = new Terminal(out, out, false, false, false, true, 100);
+        new FixView(terminal, terminal.out(), List.of(), Optional.empty()).show("RUN", List.of(outcomes));
         return bytes.toString(UTF_8);
     }
 
