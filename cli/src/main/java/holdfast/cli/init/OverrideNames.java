@@ -1,11 +1,7 @@
 package holdfast.cli.init;
 
-import holdfast.base.text.Clean;
-import holdfast.base.text.TextSize;
 import holdfast.base.yaml.Value;
 import holdfast.base.yaml.YamlEditor;
-import holdfast.cli.console.Prompts;
-import holdfast.cli.console.UsageError;
 import holdfast.inventory.Host;
 import holdfast.model.policy.Policies;
 import java.util.List;
@@ -13,105 +9,105 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Chooses the entry of {@code overrides} for a cluster. A group that only happens to have its hosts can get others. */
-record OverrideNames(Fleet fleet, Prompts prompts) {
+/**
+ * The names under which a cluster's settings can be stored in the policy's {@code overrides}. {@link OverrideQuestion}
+ * chooses one of them.
+ *
+ * <p>Every host that matches the name gets the cluster's approvals. For a cluster {@code prod} with the hosts
+ * {@code pve1} and {@code pve2}, the group {@code prod} is safe, and so is {@code pve1, pve2}. A group {@code rack3}
+ * with the same two hosts is not, because the user may add unrelated hosts to it later.
+ */
+record OverrideNames(Fleet fleet, Survey cluster) {
 
-    /** Returns the cluster's entry in this policy, or the group with its name, or another group with exactly its hosts, or those hosts. */
-    String choose(Survey cluster, String policy) {
-        List<String> groups = HostGroups.of(fleet.hosts()).keySet().stream()
-                .filter(group -> isExactly(cluster, List.of(group)))
-                // A group of all Proxmox VE hosts would also get the next cluster.
-                .filter(group -> !fleet.isAdopted()
-                        || cluster.hosts().size() < fleet.hosts().size()
-                        || !InventoryChoice.USUAL_GROUP.matcher(group).matches())
-                .toList();
-        String name = existing(cluster, policy)
-                .or(() ->
-                        groups.stream().filter(group -> hasName(cluster, group)).findFirst())
-                .or(() -> otherGroup(cluster, groups))
-                .orElse(cluster.hosts().stream().map(Host::name).collect(Collectors.joining(", ")));
-        prompts.terminal()
-                .out()
-                .line("The settings for %s are stored below overrides, under: %s", cluster.name(), name);
-        return name;
-    }
-
-    /** Returns the entry for exactly this cluster. That of another group counts only if it has the approved keys. */
-    private Optional<String> existing(Survey cluster, String policy) {
-        if (!(YamlEditor.find(policy, List.of(Policies.OVERRIDES)).orElse(null) instanceof Value.Mapping entries)) {
+    /** Returns the entry that this policy has for the cluster already. */
+    Optional<String> existingEntry(String policy) {
+        if (!(YamlEditor.find(policy, List.of(Policies.OVERRIDES)).orElse(null) instanceof Value.Mapping overrides)) {
             return Optional.empty();
         }
-        Set<String> groups =
-                fleet.hosts().stream().flatMap(host -> host.groups().stream()).collect(Collectors.toSet());
-        return entries.entries().keySet().stream()
-                .filter(key -> {
-                    List<String> names = List.of(key.strip().split("\\s*,\\s*"));
-                    boolean hasKeys = YamlEditor.find(entries, List.of(key, "sshd", "authorized_keys"))
-                            .isPresent();
-                    return isExactly(cluster, names)
-                            && (hasKeys
-                                    || names.stream()
-                                            .filter(groups::contains)
-                                            .allMatch(group -> hasName(cluster, group)));
-                })
+        return overrides.entries().keySet().stream()
+                .filter(entry -> isEntryOfCluster(overrides, entry))
                 .findFirst();
     }
 
-    /** Proposes the most specific group. A group with one standalone node is likely to get unrelated ones. */
-    private Optional<String> otherGroup(Survey cluster, List<String> groups) {
-        if (groups.isEmpty() || place(cluster).cluster().name().isEmpty()) {
-            return Optional.empty();
-        }
-        if (!prompts.enabled()) {
-            prompts.terminal()
-                    .say(
-                            "The group %s has exactly the hosts of %s. Every host that you add to it gets that cluster's approvals.",
-                            groups.getLast(), cluster.name());
-            return Optional.of(groups.getLast());
-        }
-        String listed = Clean.line(String.join(", ", groups), TextSize.SENTENCE);
-        prompts.terminal()
-                .out()
-                .line(
-                        "Every host that you add to the following group gets the approvals of %s. With 'none', they are stored under its host names.",
-                        cluster.name());
-        return prompts.optional(
-                "Group that stands for this cluster (%s)".formatted(listed), Optional.of(groups.getLast()), answer -> {
-                    if (!groups.contains(answer)) {
-                        throw new UsageError("type 'none', or one of: " + listed);
-                    }
-                    return answer;
-                });
+    /** Returns the group that has the cluster's name and exactly its hosts. */
+    Optional<String> namedGroup() {
+        return matchingGroups().stream().filter(this::isNamedAfterCluster).findFirst();
     }
 
-    /** Members that could not be read are only counted. */
-    private boolean isExactly(Survey cluster, List<String> names) {
-        List<Host> named = fleet.hosts().stream()
+    /**
+     * Returns the groups that could stand for the cluster, the most specific one last. A standalone node has none,
+     * because its group is likely to get unrelated nodes.
+     */
+    List<String> candidateGroups() {
+        return clusterName().isPresent() ? matchingGroups() : List.of();
+    }
+
+    /** Returns the names of the hosts as one entry, which is always safe. */
+    String hostList() {
+        return String.join(", ", hostNames());
+    }
+
+    /** The entry of a group with another name belongs to the cluster only if it holds the approved SSH keys. */
+    private boolean isEntryOfCluster(Value.Mapping overrides, String entry) {
+        List<String> names = List.of(entry.strip().split("\\s*,\\s*"));
+        Set<String> allGroups =
+                fleet.hosts().stream().flatMap(host -> host.groups().stream()).collect(Collectors.toSet());
+        boolean hasApprovedKeys = YamlEditor.find(overrides, List.of(entry, "sshd", "authorized_keys"))
+                .isPresent();
+        boolean namesNoOtherGroup = names.stream().filter(allGroups::contains).allMatch(this::isNamedAfterCluster);
+        return selectsExactlyCluster(names) && (hasApprovedKeys || namesNoOtherGroup);
+    }
+
+    private List<String> matchingGroups() {
+        return HostGroups.of(fleet.hosts()).keySet().stream()
+                .filter(group -> selectsExactlyCluster(List.of(group)))
+                .filter(group -> !isGroupOfAllNodes(group))
+                .toList();
+    }
+
+    /** A user's group such as {@code proxmox} has only this cluster today, but would also get the next one. */
+    private boolean isGroupOfAllNodes(String group) {
+        boolean isOnlyCluster = cluster.hosts().size() >= fleet.hosts().size();
+        return fleet.isAdopted()
+                && isOnlyCluster
+                && InventoryChoice.USUAL_GROUP.matcher(group).matches();
+    }
+
+    /** Whether these names of hosts and groups select the cluster's members, and no other host. */
+    private boolean selectsExactlyCluster(List<String> names) {
+        List<String> selected = fleet.hosts().stream()
                 .filter(host ->
                         names.contains(host.name()) || host.groups().stream().anyMatch(names::contains))
+                .map(Host::name)
                 .toList();
-        return named.size()
-                        == (cluster.errors().isEmpty()
-                                ? cluster.nodes().size()
-                                : place(cluster).members())
-                && named.stream()
-                        .map(Host::name)
-                        .toList()
-                        .containsAll(cluster.hosts().stream().map(Host::name).toList());
+        // The hosts of members that could not be read are not known, so only their number is compared.
+        int members = cluster.errors().isEmpty() ? cluster.nodes().size() : place().members();
+        return selected.size() == members && selected.containsAll(hostNames());
     }
 
-    /** A group name has no hyphens, and init extends one that is reserved or taken. */
-    private boolean hasName(Survey cluster, String group) {
-        return place(cluster)
-                .cluster()
-                .name()
-                .map(name -> name.replaceAll("\\W", "_"))
-                .map(name -> fleet.isAdopted() ? name : "(cluster_)?" + name + "(_cluster)?(_\\d+)?")
-                .filter(name -> group.replace('-', '_').matches("(?i)" + name))
-                .isPresent();
+    /**
+     * Whether a group has the cluster's name, with underscores instead of hyphens. In its own inventory, init extends a
+     * name that is reserved or taken, as in {@code cluster_all} and {@code prod_2}.
+     */
+    private boolean isNamedAfterCluster(String group) {
+        if (clusterName().isEmpty()) {
+            return false;
+        }
+        String name = clusterName().get().replaceAll("\\W", "_");
+        String pattern = fleet.isAdopted() ? name : "(cluster_)?" + name + "(_cluster)?(_\\d+)?";
+        return group.replace('-', '_').matches("(?i)" + pattern);
     }
 
-    private static Survey.Place place(Survey cluster) {
+    private List<String> hostNames() {
+        return cluster.hosts().stream().map(Host::name).toList();
+    }
+
+    /** Empty for a standalone node. */
+    private Optional<String> clusterName() {
+        return place().cluster().name();
+    }
+
+    private Survey.Place place() {
         return cluster.nodes().getFirst().place();
     }
 }

@@ -52,13 +52,13 @@ final class PolicyDraft {
 
     private final Fleet fleet;
     private final List<String> manual = new ArrayList<>();
-    private final OverrideNames overrides;
+    private final OverrideQuestion overrides;
     private final Map<List<String>, String> chosenEntries = new HashMap<>();
     private String text;
     private Policies policies;
 
     PolicyDraft(Fleet fleet, String text, Prompts prompts) {
-        this.overrides = new OverrideNames(fleet, prompts);
+        this.overrides = new OverrideQuestion(fleet, prompts);
         this.fleet = fleet;
         this.text = text;
         this.policies = parse(fleet, text, new Problems());
