@@ -1,8 +1,6 @@
 package holdfast.cli.init;
 
 import holdfast.base.text.BackupTarget;
-import holdfast.base.text.Clean;
-import holdfast.base.text.TextSize;
 import holdfast.cli.console.Operator;
 import holdfast.cli.console.Prompts;
 import holdfast.cli.console.SafeText;
@@ -56,8 +54,7 @@ final class PolicyQuestions {
         Survey found = onNode.map(questions -> questions.asOperator(surveyed, options.namesAccount()))
                 .orElse(surveyed);
         for (String error : found.errors()) {
-            println(Clean.line(error, TextSize.MESSAGE)
-                    + (found.waived().contains(error) ? " (offline and waived)" : ""));
+            println(error + (found.waived().contains(error) ? " (offline and waived)" : ""));
         }
         // The operator's own access must also reach a cluster that is down during the first run.
         Predicate<Survey> isCommon =
@@ -279,6 +276,6 @@ final class PolicyQuestions {
     }
 
     private void println(String line) {
-        prompts.terminal().out().line(SafeText.uncut(line));
+        prompts.terminal().out().line(line);
     }
 }

@@ -121,11 +121,11 @@ final class QuorumView {
         }
     }
 
-    /** Returns the member's name, followed by its inventory name if that differs. */
     private SafeText noResponse(String why) {
         return SafeText.format("%s  %s", terminal.paint("no response", Terminal.WARNING_COLOR), why);
     }
 
+    /** Returns the member's name, followed by its inventory name if that differs. */
     private static String label(QuorumDecision.Member member) {
         String name = member.name();
         return member.node()
