@@ -282,7 +282,7 @@ public final class FixCommand implements Callable<Integer> {
                 .against(request.inventory(), inventory.options.sources)
                 .forFix();
         Inventory shared = inventory.withoutExtraVars(request.inventory());
-        AnsibleConfig ansible = inventory.options.ansible.ofAnsible();
+        AnsibleConfig ansible = inventory.options.ansible.configurationOfAnsible();
         InventoryEditor editor = new InventoryEditor(
                 request.inventory(),
                 fleet.hostNames(),

@@ -127,7 +127,7 @@ record FixConsole(
         report.name(unchanged);
         report.waitFor(planned.blocked().byHost(), plan);
         Inventory shared = inventory.withoutExtraVars(request.inventory());
-        AnsibleConfig config = inventory.options.ansible.ofAnsible();
+        AnsibleConfig config = inventory.options.ansible.configurationOfAnsible();
         Function<List<TargetPlan>, AnsibleAdvice> ansible =
                 targets -> new AnsibleAdvice(targets, before, shared, config);
         AnsibleAdvice forAnsible = ansible.apply(plan.changing());

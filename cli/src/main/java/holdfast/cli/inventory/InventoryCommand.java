@@ -91,13 +91,16 @@ public final class InventoryCommand implements Runnable {
                 List<Host> listed = inventory.options.limit == null ? loaded.hosts() : hosts;
                 terminal.out().document(loaded.toAnsibleJson(listed).stripTrailing() + "\n");
                 if (!loaded.withheld().isEmpty()) {
+                    boolean usesPlugins = inventory
+                            .options
+                            .ansible
+                            .dependenciesOfLoadedInventory()
+                            .pluginProgram()
+                            .isPresent();
                     terminal.err()
                             .line(
                                     "note: omitted the values of variables that %slook like secrets: %s",
-                                    inventory.options.ansible.pluginProgram().isPresent()
-                                            ? "come from a plugin or "
-                                            : "",
-                                    String.join(", ", loaded.withheld()));
+                                    usesPlugins ? "come from a plugin or " : "", String.join(", ", loaded.withheld()));
                 }
                 return ExitCode.OK;
             }

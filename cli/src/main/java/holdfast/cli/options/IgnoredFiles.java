@@ -20,7 +20,7 @@ public final class IgnoredFiles {
     public static Map<Path, String> of(Settings settings, boolean searchesAnsibleConfig) {
         Map<Path, String> files = settings.ignoredFiles();
         if (searchesAnsibleConfig) {
-            new AnsibleOptions().skippedFile().ifPresent(file -> files.put(file, UnsafeFile.explain(file)));
+            AnsibleOptions.skippedConfigFile().ifPresent(file -> files.put(file, UnsafeFile.explain(file)));
         }
         return files;
     }

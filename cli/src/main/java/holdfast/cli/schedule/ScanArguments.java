@@ -199,7 +199,7 @@ record ScanArguments(List<ScanArguments.Word> words) {
                     .ifPresent(limit -> add(all, parsed, limit));
         }
         if (ansible.config == null && !ansible.noConfig) {
-            ansible.ownFile().ifPresent(found -> {
+            ansible.dependenciesOfLoadedInventory().configFile().ifPresent(found -> {
                 all.add(new Word.Text("--ansible-config"));
                 all.add(file(FileUse.CONFIGURATION, "", found.toString()));
             });
@@ -539,7 +539,8 @@ record ScanArguments(List<ScanArguments.Word> words) {
         selection.checks(selection.withFrameworks(available, hosts, sources));
         sources.ignored(inventory.options.sources).forEach(notices);
         sources.validate(hosts, notices);
-        Set<String> variables = new LinkedHashSet<>(inventory.options.ansible.consulted());
+        AnsibleOptions.Dependencies ansible = inventory.options.ansible.dependenciesOfLoadedInventory();
+        Set<String> variables = new LinkedHashSet<>(ansible.variables());
         if (has("--vault-password-file")) {
             variables.remove("ANSIBLE_VAULT_PASSWORD_FILE");
         }
@@ -548,8 +549,8 @@ record ScanArguments(List<ScanArguments.Word> words) {
         return new Requirements(
                 ScanInputs.of(this, new Parsed(parsed), hosts, notices),
                 variables,
-                inventory.options.ansible.pluginProgram(),
-                inventory.options.ansible.ownFile(),
+                ansible.pluginProgram(),
+                ansible.configFile(),
                 isOnlyLocal);
     }
 

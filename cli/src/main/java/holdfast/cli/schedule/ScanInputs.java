@@ -80,8 +80,9 @@ record ScanInputs(Set<Input> all, Set<String> hostsWithoutUser) {
                     .flatMap(authority -> authority.file().stream())
                     .forEach(file -> inputs.add(file, Role.AUTHORITY));
         }
-        List<Path> withVariables = new ArrayList<>(
-                scan.inventory().options.ansible.ownFile().stream().toList());
+        List<Path> withVariables =
+                new ArrayList<>(scan.inventory().options.ansible.dependenciesOfLoadedInventory().configFile().stream()
+                        .toList());
         arguments.files().stream()
                 .filter(file -> file.use() == FileUse.INVENTORY)
                 .forEach(file -> withVariables.add(file.file()));
