@@ -34,6 +34,9 @@ import picocli.CommandLine.Option;
 /** {@code history --from-nodes}: the runs that the nodes have a record of, by any operator. */
 final class NodeHistory {
 
+    /** A cluster must be cut as in the records, or it would be listed twice. */
+    private static final int STORED_CLUSTER_NAME_LENGTH = NodeRecord.STORED_TARGET_LENGTH - "cluster ".length();
+
     @Option(
             names = "--from-nodes",
             description =
@@ -154,7 +157,7 @@ final class NodeHistory {
                 if (record.state() == NodeRecord.State.OPEN || record.state() == NodeRecord.State.ROLLED_BACK) {
                     left.add(
                             record.part().equals("-cluster")
-                                    ? "cluster " + Clean.line(node.cluster().name(), TextSize.NAME)
+                                    ? "cluster " + Clean.line(node.cluster().name(), STORED_CLUSTER_NAME_LENGTH)
                                     : node.name());
                 }
             }

@@ -17,6 +17,9 @@ import java.util.stream.Collectors;
 /** Prompts for what a failed login lacks, so that {@code init} can continue without further options. */
 final class LoginQuestions {
 
+    /** A password is looked up by its login, so this limit is not one for display. */
+    private static final int COMPARED_LOGIN_LENGTH = 200;
+
     /** A third wrong password can lock the account (pam_faillock). */
     private static final int MAX_PASSWORDS = 2;
 
@@ -101,7 +104,7 @@ final class LoginQuestions {
                             : "sudo on %s rejected the password.".formatted(host));
             return ssh.promptForSudoPassword();
         }
-        String login = Clean.line(refusal(failure).map(LoginRefused::login).orElse(host), TextSize.VALUE);
+        String login = Clean.line(refusal(failure).map(LoginRefused::login).orElse(host), COMPARED_LOGIN_LENGTH);
         if (mayChooseUser(failure, hasOtherLogin)) {
             hasOfferedUser = true;
             say("The inventory names no user, and the login as %s was refused.".formatted(login));

@@ -272,6 +272,4 @@ final class QuorumView {
     private static String indent() {
         return " ".repeat(MARGIN);
     }
-
-    /** Wraps text with a hanging indent. */
 }

@@ -33,6 +33,9 @@ import java.util.stream.Stream;
  */
 record Systemd(boolean user, Path units, List<String> sudo) {
 
+    /** The values of properties are compared, so this limit is not one for display. */
+    private static final int COMPARED_PROPERTY_LENGTH = 300;
+
     Systemd(boolean user, Path units) {
         this(user, units, List.of());
     }
@@ -244,7 +247,7 @@ record Systemd(boolean user, Path units, List<String> sudo) {
                     .filter(line -> line.indexOf('=') > 0)
                     .forEach(line -> properties.put(
                             line.substring(0, line.indexOf('=')),
-                            Clean.line(line.substring(line.indexOf('=') + 1), TextSize.VALUE)));
+                            Clean.line(line.substring(line.indexOf('=') + 1), COMPARED_PROPERTY_LENGTH)));
         }
         return properties;
     }

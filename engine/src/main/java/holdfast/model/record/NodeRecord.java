@@ -51,6 +51,15 @@ public record NodeRecord(
         List<String> lastChanged) {
 
     /** This text is stored and compared, so its limit must not change. */
+    private static final int READ_CONTROLLER_LENGTH = 60;
+
+    /** This text is stored and compared, so its limit must not change. */
+    private static final int STORED_CONTROLLER_LENGTH = 200;
+
+    /** The length of a name in {@link #missed}. These names are compared, so it must not change. */
+    public static final int STORED_TARGET_LENGTH = 60;
+
+    /** This text is stored and compared, so its limit must not change. */
     private static final int STORED_OPERATOR_LENGTH = 100;
 
     /** This text is stored and compared, so its limit must not change. */
@@ -136,7 +145,7 @@ public record NodeRecord(
     public List<String> missed() {
         return changes.stream()
                 .filter(entry -> entry.startsWith(MISSED))
-                .map(entry -> Clean.line(entry.substring(MISSED.length()).replace('+', ' '), TextSize.NAME))
+                .map(entry -> Clean.line(entry.substring(MISSED.length()).replace('+', ' '), STORED_TARGET_LENGTH))
                 .toList();
     }
 
@@ -223,7 +232,7 @@ public record NodeRecord(
                         Optional.of(row.commit()),
                         Optional.of(row.job())),
                 Clean.line(row.why(), TextSize.VALUE),
-                Clean.line(row.controller(), TextSize.NAME),
+                Clean.line(row.controller(), READ_CONTROLLER_LENGTH),
                 Optional.of(row.undoes()).filter(NodeRecord::isRunId),
                 List.of(row.changes().split(" ")),
                 List.of(row.files().split(" ")),
@@ -264,9 +273,9 @@ public record NodeRecord(
     /** As {@link #note(String, String, Map, String)}, with the words of {@link #changes}. */
     public static String note(
             String run, String command, Map<String, String> author, String controller, List<String> changes) {
-        String holder =
-                "command=%s\n%scontroller=%s".formatted(command, holder(author), Clean.line(controller, TextSize.VALUE))
-                        + (changes.isEmpty() ? "" : "\nchanges=" + String.join(" ", changes));
+        String holder = "command=%s\n%scontroller=%s"
+                        .formatted(command, holder(author), Clean.line(controller, STORED_CONTROLLER_LENGTH))
+                + (changes.isEmpty() ? "" : "\nchanges=" + String.join(" ", changes));
         return """
                 (umask 077; b=/var/lib/holdfast; d=$b/other/%s; mkdir -p "$b" && [ ! -L "$b" ] && [ -O "$b" ] && mkdir -p "$d" || exit
                 [ -s "$d/holder" ] || printf '%%s\\nsince=%%s\\n' %s "$(date +%%s)" >"$d/holder"; touch "$d/ended") 2>/dev/null || :

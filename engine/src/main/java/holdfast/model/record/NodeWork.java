@@ -42,6 +42,9 @@ public record NodeWork(
         Optional<MaintenanceHold> maintenance,
         Optional<String> unread) {
 
+    /** Names are compared with this one, so its limit is not one for display. */
+    private static final int COMPARED_MEMBER_LENGTH = 100;
+
     /** The directory on a node that contains the state of all runs. */
     public static final String BASE = "/var/lib/holdfast";
 
@@ -84,7 +87,7 @@ public record NodeWork(
     /** The node that was read, and the controller's time at that moment. */
     private record Observer(Reading<Membership> membership, Instant now) {
         String name() {
-            return Clean.line(membership.map(Membership::nodeName).orElse("this node"), TextSize.NAME);
+            return Clean.line(membership.map(Membership::nodeName).orElse("this node"), COMPARED_MEMBER_LENGTH);
         }
 
         boolean hasQuorumWith(String member) {
@@ -154,7 +157,7 @@ public record NodeWork(
                 run.matches("[A-Za-z0-9-]{1,64}") ? run : "?",
                 Clean.line(holder.getOrDefault("person", holder.getOrDefault("operator", "?")), TextSize.NAME),
                 Clean.line(holder.getOrDefault("controller", "?"), TextSize.NAME),
-                Clean.line(member, TextSize.NAME),
+                Clean.line(member, COMPARED_MEMBER_LENGTH),
                 state,
                 deadline,
                 observer.hasQuorumWith(member),

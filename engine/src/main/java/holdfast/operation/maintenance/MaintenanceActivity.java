@@ -1,7 +1,6 @@
 package holdfast.operation.maintenance;
 
 import holdfast.base.text.Clean;
-import holdfast.base.text.TextSize;
 import holdfast.model.quorum.RunActivity;
 import holdfast.model.record.MaintenanceHold;
 import holdfast.remote.probe.Probe;
@@ -10,6 +9,9 @@ import java.util.Optional;
 
 /** Determines from the lock of a maintenance which member {@code holdfast quorum} counts as absent. */
 public final class MaintenanceActivity {
+
+    /** Names are compared with this one, so its limit is not one for display. */
+    private static final int COMPARED_MEMBER_LENGTH = 100;
 
     private MaintenanceActivity() {}
 
@@ -31,7 +33,7 @@ public final class MaintenanceActivity {
         if (progress.isEmpty()) {
             return activity(hold, new Reading.Unknown<>(LockProgress.whyUnreadable(hold.progress())), "");
         }
-        String member = Clean.line(progress.get().member(), TextSize.NAME);
+        String member = Clean.line(progress.get().member(), COMPARED_MEMBER_LENGTH);
         Checkpoint state = progress.get().checkpoint();
         return activity(
                 hold,

@@ -59,6 +59,9 @@ public record Notice(
         List<String> routine,
         Optional<Attribution> by) {
 
+    /** Receivers identify an event by its subject, so this limit must not change. */
+    private static final int JSON_SUBJECT_LENGTH = 400;
+
     /**
      * Shell-quoted options, each with a space before it.
      *
@@ -475,7 +478,7 @@ public record Notice(
             ArrayNode topics = json.putArray("topics");
             event.topics().forEach(topic -> topics.add(topic.label()));
             json.put("scope", event.subject().scope());
-            json.put("subject", Clean.line(event.subject().name(), TextSize.SENTENCE));
+            json.put("subject", Clean.line(event.subject().name(), JSON_SUBJECT_LENGTH));
             json.put("check", event.check().isEmpty() ? null : Clean.line(event.check(), TextSize.NAME));
             json.put("severity", event.severity().map(Severity::label).orElse(null));
             json.put("message", Clean.line(event.message(), TextSize.PARAGRAPH));
