@@ -1,6 +1,7 @@
 package holdfast.cli.init;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.cli.console.Prompts;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.Connections;
@@ -15,6 +16,9 @@ import java.util.stream.Collectors;
 
 /** Prompts for what a failed login lacks, so that {@code init} can continue without further options. */
 final class LoginQuestions {
+
+    /** A password is looked up by its login, so this limit is not one for display. */
+    private static final int COMPARED_LOGIN_LENGTH = 200;
 
     /** A third wrong password can lock the account (pam_faillock). */
     private static final int MAX_PASSWORDS = 2;
@@ -85,7 +89,7 @@ final class LoginQuestions {
     }
 
     private boolean prompt(Failure failure, boolean hasOtherLogin) {
-        String host = Clean.line(failure.host(), 100);
+        String host = Clean.line(failure.host(), TextSize.NAME);
         LoginFailure kind = failure.error().loginFailure().orElseThrow();
         if (kind == LoginFailure.NOT_ROOT) {
             ssh.options.become =
@@ -100,7 +104,7 @@ final class LoginQuestions {
                             : "sudo on %s rejected the password.".formatted(host));
             return ssh.promptForSudoPassword();
         }
-        String login = Clean.line(refusal(failure).map(LoginRefused::login).orElse(host), 200);
+        String login = Clean.line(refusal(failure).map(LoginRefused::login).orElse(host), COMPARED_LOGIN_LENGTH);
         if (mayChooseUser(failure, hasOtherLogin)) {
             hasOfferedUser = true;
             say("The inventory names no user, and the login as %s was refused.".formatted(login));

@@ -3,6 +3,7 @@ package holdfast.cli.schedule;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.base.problem.Problems;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.base.text.UnitArgument;
 import holdfast.cli.arguments.Argument;
 import holdfast.cli.arguments.Arguments;
@@ -198,7 +199,7 @@ record ScanArguments(List<ScanArguments.Word> words) {
                     .ifPresent(limit -> add(all, parsed, limit));
         }
         if (ansible.config == null && !ansible.noConfig) {
-            ansible.ownFile().ifPresent(found -> {
+            ansible.dependenciesOfLoadedInventory().configFile().ifPresent(found -> {
                 all.add(new Word.Text("--ansible-config"));
                 all.add(file(FileUse.CONFIGURATION, "", found.toString()));
             });
@@ -330,7 +331,8 @@ record ScanArguments(List<ScanArguments.Word> words) {
                     .neverPrompt();
             return parsed;
         } catch (ParameterException e) {
-            throw new UsageError("invalid scan arguments after --: " + Clean.line(Commands.reason(e), 400));
+            throw new UsageError(
+                    "invalid scan arguments after --: " + Clean.line(Commands.reason(e), TextSize.SENTENCE));
         }
     }
 
@@ -393,7 +395,7 @@ record ScanArguments(List<ScanArguments.Word> words) {
         try {
             return new Word.Named(use, before, Path.of(value).toAbsolutePath().normalize());
         } catch (InvalidPathException e) {
-            throw new UsageError("'%s' is not a valid path".formatted(Clean.line(value, 200)));
+            throw new UsageError("'%s' is not a valid path".formatted(Clean.line(value, TextSize.VALUE)));
         }
     }
 
@@ -509,7 +511,7 @@ record ScanArguments(List<ScanArguments.Word> words) {
             if (word instanceof Word.Credential(String before, String id)
                     && credentials.stream().noneMatch(one -> one.id().equals(id))) {
                 throw new UsageError("%s%%d/%s: no such credential; add --credential %s=FILE"
-                        .formatted(before, Clean.line(id, 60), Clean.line(id, 60)));
+                        .formatted(before, Clean.line(id, TextSize.NAME), Clean.line(id, TextSize.NAME)));
             }
         }
         ParseResult parsed = parse(environment, forValidation(credentials));
@@ -537,7 +539,8 @@ record ScanArguments(List<ScanArguments.Word> words) {
         selection.checks(selection.withFrameworks(available, hosts, sources));
         sources.ignored(inventory.options.sources).forEach(notices);
         sources.validate(hosts, notices);
-        Set<String> variables = new LinkedHashSet<>(inventory.options.ansible.consulted());
+        AnsibleOptions.Dependencies ansible = inventory.options.ansible.dependenciesOfLoadedInventory();
+        Set<String> variables = new LinkedHashSet<>(ansible.variables());
         if (has("--vault-password-file")) {
             variables.remove("ANSIBLE_VAULT_PASSWORD_FILE");
         }
@@ -546,8 +549,8 @@ record ScanArguments(List<ScanArguments.Word> words) {
         return new Requirements(
                 ScanInputs.of(this, new Parsed(parsed), hosts, notices),
                 variables,
-                inventory.options.ansible.pluginProgram(),
-                inventory.options.ansible.ownFile(),
+                ansible.pluginProgram(),
+                ansible.configFile(),
                 isOnlyLocal);
     }
 

@@ -1,6 +1,7 @@
 package holdfast.model.record;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.model.proxmox.Membership;
 import holdfast.model.record.PendingChange.State;
 import holdfast.remote.probe.CacheMode;
@@ -40,6 +41,9 @@ public record NodeWork(
         List<PendingChange> announced,
         Optional<MaintenanceHold> maintenance,
         Optional<String> unread) {
+
+    /** Names are compared with this one, so its limit is not one for display. */
+    private static final int COMPARED_MEMBER_LENGTH = 100;
 
     /** The directory on a node that contains the state of all runs. */
     public static final String BASE = "/var/lib/holdfast";
@@ -83,7 +87,7 @@ public record NodeWork(
     /** The node that was read, and the controller's time at that moment. */
     private record Observer(Reading<Membership> membership, Instant now) {
         String name() {
-            return Clean.line(membership.map(Membership::nodeName).orElse("this node"), 100);
+            return Clean.line(membership.map(Membership::nodeName).orElse("this node"), COMPARED_MEMBER_LENGTH);
         }
 
         boolean hasQuorumWith(String member) {
@@ -151,9 +155,9 @@ public record NodeWork(
         String run = holder.getOrDefault("run", "");
         return new PendingChange(
                 run.matches("[A-Za-z0-9-]{1,64}") ? run : "?",
-                Clean.line(holder.getOrDefault("person", holder.getOrDefault("operator", "?")), 100),
-                Clean.line(holder.getOrDefault("controller", "?"), 100),
-                Clean.line(member, 100),
+                Clean.line(holder.getOrDefault("person", holder.getOrDefault("operator", "?")), TextSize.NAME),
+                Clean.line(holder.getOrDefault("controller", "?"), TextSize.NAME),
+                Clean.line(member, COMPARED_MEMBER_LENGTH),
                 state,
                 deadline,
                 observer.hasQuorumWith(member),
