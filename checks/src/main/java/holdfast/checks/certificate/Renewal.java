@@ -15,6 +15,7 @@ import holdfast.audit.check.Verdict;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
+import holdfast.base.text.TextSize;
 import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.AcmeOrders;
 import holdfast.model.proxmox.AutomaticRenewal;
@@ -147,8 +148,8 @@ public final class Renewal implements Check.OfNode<Renewal.Facts> {
     }
 
     private static FaultMessage missingConfiguration(List<String> missing) {
-        String text =
-                "the ACME %s does not exist, so no renewal can start".formatted(Clean.line(missing.getFirst(), 100));
+        String text = "the ACME %s does not exist, so no renewal can start"
+                .formatted(Clean.line(missing.getFirst(), TextSize.NAME));
         return new FaultMessage(FaultId.of("acme-config-missing", missing), text);
     }
 

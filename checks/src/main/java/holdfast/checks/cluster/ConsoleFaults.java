@@ -2,6 +2,7 @@ package holdfast.checks.cluster;
 
 import holdfast.audit.check.FaultId;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.checks.cluster.LoginCauses.Cause;
 import holdfast.model.proxmox.MemberLogins;
 import holdfast.remote.remedy.Advice;
@@ -47,7 +48,7 @@ final class ConsoleFaults {
                     .ifPresent(cause -> faults.add(new Fault(terminal, SHELLS + cause.description(), cause.repair())));
         }
         if (member.isTerminalDeniedToKey()) {
-            String name = Clean.line(member.name(), 64);
+            String name = Clean.line(member.name(), TextSize.NAME);
             faults.add(new Fault(
                     FaultId.of(MemberLogins.CONSOLE_FAULT, member.name(), "key-option"),
                     SHELLS + "the key of root on %s has the option no-pty or restrict".formatted(name),
@@ -62,8 +63,8 @@ final class ConsoleFaults {
         if (!found.isEmpty()) {
             return found;
         }
-        String from = Clean.line(login.from(), 64);
-        String to = Clean.line(login.to(), 64);
+        String from = Clean.line(login.from(), TextSize.NAME);
+        String to = Clean.line(login.to(), TextSize.NAME);
         return List.of(new Cause(
                 "the variable %s does not reach %s".formatted(MemberLogins.TICKET_VARIABLE, to),
                 SshRepairs.reload(

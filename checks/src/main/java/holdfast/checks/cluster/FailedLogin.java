@@ -2,6 +2,7 @@ package holdfast.checks.cluster;
 
 import holdfast.audit.check.FaultId;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.model.proxmox.MemberLogins;
 import holdfast.remote.remedy.Advice;
 import java.util.List;
@@ -36,15 +37,15 @@ record FailedLogin(String from, String to, String network, String error, boolean
     }
 
     String sourceName() {
-        return Clean.line(from, 64);
+        return Clean.line(from, TextSize.NAME);
     }
 
     String targetName() {
-        return Clean.line(to, 64);
+        return Clean.line(to, TextSize.NAME);
     }
 
     String shortError() {
-        return Clean.line(error, 200);
+        return Clean.line(error, TextSize.VALUE);
     }
 
     String describe() {
@@ -62,7 +63,7 @@ record FailedLogin(String from, String to, String network, String error, boolean
         if (isAmbiguous) {
             String step =
                     "Proxmox VE needs exactly one address of %s in %s; move the others out of that network, or set a narrower network in /etc/pve/datacenter.cfg"
-                            .formatted(targetName(), Clean.line(network, 64));
+                            .formatted(targetName(), Clean.line(network, TextSize.NAME));
             return List.of(Advice.of(step));
         }
         return List.of(

@@ -32,6 +32,9 @@ import java.util.List;
         references = {"Proxmox VE Administration Guide, Cluster Manager", "holdfast inventory sync"})
 public final class InventoryMatch implements Check.OfInventory<Membership> {
 
+    /** This text is part of a fingerprint, so its limit must not change. */
+    private static final int FINGERPRINT_NAME_LENGTH = 80;
+
     private static final int NAMES = 6;
 
     @Override
@@ -47,8 +50,9 @@ public final class InventoryMatch implements Check.OfInventory<Membership> {
 
     @Override
     public Verdict compare(InventoryGap gap) {
-        List<String> missing =
-                gap.missing().stream().map(member -> Clean.line(member, 80)).toList();
+        List<String> missing = gap.missing().stream()
+                .map(member -> Clean.line(member, FINGERPRINT_NAME_LENGTH))
+                .toList();
         if (!gap.former().isEmpty() || (!missing.isEmpty() && !gap.isAmbiguous())) {
             return failure(gap.isAmbiguous() ? List.of() : missing, gap.former());
         }

@@ -2,6 +2,7 @@ package holdfast.checks.cluster;
 
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.model.proxmox.MemberLogins;
 import holdfast.model.proxmox.MemberSshSettings;
 import holdfast.model.proxmox.MemberSshSettings.Effective;
@@ -171,7 +172,7 @@ final class LoginCauses {
             causes.add(inServer(node, sshd, "AuthenticationMethods", "publickey"));
         }
         if (lacks(sshd, "AuthorizedKeysFile", file -> file.matches("(.*\\.ssh|/etc/pve/priv)/authorized_keys"))) {
-            String present = Clean.line(String.join(" ", sshd.words("AuthorizedKeysFile")), 2000);
+            String present = Clean.line(String.join(" ", sshd.words("AuthorizedKeysFile")), TextSize.PARAGRAPH);
             causes.add(inServer(node, sshd, "AuthorizedKeysFile", present + " .ssh/authorized_keys"));
         }
         return causes;
@@ -214,7 +215,7 @@ final class LoginCauses {
     private static Optional<Cause> restricted(String program, String node, Effective settings, String keyword) {
         return settings.origin(keyword).map(line -> {
             String removal = "on %s, widen or remove %s in line %d of %s"
-                    .formatted(name(node), keyword, line.number(), Clean.line(line.file(), 200));
+                    .formatted(name(node), keyword, line.number(), Clean.line(line.file(), TextSize.VALUE));
             return new Cause(
                     describe(program, node, settings, keyword),
                     program.equals("sshd")
@@ -231,7 +232,7 @@ final class LoginCauses {
 
     /** The present algorithms stay, because administrators may use them, for example through a member as a jump host. */
     private static String withRsa(Effective settings, String keyword) {
-        return Clean.line(settings.words(keyword).getFirst(), 2000) + "," + RSA;
+        return Clean.line(settings.words(keyword).getFirst(), TextSize.PARAGRAPH) + "," + RSA;
     }
 
     private static boolean hasRsa(String algorithms) {
@@ -264,12 +265,12 @@ final class LoginCauses {
             return "%s has no line %s in /etc/ssh/%s_config".formatted(subject, keyword, program);
         }
         var line = settings.origin(keyword).get();
-        String value = Clean.line(line.value(), 80);
-        String file = Clean.line(line.file(), 200);
+        String value = Clean.line(line.value(), TextSize.NAME);
+        String file = Clean.line(line.file(), TextSize.VALUE);
         return "%s has '%s %s' (%s, line %d)".formatted(subject, keyword, value, file, line.number());
     }
 
     private static String name(String member) {
-        return Clean.line(member, 64);
+        return Clean.line(member, TextSize.NAME);
     }
 }

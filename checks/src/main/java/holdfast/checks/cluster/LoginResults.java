@@ -2,6 +2,7 @@ package holdfast.checks.cluster;
 
 import holdfast.audit.check.Member;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.model.proxmox.MemberLogins;
 import holdfast.remote.probe.Reading;
 import java.util.ArrayList;
@@ -41,8 +42,8 @@ final class LoginResults {
         Route route = new Route(login.from(), login.to(), login.network());
         tested.add(route);
         if (login.timedOut()) {
-            String from = Clean.line(route.from(), 64);
-            String to = Clean.line(route.to(), 64);
+            String from = Clean.line(route.from(), TextSize.NAME);
+            String to = Clean.line(route.to(), TextSize.NAME);
             unknown.add("the login from %s to %s%s timed out".formatted(from, to, through(route.network())));
         } else if (login.error().isPresent()) {
             String error = login.error().get();
@@ -80,6 +81,6 @@ final class LoginResults {
     }
 
     static String through(String network) {
-        return network.isEmpty() ? "" : " through " + Clean.line(network, 64);
+        return network.isEmpty() ? "" : " through " + Clean.line(network, TextSize.NAME);
     }
 }

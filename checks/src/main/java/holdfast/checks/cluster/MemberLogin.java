@@ -12,6 +12,7 @@ import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.base.text.TextSize;
 import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.MemberLogins;
 import holdfast.remote.probe.Probe;
@@ -79,7 +80,7 @@ public final class MemberLogin implements Check.OfCluster<MemberLogins> {
         for (MemberLogins member : withFeatures) {
             if (!member.settings().unread().isEmpty()) {
                 unread.add("sshd on %s did not report whether it permits terminals"
-                        .formatted(Clean.line(member.name(), 64)));
+                        .formatted(Clean.line(member.name(), TextSize.NAME)));
             }
         }
         if (!unread.isEmpty()) {

@@ -3,6 +3,7 @@ package holdfast.checks.cluster;
 import holdfast.audit.check.FaultId;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.base.text.TextSize;
 import holdfast.model.proxmox.MemberLogins;
 import holdfast.model.proxmox.MigrationTunnel;
 import holdfast.model.proxmox.MigrationTunnel.Fault;
@@ -137,6 +138,6 @@ final class TunnelFaults {
     }
 
     private static String name(String member) {
-        return Clean.line(member, 64);
+        return Clean.line(member, TextSize.NAME);
     }
 }

@@ -42,6 +42,12 @@ import java.util.stream.Stream;
         })
 public final class Versions implements Check.OfCluster<NodeFacts> {
 
+    /** This text is part of a fingerprint, so its limit must not change. */
+    private static final int FINGERPRINT_KERNEL_LENGTH = 60;
+
+    /** This text is part of a fingerprint, so its limit must not change. */
+    private static final int FINGERPRINT_VERSION_LENGTH = 40;
+
     private static final String QEMU = "pve-qemu-kvm";
 
     /** A machine type is named after QEMU's major and minor version, and an older QEMU does not support it. */
@@ -129,10 +135,10 @@ public final class Versions implements Check.OfCluster<NodeFacts> {
                         version(facts, "pve-manager"),
                         version(facts, QEMU),
                         version(facts, "qemu-server"),
-                        Clean.line(facts.kernel(), 60));
+                        Clean.line(facts.kernel(), FINGERPRINT_KERNEL_LENGTH));
     }
 
     private static String version(NodeFacts facts, String name) {
-        return Clean.line(facts.packages().getOrDefault(name, "unknown"), 40);
+        return Clean.line(facts.packages().getOrDefault(name, "unknown"), FINGERPRINT_VERSION_LENGTH);
     }
 }

@@ -40,6 +40,9 @@ import java.util.stream.Stream;
  */
 final class DisableOpenRules {
 
+    /** This text is compared with a saved plan, so its limit must not change. */
+    private static final int SAVED_PLAN_RULE_LENGTH = 200;
+
     private static final String UNKNOWN_RULE = "see holdfast firewall can";
 
     private final Enabled.Facts facts;
@@ -206,7 +209,7 @@ final class DisableOpenRules {
         String why = "a NAT rule redirects port %d to this service, and holdfast does not edit NAT rules"
                 .formatted(redirectedPort);
         FirewallObstacles.Reason reason = obstacles.add(Harm.EXPOSURE, why);
-        String rule = Clean.line(port.rule().orElse(UNKNOWN_RULE), 200);
+        String rule = Clean.line(port.rule().orElse(UNKNOWN_RULE), SAVED_PLAN_RULE_LENGTH);
         reason.advising("add a copy of this rule for each of the sources %s, and only then remove it: %s"
                 .formatted(Cidr.list(current.essentialClients()), rule));
     }

@@ -5,6 +5,7 @@ import static holdfast.remote.remedy.Remedy.refused;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.base.text.TextSize;
 import holdfast.checks.firewall.FirewallEdit.AddManagement;
 import holdfast.checks.firewall.FirewallEdit.AddRules;
 import holdfast.checks.firewall.FirewallEdit.Entry;
@@ -357,7 +358,7 @@ final class EnableFirewall {
         if (!membership.nodeName().matches("[A-Za-z0-9]([A-Za-z0-9-]{0,61})")) {
             throw new FirewallRefusal(
                     "'%s' is not a valid Proxmox VE node name, so its host.fw cannot be located"
-                            .formatted(Clean.line(membership.nodeName(), 60)),
+                            .formatted(Clean.line(membership.nodeName(), TextSize.NAME)),
                     "pvesh set /nodes/localhost/firewall/options --enable 1");
         }
         return membership.nodeName();

@@ -10,6 +10,7 @@ import holdfast.audit.check.Headline;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.model.netfilter.KernelRules;
 import holdfast.model.netfilter.ProxmoxChains;
 import holdfast.model.policy.InputPolicy;
@@ -285,7 +286,7 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
                 hasProxmoxFirewall(sections),
                 nftables(sections, rules),
                 sections.section("rejection")
-                        .map(error -> Clean.line(error.text().strip(), 300)),
+                        .map(error -> Clean.line(error.text().strip(), TextSize.VALUE)),
                 ignored,
                 now(sections),
                 NetworkEnvironment.parse(sections, rules, read.services()),

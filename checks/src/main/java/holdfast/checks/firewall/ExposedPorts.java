@@ -28,6 +28,9 @@ import java.util.stream.Stream;
 /** Finds the services that unapproved addresses reach, or may reach. */
 final class ExposedPorts {
 
+    /** This text is part of a fingerprint, so its limit must not change. */
+    private static final int FINGERPRINT_PROGRAM_LENGTH = 20;
+
     /** UDP services that respond without authentication. */
     private static final Set<Integer> UNPROTECTED = Set.of(53, 69, 111, 161, 514, 4789);
 
@@ -51,7 +54,7 @@ final class ExposedPorts {
             return new Service(
                     socket.transport(),
                     socket.port(),
-                    Clean.line(socket.program(), 20),
+                    Clean.line(socket.program(), FINGERPRINT_PROGRAM_LENGTH),
                     /* direct= */ true,
                     socket.isLocal());
         }

@@ -12,6 +12,7 @@ import holdfast.audit.check.Verdict;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.base.text.TextSize;
 import holdfast.model.netfilter.AddressSet;
 import holdfast.model.netfilter.KernelRules;
 import holdfast.model.netfilter.MemberAccess;
@@ -190,7 +191,8 @@ public final class Exposure implements Check.OfNode<Exposure.Facts> {
 
     private static Verdict undetermined(List<OpenPort> uncertain) {
         OpenPort first = uncertain.getFirst();
-        String cause = first.rule().map(rule -> Clean.line(rule, 200)).orElse("more rules than can be evaluated");
+        String cause =
+                first.rule().map(rule -> Clean.line(rule, TextSize.VALUE)).orElse("more rules than can be evaluated");
         List<String> rules = uncertain.stream()
                 .flatMap(port -> port.rule().stream())
                 .distinct()
@@ -290,7 +292,7 @@ public final class Exposure implements Check.OfNode<Exposure.Facts> {
                     .limit(3)
                     .map(entry -> "%s can reach %s".formatted(entry.getKey(), String.join(", ", entry.getValue())))
                     .collect(Collectors.joining("; "));
-            String rule = cause.map(text -> " (allowed by " + Clean.line(text, 200) + ")")
+            String rule = cause.map(text -> " (allowed by " + Clean.line(text, TextSize.VALUE) + ")")
                     .orElse(" (no rule blocks it)");
             return clauses + rule + (isListIgnored ? LIST_IGNORED : "");
         }

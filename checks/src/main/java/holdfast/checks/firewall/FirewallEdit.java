@@ -22,6 +22,12 @@ import java.util.stream.Collectors;
  */
 sealed interface FirewallEdit extends Edit {
 
+    /** This text is compared with a saved plan, so its limit must not change. */
+    int SAVED_PLAN_LINE_LENGTH = 60;
+
+    /** This text is compared with a saved plan, so its limit must not change. */
+    int SAVED_PLAN_COMMENT_LENGTH = 80;
+
     /** The IP set whose members may reach SSH, the API, the consoles and the migration ports. */
     String MANAGEMENT = "management";
 
@@ -72,7 +78,7 @@ sealed interface FirewallEdit extends Edit {
                         "line %d of %s, '%s', looks like a section header, but Proxmox VE does not parse it as one%s: the lines below it are ignored or misread; fix the line, then review the rules that take effect",
                         line.number(),
                         kind.file,
-                        Clean.line(line.text(), 60),
+                        Clean.line(line.text(), SAVED_PLAN_LINE_LENGTH),
                         line.text().endsWith("\r") ? " because it ends with a carriage return" : "");
             }
         }
@@ -169,7 +175,9 @@ sealed interface FirewallEdit extends Edit {
     record Entry(Cidr network, String why) {
         String line() {
             return network.shortest() + " # holdfast: "
-                    + Clean.line(why, 80).replace("#", "").strip();
+                    + Clean.line(why, SAVED_PLAN_COMMENT_LENGTH)
+                            .replace("#", "")
+                            .strip();
         }
     }
 
@@ -224,7 +232,10 @@ sealed interface FirewallEdit extends Edit {
             if (exclusion.isPresent()) {
                 throw new EditException(
                         "line %d of cluster.fw, '%s', explicitly excludes %s from the IP set '%s': remove that line, or stop requiring access for that network",
-                        exclusion.get().line(), Clean.line(exclusion.get().text(), 60), network.shortest(), MANAGEMENT);
+                        exclusion.get().line(),
+                        Clean.line(exclusion.get().text(), SAVED_PLAN_LINE_LENGTH),
+                        network.shortest(),
+                        MANAGEMENT);
             }
         }
 

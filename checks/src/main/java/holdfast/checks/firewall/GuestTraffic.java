@@ -27,6 +27,9 @@ import java.util.stream.Stream;
 /** Compares the traffic that the node bridges or routes. The rules of other programs are never edited. */
 record GuestTraffic(RequiredAccess access, FirewallPreview preview, TrafficFindings findings) {
 
+    /** This text is compared with a saved plan, so its limit must not change. */
+    private static final int SAVED_PLAN_RULE_LENGTH = 200;
+
     static final String GUESTS = ScriptFile.beside(GuestTraffic.class, "guests.pl");
 
     private enum BridgeUse {
@@ -280,6 +283,6 @@ record GuestTraffic(RequiredAccess access, FirewallPreview preview, TrafficFindi
     private static String rule(Obstacle obstacle) {
         return obstacle.isPolicy()
                 ? "%s (%s)".formatted(obstacle.rule(), obstacle.chain().tool())
-                : "'" + Clean.line(obstacle.rule(), 200) + "'";
+                : "'" + Clean.line(obstacle.rule(), SAVED_PLAN_RULE_LENGTH) + "'";
     }
 }

@@ -2,6 +2,7 @@ package holdfast.checks.firewall;
 
 import holdfast.audit.check.FaultId;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.checks.firewall.FirewallLines.Kind;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Sections;
@@ -20,6 +21,12 @@ import java.util.stream.Stream;
  * @param blocks whether it was meant to block traffic
  */
 record IgnoredLine(String file, int number, String text, String why, boolean blocks) {
+
+    /** This text is part of a fingerprint, so its limit must not change. */
+    private static final int FINGERPRINT_REASON_LENGTH = 120;
+
+    /** This text is part of a fingerprint, so its limit must not change. */
+    private static final int FINGERPRINT_LINE_LENGTH = 200;
 
     static final String SECTION = "ignored";
 
@@ -97,7 +104,7 @@ record IgnoredLine(String file, int number, String text, String why, boolean blo
             } else if (row.matches() && Integer.parseInt(row.group("number")) <= lines.length) {
                 found.add(of(row, lines[Integer.parseInt(row.group("number")) - 1]));
             } else {
-                return Reading.unknown("its output is not recognized: %s", Clean.line(printed, 100));
+                return Reading.unknown("its output is not recognized: %s", Clean.line(printed, TextSize.NAME));
             }
         }
         return Reading.known(found);
@@ -109,7 +116,7 @@ record IgnoredLine(String file, int number, String text, String why, boolean blo
                 row.group("file"),
                 Integer.parseInt(row.group("number")),
                 line,
-                Clean.line(row.group("reason"), 120),
+                Clean.line(row.group("reason"), FINGERPRINT_REASON_LENGTH),
                 BLOCKS.matcher(line).matches());
     }
 
@@ -167,7 +174,7 @@ record IgnoredLine(String file, int number, String text, String why, boolean blo
     }
 
     private static String withoutComment(String line) {
-        return Clean.line(line.split("#", 2)[0].strip(), 200);
+        return Clean.line(line.split("#", 2)[0].strip(), FINGERPRINT_LINE_LENGTH);
     }
 
     FaultId id() {

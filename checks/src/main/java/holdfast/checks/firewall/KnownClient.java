@@ -2,6 +2,7 @@ package holdfast.checks.firewall;
 
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.checks.firewall.NetworkEnvironment.Listener;
 import holdfast.model.netfilter.AddressSet;
 import holdfast.remote.probe.FieldFlag;
@@ -28,6 +29,9 @@ record KnownClient(
         @FieldSyntax("\\S+") String client,
         @FieldSyntax("[A-Za-z -]{1,40}") String origin) {
 
+    /** This text is compared with a saved plan, so its limit must not change. */
+    private static final int SAVED_PLAN_CLIENT_LENGTH = 80;
+
     static final String QUERY = Perl.command(ScriptFile.beside(KnownClient.class, "clients.pl"));
 
     /** The ports for which the query can find clients, apart from those that the NFS configuration sets. */
@@ -46,9 +50,11 @@ record KnownClient(
         KnownClient row = RowFormat.words(KnownClient.class)
                 .parse(line)
                 .orElseThrow(() -> new FirewallRefusal(
-                        "the clients of the node's services could not be determined: " + Clean.line(line, 200),
+                        "the clients of the node's services could not be determined: "
+                                + Clean.line(line, TextSize.VALUE),
                         "try again"));
-        return new KnownClient(row.allowed, row.protocol, row.port, Clean.line(row.client, 80), row.origin);
+        return new KnownClient(
+                row.allowed, row.protocol, row.port, Clean.line(row.client, SAVED_PLAN_CLIENT_LENGTH), row.origin);
     }
 
     /** Whether it needs the RPC services next to NFS: a mount with version 3, or a storage that runs showmount. */

@@ -2,6 +2,7 @@ package holdfast.checks.firewall;
 
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.checks.firewall.FirewallFile.Rule;
 import holdfast.checks.firewall.FirewallLines.Kind;
 import holdfast.checks.firewall.ReachModel.Decision;
@@ -141,7 +142,7 @@ record MissingLines(RequiredAccess present, ReachModel reach) {
         List<String> services = new ArrayList<>();
         Map<String, List<String>> sources = new LinkedHashMap<>();
         memberServices().forEach((opening, name) -> {
-            services.add(Mark.MEMBER.on(opening.rule()) + " " + Clean.line(name, 64));
+            services.add(Mark.MEMBER.on(opening.rule()) + " " + Clean.line(name, TextSize.NAME));
             sources.computeIfAbsent(opening.service(), _ -> new ArrayList<>())
                     .add(opening.source().shortest());
         });

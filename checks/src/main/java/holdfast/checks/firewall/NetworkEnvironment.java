@@ -49,6 +49,9 @@ record NetworkEnvironment(
         Map<String, String> unitFiles,
         List<RequiredPath> guestServices) {
 
+    /** This text is compared with a saved plan, so its limit must not change. */
+    private static final int SAVED_PLAN_PROGRAM_LENGTH = 20;
+
     /**
      * A socket that listens on an address which other hosts can reach.
      *
@@ -58,7 +61,8 @@ record NetworkEnvironment(
     record Listener(String protocol, int port, String program) {
         /** With the well-known name of its port, if there is one. */
         String describe() {
-            String name = (protocol.equals("tcp") ? TCP : UDP).getOrDefault(port, Clean.line(program, 20));
+            String name = (protocol.equals("tcp") ? TCP : UDP)
+                    .getOrDefault(port, Clean.line(program, SAVED_PLAN_PROGRAM_LENGTH));
             return new Listener(protocol, port, name).toString();
         }
 
@@ -66,7 +70,7 @@ record NetworkEnvironment(
         String describeByProgram() {
             return program.matches("|systemd|.{15,}")
                     ? describe()
-                    : new Listener(protocol, port, Clean.line(program, 20)).toString();
+                    : new Listener(protocol, port, Clean.line(program, SAVED_PLAN_PROGRAM_LENGTH)).toString();
         }
 
         /** Whether every node has it. */

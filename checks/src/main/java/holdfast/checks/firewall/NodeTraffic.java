@@ -46,6 +46,9 @@ import java.util.stream.Stream;
 record NodeTraffic(
         RequiredAccess access, ReachModel reach, PacketFilter filter, IncomingPaths paths, TrafficFindings findings) {
 
+    /** This text is compared with a saved plan, so its limit must not change. */
+    private static final int SAVED_PLAN_RULE_LENGTH = 200;
+
     private static final Pattern FIREWALLD_RULE =
             Pattern.compile("table inet firewalld|\"table\": ?\"firewalld\"|-A INPUT -j INPUT_ZONES");
     private static final Pattern UFW_RULE = Pattern.compile("-A ufw-before-input ");
@@ -330,7 +333,7 @@ record NodeTraffic(
     private void refuseUntracked(String rule) {
         String why =
                 "the firewall would block the replies to connections of %s, because '%s' exempts them from connection tracking"
-                        .formatted(access.node(), Clean.line(rule, 200));
+                        .formatted(access.node(), Clean.line(rule, SAVED_PLAN_RULE_LENGTH));
         String advice = "remove that NOTRACK rule on %s, also where it is configured".formatted(access.node());
         findings.obstacles().add(Harm.CLUSTER, why).advising(advice);
     }

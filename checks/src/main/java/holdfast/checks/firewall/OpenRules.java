@@ -22,6 +22,9 @@ import java.util.stream.Stream;
 /** The lines of the firewall's files that open ports to unapproved addresses, and the manual steps that close them. */
 final class OpenRules {
 
+    /** This text is part of a fingerprint, so its limit must not change. */
+    private static final int FINGERPRINT_RULE_LENGTH = 100;
+
     private static final int PORTMAPPER = 111;
 
     private final Enabled.Facts facts;
@@ -92,7 +95,7 @@ final class OpenRules {
     }
 
     private static String name(FirewallFile.Entry entry) {
-        return Clean.line(entry.text(), 100).split("[\\s#]", 2)[0];
+        return Clean.line(entry.text(), FINGERPRINT_RULE_LENGTH).split("[\\s#]", 2)[0];
     }
 
     /** Returns the sources of a rule in the family of a port, as far as they arrive on its interface. */

@@ -23,6 +23,13 @@ import java.util.stream.Stream;
  * @param kept the lines that need a decision first
  */
 record OutdatedLines(List<FirewallFile.Entry> entries, List<Rule> rules, List<Kept> kept) {
+
+    /** This text is compared with a saved plan, so its limit must not change. */
+    private static final int SAVED_PLAN_LIST_LENGTH = 400;
+
+    /** This text is part of a fingerprint, so its limit must not change. */
+    private static final int FINGERPRINT_SERVICE_LENGTH = 60;
+
     static final OutdatedLines NONE = new OutdatedLines(List.of(), List.of(), List.of());
 
     /** A line that stays, with the reason and the way forward. */
@@ -153,7 +160,7 @@ record OutdatedLines(List<FirewallFile.Entry> entries, List<Rule> rules, List<Ke
             return Optional.empty();
         }
         String why = "%s keeps its access, because it may contain an unknown address of the member %s"
-                .formatted(source.shortest(), Clean.line(Plural.list(unseen, 5), 400));
+                .formatted(source.shortest(), Clean.line(Plural.list(unseen, 5), SAVED_PLAN_LIST_LENGTH));
         String advice =
                 "bring that member online, and make sure that its names in corosync.conf resolve; or remove it from the cluster";
         return Optional.of(new Kept(line, source, why, advice));
@@ -182,7 +189,8 @@ record OutdatedLines(List<FirewallFile.Entry> entries, List<Rule> rules, List<Ke
                 ? "ping"
                 : rule.parameter("proto").orElse("") + " "
                         + rule.parameter("dport").orElse("");
-        return Clean.line(service, 60) + " from " + source(rule).orElseThrow().shortest();
+        return Clean.line(service, FINGERPRINT_SERVICE_LENGTH) + " from "
+                + source(rule).orElseThrow().shortest();
     }
 
     boolean onlyAllowsPing() {

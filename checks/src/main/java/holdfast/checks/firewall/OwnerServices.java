@@ -27,6 +27,9 @@ import java.util.stream.Stream;
 /** Finds the added services and the API clients that reach a node now, and that the firewall fixes would block. */
 public final class OwnerServices {
 
+    /** This text is compared with a saved plan, so its limit must not change. */
+    private static final int SAVED_PLAN_CLIENT_LENGTH = 80;
+
     public static final int API = 8006;
 
     /** The kernel assigns the ports from here on to clients, and to RPC services without a fixed port. */
@@ -114,7 +117,7 @@ public final class OwnerServices {
                         .map(Cidr::of)
                         .filter(one -> use.isAuthenticated() && reaches(one, callers) && !one.isWithin(kept));
                 if (address.isPresent() && isBlockedByFix(new Opening("tcp", API, address.get()))) {
-                    found.add(new ApiClient(address.get(), Clean.line(use.who(), 80), use.day()));
+                    found.add(new ApiClient(address.get(), Clean.line(use.who(), SAVED_PLAN_CLIENT_LENGTH), use.day()));
                 }
             }
         } catch (FirewallRefusal refusal) {

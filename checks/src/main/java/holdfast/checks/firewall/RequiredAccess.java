@@ -2,6 +2,7 @@ package holdfast.checks.firewall;
 
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.checks.firewall.FirewallEdit.Entry;
 import holdfast.checks.firewall.FirewallLines.Kind;
 import holdfast.checks.firewall.FirewallObstacles.Harm;
@@ -37,6 +38,9 @@ record RequiredAccess(
         FirewallFile cluster,
         FirewallFile host,
         boolean nftables) {
+
+    /** This text is compared with a saved plan, so its limit must not change. */
+    private static final int SAVED_PLAN_CLIENT_LENGTH = 80;
 
     static final int API = 8006;
     private static final int SSH = 22;
@@ -74,7 +78,7 @@ record RequiredAccess(
 
     /** The node's name, for messages. */
     String node() {
-        return Clean.line(membership.nodeName(), 64);
+        return Clean.line(membership.nodeName(), TextSize.NAME);
     }
 
     /** The same after these rules are appended. The lines keep their present numbers, which messages refer to. */
@@ -334,7 +338,7 @@ record RequiredAccess(
             if (own.isEmpty()) {
                 throw new FirewallRefusal(
                         "the address of cluster member %s is unknown, so the firewall would block it"
-                                .formatted(Clean.line(name, 60)),
+                                .formatted(Clean.line(name, TextSize.NAME)),
                         "make sure that its name in /etc/corosync/corosync.conf resolves on this node");
             }
             own.forEach(address -> networks.putIfAbsent(address, name));
@@ -390,7 +394,7 @@ record RequiredAccess(
                 .collect(Collectors.joining(","))
                 .replace("60000,", "60000:");
         String blocked = "%s (%s) from port %s once the firewall is enabled"
-                .formatted(source, Clean.line(client.label(), 80), portList);
+                .formatted(source, Clean.line(client.label(), SAVED_PLAN_CLIENT_LENGTH), portList);
         String rule = "IN ACCEPT -source %s -p tcp -dport %s".formatted(source, portList);
         obstacles.blocked(Harm.LOCKOUT, block, blocked, rule);
     }

@@ -2,6 +2,7 @@ package holdfast.checks.firewall;
 
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.checks.firewall.FirewallObstacles.Harm;
 import holdfast.checks.firewall.NetworkEnvironment.Listener;
 import holdfast.checks.firewall.ReachModel.Decision;
@@ -212,7 +213,10 @@ final class ServiceRules {
                 if (isAdded(listener)
                         && !isClosedOnPurpose(listener, member.getKey())
                         && !member.getValue().equals(node)) {
-                    allow(listener, member.getKey(), Mark.MEMBER.label + " " + Clean.line(member.getValue(), 64));
+                    allow(
+                            listener,
+                            member.getKey(),
+                            Mark.MEMBER.label + " " + Clean.line(member.getValue(), TextSize.NAME));
                 }
             }
         }

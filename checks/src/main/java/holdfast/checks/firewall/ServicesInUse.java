@@ -23,6 +23,9 @@ import java.util.Set;
  */
 record ServicesInUse(RequiredAccess access, ReachModel reach, FirewallObstacles obstacles) {
 
+    /** This text is compared with a saved plan, so its limit must not change. */
+    private static final int SAVED_PLAN_SERVICE_LENGTH = 60;
+
     /** The monitor ports, and both ends of the range in Proxmox VE's Ceph macro. */
     private static final List<Integer> CEPH = List.of(3300, 6789, 6800, 7300);
 
@@ -242,6 +245,6 @@ record ServicesInUse(RequiredAccess access, ReachModel reach, FirewallObstacles 
                 .filter(listener -> listener.protocol().equals(protocol) && listener.port() == port)
                 .findFirst()
                 .orElse(new Listener(protocol, port, ""));
-        return Clean.line(service.toString(), 60);
+        return Clean.line(service.toString(), SAVED_PLAN_SERVICE_LENGTH);
     }
 }

@@ -2,6 +2,7 @@ package holdfast.checks.firewall;
 
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
+import holdfast.base.text.TextSize;
 import holdfast.checks.firewall.FirewallObstacles.Harm;
 import holdfast.model.netfilter.FirewallPreview;
 import holdfast.model.netfilter.IncomingPaths;
@@ -109,7 +110,7 @@ record TrafficComparison(
     private Remedy unknown(String why) {
         return refused(new FirewallRefusal(
                 "the traffic that the firewall would end on %s could not be determined: %s"
-                        .formatted(access.node(), Clean.line(why, 300)),
+                        .formatted(access.node(), Clean.line(why, TextSize.VALUE)),
                 MANUALLY));
     }
 

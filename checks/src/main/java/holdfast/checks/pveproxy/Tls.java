@@ -11,6 +11,7 @@ import holdfast.audit.check.Headline;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.model.netfilter.ProxyAccess;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyKeys;
@@ -183,7 +184,7 @@ public final class Tls implements Check.OfNode<Tls.Facts> {
                 default ->
                     Remedy.refused(
                             "the cipher suites that %s enables could not be listed, so the fix could enable further ones: %s"
-                                    .formatted(FILE, Clean.line(String.join(" ", details), 200)),
+                                    .formatted(FILE, Clean.line(String.join(" ", details), TextSize.VALUE)),
                             LIST_MANUALLY);
             };
         }

@@ -5,6 +5,7 @@ import holdfast.audit.check.Verdict;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
+import holdfast.base.text.TextSize;
 import holdfast.model.proxmox.ApiEndpoint;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
@@ -37,6 +38,9 @@ record WebLogin(
         boolean isClockSynchronized,
         String lastError) {
 
+    /** This text is part of a fingerprint, so its limit must not change. */
+    private static final int FINGERPRINT_FILE_LENGTH = 200;
+
     private static final String KEY = "/etc/pve/authkey.pub";
 
     private static final Pattern PAGE = Pattern.compile("HTTP/1\\.[01] (\\d{3}[^\\n]*)\\n(with|without) script");
@@ -62,15 +66,15 @@ record WebLogin(
                 lostScripts(sections),
                 sections.text("ticket-key").then(WebLogin::futureKeyDate),
                 sections.text("synchronized").isKnown(),
-                Clean.line(sections.text("last-error").orElse(""), 300));
+                Clean.line(sections.text("last-error").orElse(""), TextSize.VALUE));
     }
 
     private static Reading<Optional<String>> pageFault(String response) {
         Matcher page = PAGE.matcher(response);
         if (!page.matches()) {
-            return Reading.unknown("%s", Clean.line(response, 200));
+            return Reading.unknown("%s", Clean.line(response, TextSize.VALUE));
         }
-        String status = Clean.line(page.group(1), 300);
+        String status = Clean.line(page.group(1), TextSize.VALUE);
         if (status.startsWith("5")) {
             return Reading.known(Optional.of("the login page returns HTTP " + status));
         }
@@ -89,7 +93,9 @@ record WebLogin(
             return Reading.known(List.of());
         }
         return sections.text("lost-scripts")
-                .map(text -> text.lines().map(file -> Clean.line(file, 200)).toList());
+                .map(text -> text.lines()
+                        .map(file -> Clean.line(file, FINGERPRINT_FILE_LENGTH))
+                        .toList());
     }
 
     private static Reading<Optional<String>> futureKeyDate(String state) {
@@ -100,7 +106,7 @@ record WebLogin(
         boolean isUsable = state.equals("current") || state.equals("missing");
         return isUsable
                 ? Reading.known(Optional.empty())
-                : Reading.unknown("unrecognized input: %s", Clean.line(state, 200));
+                : Reading.unknown("unrecognized input: %s", Clean.line(state, TextSize.VALUE));
     }
 
     /** Adds pveproxy's own error to a failure whose cause is not known. */

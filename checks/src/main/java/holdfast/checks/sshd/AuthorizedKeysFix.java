@@ -4,6 +4,7 @@ import static holdfast.remote.remedy.Remedy.refused;
 
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
+import holdfast.base.text.TextSize;
 import holdfast.checks.sshd.LoginKeys.KeyFile;
 import holdfast.checks.sshd.LoginKeys.LoginKey;
 import holdfast.checks.sshd.LoginKeys.State;
@@ -138,7 +139,7 @@ record AuthorizedKeysFix(Sshd sshd, Membership membership, Policy policy) {
                 "holdfast cannot determine which of these keys are legitimate",
                 PolicyEntry.addAll(PolicyKeys.SSHD_AUTHORIZED_KEYS, candidates)
                         .step("list the legitimate keys in the policy"),
-                "then remove the other keys from " + Clean.line(files, 400));
+                "then remove the other keys from " + Clean.line(files, TextSize.SENTENCE));
     }
 
     /** Whether the key is one of several that claim to belong to the same member. */
@@ -169,7 +170,7 @@ record AuthorizedKeysFix(Sshd sshd, Membership membership, Policy policy) {
                     "run the fix as a different user: -u USER -b"));
         }
         if (removal.file().isShared() && isWithoutQuorum()) {
-            String node = Clean.line(membership.nodeName(), 64);
+            String node = Clean.line(membership.nodeName(), TextSize.NAME);
             return Optional.of(refused(
                     "%s has no quorum, so its copy of %s cannot change".formatted(node, path),
                     Advice.holdfast("restore that member's quorum first", "quorum")));

@@ -36,6 +36,12 @@ record LoginKeys(
         Optional<String> error,
         boolean isComplete) {
 
+    /** This text is compared with a saved plan, so its limit must not change. */
+    private static final int SAVED_PLAN_COMMENT_LENGTH = 60;
+
+    /** This text is compared with a saved plan, so its limit must not change. */
+    private static final int SAVED_PLAN_COMMAND_LENGTH = 80;
+
     /** The keys of {@code TrustedUserCAKeys}. */
     static final String AUTHORITIES = "*";
 
@@ -109,7 +115,7 @@ record LoginKeys(
 
         /** The fingerprint and the comment. */
         String describe() {
-            return fingerprint + (comment.isEmpty() ? "" : " (" + Clean.line(comment, 60) + ")");
+            return fingerprint + (comment.isEmpty() ? "" : " (" + Clean.line(comment, SAVED_PLAN_COMMENT_LENGTH) + ")");
         }
 
         boolean isRsa() {
@@ -271,7 +277,9 @@ record LoginKeys(
             Map<String, String> keys = new HashMap<>();
             personal(user).forEach(key -> keys.putIfAbsent(key.fingerprint(), key.describe()));
             usable(AUTHORITIES).forEach(key -> keys.put(key.fingerprint(), "certificates from " + key.describe()));
-            commands(user).forEach(command -> keys.put(command, "the keys from " + Clean.line(command, 80)));
+            commands(user)
+                    .forEach(command ->
+                            keys.put(command, "the keys from " + Clean.line(command, SAVED_PLAN_COMMAND_LENGTH)));
             byUser.put(user, keys);
         }
         boolean hasCommand = commands.values().stream().anyMatch(programs -> !programs.isEmpty());

@@ -27,6 +27,10 @@ import java.util.stream.Stream;
  * only the first afterward. A range for which sshd was not queried is marked as doubtful.
  */
 final class LoginRules {
+
+    /** This text is compared with a saved plan, so its limit must not change. */
+    private static final int SAVED_PLAN_HOST_LENGTH = 80;
+
     private static final String ROOT = "permitrootlogin";
 
     /** Represents every user that no Match block names. */
@@ -119,7 +123,7 @@ final class LoginRules {
 
     private AccessEffect lossForHostName(Sshd.Caller caller) {
         String kind = changed == Layer.ROOT_LOGIN ? "root" : "password";
-        String host = Clean.line(caller.address().replaceFirst(".*@", ""), 80);
+        String host = Clean.line(caller.address().replaceFirst(".*@", ""), SAVED_PLAN_HOST_LENGTH);
         return AccessEffect.granting("SSH %s logins from hosts such as %s".formatted(kind, host))
                 .reversed();
     }

@@ -3,6 +3,7 @@ package holdfast.checks.time;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
+import holdfast.base.text.TextSize;
 import holdfast.checks.time.TimeState.ConfiguredSource;
 import holdfast.checks.time.TimeState.PolledSource;
 import holdfast.model.policy.PolicyEntry;
@@ -73,7 +74,7 @@ record TimeObstacles(Remedy.Steps fix, boolean isRunning, boolean ignoresServers
             List<CharSequence> repair = repair(keyword);
             // A line without a keyword is the error of a program.
             reasons.add(Clean.line(
-                    repair.isEmpty() ? line : line.substring(keyword.length()).strip(), 300));
+                    repair.isEmpty() ? line : line.substring(keyword.length()).strip(), TextSize.VALUE));
             advice.addAll(repair);
         }
         if (advice.isEmpty()) {
@@ -185,7 +186,9 @@ record TimeObstacles(Remedy.Steps fix, boolean isRunning, boolean ignoresServers
                 "no time source of %s responds, and the policy lists no others".formatted(daemon),
                 LIST_SERVERS,
                 Advice.or("make sure that the node can resolve its time servers and reach them on UDP port 123"
-                        + (names.isEmpty() ? "" : " (%s)".formatted(Clean.line(Plural.list(names, 4), 300)))));
+                        + (names.isEmpty()
+                                ? ""
+                                : " (%s)".formatted(Clean.line(Plural.list(names, 4), TextSize.VALUE)))));
     }
 
     /** Proposes the servers that the owner has entered in a file that no daemon reads. */
@@ -224,23 +227,23 @@ record TimeObstacles(Remedy.Steps fix, boolean isRunning, boolean ignoresServers
             List<String> names = configured.stream().map(ConfiguredSource::name).toList();
             return Remedy.refused(
                     "chrony has not resolved %s, and the policy lists no other time source"
-                            .formatted(Clean.line(Plural.list(names, 4), 300)),
+                            .formatted(Clean.line(Plural.list(names, 4), TextSize.VALUE)),
                     "correct the names or the node's DNS servers, until this prints an address: getent hosts "
-                            + Shell.quote(Clean.line(names.getFirst(), 253)),
+                            + Shell.quote(Clean.line(names.getFirst(), TextSize.VALUE)),
                     RESTART,
                     ADDRESS.alternative("list IP addresses in the policy"));
         }
         if (!nts.isEmpty()) {
             return Remedy.refused(
                     "chrony has not selected the NTS source %s, which blocks all plain sources while it fails"
-                            .formatted(Clean.line(Plural.list(nts, 4), 300)),
+                            .formatted(Clean.line(Plural.list(nts, 4), TextSize.VALUE)),
                     "make sure that it is reachable on TCP port 4460 and UDP port 123: chronyc -N authdata",
                     RESTART);
         }
         if (!chrony.distant().isEmpty()) {
             return Remedy.refused(
                     "chrony rejects %s, whose root distance exceeds its maxdistance, as is common for a Windows server"
-                            .formatted(Clean.line(Plural.list(chrony.distant(), 4), 300)),
+                            .formatted(Clean.line(Plural.list(chrony.distant(), 4), TextSize.VALUE)),
                     LIST_SERVERS,
                     Advice.or(ACCEPT_DISTANCE));
         }

@@ -6,6 +6,7 @@ import static holdfast.model.quorum.StartingMember.isSame;
 
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
+import holdfast.base.text.TextSize;
 import holdfast.model.proxmox.ClusterFiles;
 import holdfast.model.proxmox.CorosyncConf;
 import holdfast.model.proxmox.RunningCorosync;
@@ -310,12 +311,12 @@ public final class ConfigAdvice {
     static String copyFrom(ClusterState cluster, String node, String from, String to) {
         String address = cluster.loginAddress(node);
         String host = address.contains(":") ? "[" + address + "]" : address;
-        String name = Clean.line(node, 64);
+        String name = Clean.line(node, TextSize.NAME);
         return "scp -o %s -o %s %s %s"
                 .formatted(
                         Shell.word("HostKeyAlias=" + name),
                         Shell.word("UserKnownHostsFile=/etc/pve/nodes/%s/ssh_known_hosts".formatted(name)),
-                        Shell.word(Clean.line("root@%s:%s".formatted(host, from), 200)),
-                        Shell.word(Clean.line(to, 100)));
+                        Shell.word(Clean.line("root@%s:%s".formatted(host, from), TextSize.VALUE)),
+                        Shell.word(Clean.line(to, TextSize.NAME)));
     }
 }

@@ -23,6 +23,9 @@ import java.util.stream.Collectors;
  */
 record JoinConflicts(ClusterState cluster, CorosyncConf running, Map<String, List<String>> names) {
 
+    /** This text is compared, so its limit must not change. */
+    private static final int COMPARED_NAME_LENGTH = 100;
+
     /**
      * A name of the running configuration that no longer resolves to its link's address.
      *
@@ -106,7 +109,7 @@ record JoinConflicts(ClusterState cluster, CorosyncConf running, Map<String, Lis
                 Optional<String> used = addressInUse(node, link);
                 Optional<String> resolved = resolve(name, used);
                 if (names.containsKey(name) && (resolved.isEmpty() || differ(resolved, used))) {
-                    wrong.add(new WrongName(Clean.line(name, 100), link, resolved, used));
+                    wrong.add(new WrongName(Clean.line(name, COMPARED_NAME_LENGTH), link, resolved, used));
                 }
             }
         }

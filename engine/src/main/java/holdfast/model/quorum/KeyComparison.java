@@ -2,6 +2,7 @@ package holdfast.model.quorum;
 
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
+import holdfast.base.text.TextSize;
 import holdfast.model.proxmox.CorosyncStart;
 import holdfast.model.proxmox.CorosyncStart.Age;
 import holdfast.model.quorum.RejoinFault.Cause;
@@ -25,7 +26,7 @@ final class KeyComparison {
 
     private record Holder(String node, CorosyncStart.Key key, boolean isRunningWithIt) {
         String file() {
-            return Clean.line(key.file(), 100);
+            return Clean.line(key.file(), TextSize.NAME);
         }
     }
 

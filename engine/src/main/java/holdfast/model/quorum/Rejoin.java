@@ -1,6 +1,7 @@
 package holdfast.model.quorum;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.model.proxmox.CorosyncStart;
 import holdfast.model.quorum.RejoinFault.Cause;
 import holdfast.remote.probe.Reading;
@@ -73,7 +74,7 @@ public record Rejoin(
                         .forEach(why -> allFaults.add(new RejoinFault(node, Cause.HOST, why, List.of(), effect)));
                 obstacles.warnings().forEach(why -> allWarnings.add("on %s, %s".formatted(node, why)));
                 if (!obstacles.unrecognized().isEmpty()) {
-                    allUnexamined.put(node, Clean.line(obstacles.unrecognized().getFirst(), 200));
+                    allUnexamined.put(node, Clean.line(obstacles.unrecognized().getFirst(), TextSize.VALUE));
                 }
             }
         }

@@ -5,6 +5,7 @@ import static holdfast.model.quorum.StartingMember.SHARED_FILE;
 import static holdfast.model.quorum.StartingMember.isSame;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.model.proxmox.CorosyncConf;
 import holdfast.model.proxmox.CorosyncStart;
 import holdfast.model.proxmox.RunningCorosync;
@@ -183,8 +184,9 @@ final class RejoinAnalysis {
     }
 
     private RejoinFault settingsFault(StartingMember member, JoinConflicts.Conflicts conflicts) {
-        String why =
-                "%s has %s".formatted(bootFile(member), Clean.line(QuorumAssessment.listed(conflicts.settings()), 400));
+        String why = "%s has %s"
+                .formatted(
+                        bootFile(member), Clean.line(QuorumAssessment.listed(conflicts.settings()), TextSize.SENTENCE));
         Effect effect = conflicts.keepsLink() ? Effect.LOST_LINK : Effect.NO_REJOIN;
         if (!usesShared(member)) {
             return new RejoinFault(member.node(), Cause.OWN_FILE, why, List.of(), effect);

@@ -2,6 +2,7 @@ package holdfast.model.quorum;
 
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
+import holdfast.base.text.TextSize;
 import holdfast.model.proxmox.CorosyncConf;
 import holdfast.remote.remedy.Advice;
 import java.util.List;
@@ -54,6 +55,7 @@ public final class VoteAdvice {
         return List.of(
                 "if %s is permanently gone, make sure that it is powered off and never starts again".formatted(gone),
                 "only then, restore quorum and remove it; on %s: pvecm expected %d && sleep 10 && pvecm delnode %s"
-                        .formatted(present.node(), present.count().total(), Shell.word(Clean.line(gone, 64))));
+                        .formatted(
+                                present.node(), present.count().total(), Shell.word(Clean.line(gone, TextSize.NAME))));
     }
 }

@@ -2,6 +2,7 @@ package holdfast.model.service;
 
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.base.text.TextSize;
 import holdfast.remote.remedy.LoadAction;
 import holdfast.remote.remedy.Service;
 import holdfast.remote.remedy.ServiceLoads;
@@ -20,6 +21,9 @@ import java.util.Map;
  */
 public record LoadFault(Service service, Kind kind, String loss, String cause, List<String> files, LoadAction needs) {
 
+    /** This text is compared, so its limit must not change. */
+    private static final int COMPARED_TEXT_LENGTH = 200;
+
     /** Which clients are affected. */
     public enum Kind {
         /** All, because the service rejects its configuration. */
@@ -33,9 +37,11 @@ public record LoadFault(Service service, Kind kind, String loss, String cause, L
     }
 
     public LoadFault {
-        loss = Clean.line(loss, 200);
-        cause = Clean.line(cause, 400);
-        files = files.stream().map(file -> Clean.line(file, 200)).toList();
+        loss = Clean.line(loss, COMPARED_TEXT_LENGTH);
+        cause = Clean.line(cause, TextSize.SENTENCE);
+        files = files.stream()
+                .map(file -> Clean.line(file, COMPARED_TEXT_LENGTH))
+                .toList();
     }
 
     public boolean affectsAll() {

@@ -3,6 +3,7 @@ package holdfast.model.service;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
+import holdfast.base.text.TextSize;
 import holdfast.model.policy.LoginExceptions;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyKeys;
@@ -259,7 +260,7 @@ record SshdLoad(Sections output, List<String> changed, NextLoad.Clients clients)
         }
         List<Line> unchanged = login.sources(keyword);
         String rest = unchanged.isEmpty()
-                ? "the default '%s %s'".formatted(keyword, Clean.line(login.setting(keyword), 80))
+                ? "the default '%s %s'".formatted(keyword, Clean.line(login.setting(keyword), TextSize.NAME))
                 : unchanged.getFirst().describe();
         String cause = "the change in %s that leaves %s in effect".formatted(Plural.list(changed, 3), rest);
         return fault(login.client(), cause, List.of());

@@ -1,6 +1,7 @@
 package holdfast.model.service;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.TextSize;
 import holdfast.model.accounts.AllowLists;
 import holdfast.remote.probe.DashIfEmpty;
 import holdfast.remote.probe.FieldFlag;
@@ -59,7 +60,8 @@ record SshdLogin(
     record Line(String file, int number, String keyword, String value) {
 
         String describe() {
-            return "'%s %s' in %s".formatted(keyword, Clean.line(value, 80), number == 0 ? file : file + ":" + number);
+            return "'%s %s' in %s"
+                    .formatted(keyword, Clean.line(value, TextSize.NAME), number == 0 ? file : file + ":" + number);
         }
     }
 

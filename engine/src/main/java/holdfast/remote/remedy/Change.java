@@ -15,6 +15,9 @@ import java.util.stream.Stream;
  */
 public sealed interface Change {
 
+    /** This text is compared with a saved plan, so its limit must not change. */
+    int SAVED_PLAN_SUMMARY_LENGTH = 200;
+
     /** Declares that a command or reload, and its undo, cannot cost a cluster member its vote. */
     default Change keepingVote() {
         return this;
@@ -22,7 +25,7 @@ public sealed interface Change {
 
     /** Returns the purpose of a step that has only this text, such as its command, to describe it. */
     static String brief(String text) {
-        return Clean.line(text.replace('\n', ' '), 200);
+        return Clean.line(text.replace('\n', ' '), SAVED_PLAN_SUMMARY_LENGTH);
     }
 
     /** The files that it writes or replaces. */
