@@ -25,9 +25,10 @@ import java.util.stream.Stream;
  *
  * <p>If a rule may or may not match, the worse case is assumed: an ACCEPT does not count, but a DROP does.
  *
- * <p>For example, host.fw has {@code IN DROP -source 10.0.0.9}, and the set 'management' has 10.0.0.0/24. For TCP port
- * 22, the decision is {@code Allowed} for 10.0.0.5, and {@code NoMatch} for 192.0.2.1. For all of 10.0.0.0/24 it is
- * {@code Blocked}, but not {@code definite}, because the rule matches only a part of that network.
+ * <p>For example, a node uses the iptables back end and the input policy DROP. Its host.fw has
+ * {@code IN DROP -source 10.0.0.9}, and the set 'management' has 10.0.0.0/24. For TCP port 22, the decision is
+ * {@code Allowed} for 10.0.0.5, and {@code NoMatch} for 192.0.2.1. For all of 10.0.0.0/24 it is {@code Blocked}, but
+ * not {@code definite}, because the rule matches only a part of that network.
  *
  * @param cluster cluster.fw after the fix
  * @param host host.fw
