@@ -108,6 +108,16 @@ public final class SafeText implements CharSequence {
     }
 
     @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof SafeText safe && withColors.equals(safe.withColors);
+    }
+
+    @Override
+    public int hashCode() {
+        return withColors.hashCode();
+    }
+
+    @Override
     public String toString() {
         return Text.withoutColors(withColors);
     }
