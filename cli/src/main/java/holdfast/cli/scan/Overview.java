@@ -410,7 +410,8 @@ final class Overview {
         for (int i = 0; i < advice.size(); i++) {
             if (i == advice.size() - 1 && !omitsFiles) {
                 finding.files()
-                        .forEach(file -> steps.print("write %s (use -v to show its content)".formatted(file.path())));
+                        .forEach(file ->
+                                steps.print(SafeText.format("write %s (use -v to show its content)", file.path())));
             }
             steps.print(advice.get(i), group.where());
         }
