@@ -19,7 +19,7 @@ public final class Faults {
 
     /** Beyond this number, only faults and steps of a further kind are shown. */
     private static final int SHOWN = 10;
-    /** A finding cuts its message at 1,000 characters, and its actual value at 400. */
+    /** A finding cuts its message at 1,000 characters, and its actual value at 500. */
     private static final int MESSAGE_LENGTH = 980;
 
     private static final int ACTUAL_LENGTH = 380;

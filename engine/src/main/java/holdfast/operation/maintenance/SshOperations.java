@@ -52,6 +52,9 @@ public final class SshOperations implements Operations {
 
     private static final Duration APT_LIMIT = Duration.ofMinutes(10);
 
+    /** This text is written to the node, so its limit is not one for display. */
+    private static final int STORED_HOLDER_LENGTH = 200;
+
     /** Consoles stay open for days, and hold no work. */
     private static final Pattern CONSOLE = Pattern.compile("(?:vnc|spice|term)(?:proxy|shell)");
 
@@ -86,7 +89,7 @@ public final class SshOperations implements Operations {
             Path directory) {
         /** The second line of the lock's holder file. */
         String holder() {
-            return Clean.line(by.operator() + " on " + machine, TextSize.VALUE);
+            return Clean.line(by.operator() + " on " + machine, STORED_HOLDER_LENGTH);
         }
     }
 
