@@ -29,6 +29,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -136,8 +138,10 @@ public final class CertificateNames implements Check.OfNode<CertificateNames.Fac
         }
         Mismatch mismatch = new Mismatch(missingNames(facts, policy), isChainIncomplete(facts, policy));
         Verdict result = validity(facts, port);
-        if (!mismatch.missing().isEmpty()
-                || (mismatch.isChainIncomplete() && facts.files().authority().isKnown())) {
+        // If the cluster CA is unknown, it may be the issuer that seems to be missing.
+        boolean lacksIssuer =
+                mismatch.isChainIncomplete() && facts.files().authority().isKnown();
+        if (lacksIssuer || !mismatch.missing().isEmpty()) {
             result = FaultId.withFurther(failure(mismatch, facts, port), result);
         }
         return isStaging(facts) ? FaultId.withFurther(staging(facts, port), result) : result;
@@ -281,9 +285,10 @@ public final class CertificateNames implements Check.OfNode<CertificateNames.Fac
                     "port %d is in use by %s, which has its own certificate".formatted(port, otherProgram.get()),
                     "see pveproxy.listening"));
         }
-        if (!facts.files()
-                .served()
-                .matches(disk -> disk.fingerprint().equals(facts.served().fingerprint()))) {
+        String served = facts.served().fingerprint();
+        boolean servesFile =
+                facts.files().served().matches(disk -> disk.fingerprint().equals(served));
+        if (!servesFile) {
             return Optional.of(Remedy.refused(
                     "the served certificate differs from %s, which must be fixed first"
                             .formatted(facts.files().servedFile()),
@@ -305,9 +310,7 @@ public final class CertificateNames implements Check.OfNode<CertificateNames.Fac
 
     private static Remedy namesRemedy(Facts facts, List<String> missing) {
         if (facts.isIssuedByClusterCa() && facts.files().servedFile().equals("pve-ssl.pem")) {
-            if (facts.files()
-                    .names()
-                    .matches(names -> missing.stream().allMatch(name -> isIncludedByProxmox(names, name)))) {
+            if (facts.files().names().matches(names -> areIncludedByProxmox(names, missing))) {
                 return facts.disk().renew(List.of("pve-ssl.pem"));
             }
             return Remedy.refused(
@@ -325,11 +328,12 @@ public final class CertificateNames implements Check.OfNode<CertificateNames.Fac
                 : Remedy.refused("a certificate from an external CA must be ordered manually", UPLOAD);
     }
 
-    private static boolean isIncludedByProxmox(NodeNames names, String name) {
-        return Stream.concat(
-                        Stream.of(names.name(), "localhost", "127.0.0.1", "::1"),
-                        Stream.concat(names.searched().stream(), names.addresses().stream()))
-                .anyMatch(name::equalsIgnoreCase);
+    private static boolean areIncludedByProxmox(NodeNames names, List<String> wanted) {
+        Set<String> included = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+        included.addAll(List.of(names.name(), "localhost", "127.0.0.1", "::1"));
+        names.searched().stream().forEach(included::add);
+        included.addAll(names.addresses());
+        return included.containsAll(wanted);
     }
 
     private static List<String> evidence(Facts facts) {

@@ -106,17 +106,21 @@ public final class Served implements Check.OfNode<Served.Facts> {
 
     /** Scripts that renew a certificate sometimes write it to pve-ssl.pem, over which a custom certificate takes precedence. */
     private static Verdict withUnusedRenewal(Verdict result, Certificates files) {
-        Optional<Certificate> custom =
-                files.custom().filter(_ -> files.customKey()).flatMap(Reading::toOptional);
-        boolean isUnused = custom.isPresent()
-                && files.authority().isKnown()
-                && files.node()
-                        .matches(node -> !isSelfIssued(files, node)
-                                && node.notAfter().isAfter(custom.get().notAfter()));
-        return isUnused && result instanceof Verdict.Pass pass
+        return hasUnusedRenewal(files) && result instanceof Verdict.Pass pass
                 ? pass.noting(
                         "pve-ssl.pem has a newer certificate from another CA, which is not served, because pveproxy-ssl.pem takes precedence; make the renewal install it with: pvenode cert set CERT.pem KEY.pem --force 1 --restart 1")
                 : result;
+    }
+
+    private static boolean hasUnusedRenewal(Certificates files) {
+        Optional<Certificate> custom = files.custom().flatMap(Reading::toOptional);
+        boolean servesCustom = custom.isPresent() && files.customKey();
+        if (!servesCustom || !files.authority().isKnown()) {
+            return false;
+        }
+        Instant customExpiry = custom.get().notAfter();
+        return files.node()
+                .matches(node -> !isSelfIssued(files, node) && node.notAfter().isAfter(customExpiry));
     }
 
     /** The fix reloads only pveproxy. */
@@ -129,14 +133,13 @@ public final class Served implements Check.OfNode<Served.Facts> {
                 ? new ServedFault.CustomKeyMissing().failure(facts, policy)
                 : compare(facts, policy);
         CertificateKeys.Key key = facts.disk().keys().served();
-        if (key.fault().isEmpty()
-                || !facts.files().served().isKnown()
-                || facts.endpoint().listeners().isEmpty()) {
-            return result instanceof Verdict.Pass && key.unread().isPresent()
-                    ? unknown("%s", key.unread().get())
-                    : result;
+        boolean isListening = !facts.endpoint().listeners().isEmpty();
+        if (key.fault().isPresent() && facts.files().served().isKnown() && isListening) {
+            return withUnusableKey(result, key, ServedFix.repair(facts, policy));
         }
-        return withUnusableKey(result, key, ServedFix.repair(facts, policy));
+        return result instanceof Verdict.Pass && key.unread().isPresent()
+                ? unknown("%s", key.unread().get())
+                : result;
     }
 
     private static Verdict withUnusableKey(Verdict result, CertificateKeys.Key key, Remedy repair) {

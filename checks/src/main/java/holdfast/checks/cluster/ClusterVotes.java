@@ -95,7 +95,7 @@ public final class ClusterVotes implements Check.OfCluster<MemberState> {
         }
 
         private int configured() {
-            return members.getFirst().wanted();
+            return members.getFirst().wantedVotes();
         }
 
         private int expectedNow() {

@@ -24,7 +24,8 @@ final class LoginCauses {
     /** A setting with its member and file, and the step that overrides it. */
     record Cause(String description, Advice repair) {}
 
-    private static final Pattern NO_CONNECTION = Pattern.compile("connect to host ([0-9a-fA-F.:]+) port (\\d{1,5}): ");
+    private static final Pattern NO_CONNECTION =
+            Pattern.compile("connect to host (?<host>[0-9a-fA-F.:]+) port (?<port>\\d{1,5}): ");
 
     /** Root's keys and the published host keys of the members are RSA keys. */
     private static final String RSA = "rsa-sha2-512,rsa-sha2-256";
@@ -51,7 +52,8 @@ final class LoginCauses {
         Optional<Effective> client = client(from, to);
         Matcher connection = NO_CONNECTION.matcher(error);
         if (connection.find()) {
-            ofConnection(from, to, connection.group(1), connection.group(2)).ifPresent(causes::add);
+            ofConnection(from, to, connection.group("host"), connection.group("port"))
+                    .ifPresent(causes::add);
         } else if (error.contains("Permission denied")) {
             server.ifPresent(sshd -> causes.addAll(rejectedKey(to, sshd)));
             client.ifPresent(ssh -> causes.addAll(unofferedKey(from, ssh)));

@@ -50,16 +50,16 @@ record MissingVotes(
                 .map(member -> member.node() + "/" + deviceState(member).orElse(""))
                 .toList();
         return MemberProbes.withViews(fail("%s: %s", describeCount(), causes()), cluster)
-                .comparedOn("configured-votes", example.wanted())
+                .comparedOn("configured-votes", example.wantedVotes())
                 .comparedOn("missing-member", example.absent())
                 .comparedOn("no-qdevice-vote", deviceStates)
-                .expected("%d votes".formatted(example.wanted()))
+                .expected("%d votes".formatted(example.wantedVotes()))
                 .actual(Plural.count(example.count().total(), "vote"))
                 .remedy(remedy());
     }
 
     private String describeCount() {
-        String votes = "%d of %d votes".formatted(example.count().total(), example.wanted());
+        String votes = "%d of %d votes".formatted(example.count().total(), example.wantedVotes());
         if (incomplete.size() == cluster.responding().size()) {
             return "only %s are present".formatted(votes);
         }
@@ -93,7 +93,7 @@ record MissingVotes(
     }
 
     private Remedy remedy() {
-        int missing = example.wanted() - example.count().total();
+        int missing = example.wantedVotes() - example.count().total();
         return MemberProbes.refused(
                 "%d of the votes must be restored: %s".formatted(missing, causes()),
                 advice().toArray(CharSequence[]::new));

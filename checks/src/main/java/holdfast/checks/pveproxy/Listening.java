@@ -90,12 +90,12 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
         boolean isProxyFailing() {
             ServiceState proxy = services.get("pveproxy.service");
             boolean isStarted = proxy != null && !proxy.active().equals("inactive");
-            return isStarted
-                    && pmxcfs.isEmpty()
-                    && certificateFault().isEmpty()
-                    && endpoint.foreign().isEmpty()
-                    && !ProxyAccess.deniesAll(endpoint.settings())
-                    && endpoint.status().isEmpty();
+            return isStarted && endpoint.status().isEmpty() && !hasKnownCause();
+        }
+
+        private boolean hasKnownCause() {
+            boolean lacksFiles = pmxcfs.isPresent() || certificateFault().isPresent();
+            return lacksFiles || endpoint.foreign().isPresent() || ProxyAccess.deniesAll(endpoint.settings());
         }
 
         /** Returns a remark about quorum, or nothing on a standalone node. */
@@ -247,10 +247,11 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
 
     /** An address has several notations, and {@code ::} is shown as {@code *}. */
     private static boolean isSameAddress(String bound, String wanted) {
-        String one = withoutBracketsAndZone(bound).equals("*") ? "::" : withoutBracketsAndZone(bound);
-        Optional<InetAddress> address = Cidr.address(one);
-        return one.equals(withoutBracketsAndZone(wanted))
-                || (address.isPresent() && address.equals(Cidr.address(withoutBracketsAndZone(wanted))));
+        String shown = withoutBracketsAndZone(bound);
+        String boundIp = shown.equals("*") ? "::" : shown;
+        String wantedIp = withoutBracketsAndZone(wanted);
+        Optional<InetAddress> address = Cidr.address(boundIp);
+        return boundIp.equals(wantedIp) || (address.isPresent() && address.equals(Cidr.address(wantedIp)));
     }
 
     private static String withoutBracketsAndZone(String address) {

@@ -43,13 +43,14 @@ record WebLogin(
 
     private static final String KEY = "/etc/pve/authkey.pub";
 
-    private static final Pattern PAGE = Pattern.compile("HTTP/1\\.[01] (\\d{3}[^\\n]*)\\n(with|without) script");
+    private static final Pattern PAGE =
+            Pattern.compile("HTTP/1\\.[01] (?<status>\\d{3}[^\\n]*)\\n(?<script>with|without) script");
 
     /** The errors with which Perl names the file that it cannot compile. */
     private static final Pattern DAMAGED_MODULE = Pattern.compile(
-            "(?:syntax error|Can't find string|Global symbol|Missing right|Unmatched right).*? at (/usr/share/perl5/[\\w/]+\\.pm) line ");
+            "(?:syntax error|Can't find string|Global symbol|Missing right|Unmatched right).*? at (?<file>/usr/share/perl5/[\\w/]+\\.pm) line ");
 
-    private static final Pattern AHEAD = Pattern.compile("ahead (\\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d)");
+    private static final Pattern AHEAD = Pattern.compile("ahead (?<date>\\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d)");
 
     static Probe<WebLogin> probe(int port) {
         return Probe.command(
@@ -74,14 +75,14 @@ record WebLogin(
         if (!page.matches()) {
             return Reading.unknown("%s", Clean.line(response, TextSize.VALUE));
         }
-        String status = Clean.line(page.group(1), TextSize.VALUE);
+        String status = Clean.line(page.group("status"), TextSize.VALUE);
         if (status.startsWith("5")) {
             return Reading.known(Optional.of("the login page returns HTTP " + status));
         }
         if (!status.equals("200 OK")) {
             return Reading.unknown("unexpected HTTP status %s", status);
         }
-        boolean hasScript = page.group(2).equals("with");
+        boolean hasScript = page.group("script").equals("with");
         return Reading.known(
                 hasScript
                         ? Optional.empty()
@@ -101,7 +102,7 @@ record WebLogin(
     private static Reading<Optional<String>> futureKeyDate(String state) {
         Matcher ahead = AHEAD.matcher(state);
         if (ahead.matches()) {
-            return Reading.known(Optional.of(ahead.group(1)));
+            return Reading.known(Optional.of(ahead.group("date")));
         }
         boolean isUsable = state.equals("current") || state.equals("missing");
         return isUsable
@@ -123,7 +124,7 @@ record WebLogin(
             return quoted;
         }
         String reinstall = "apt install --reinstall $(dpkg -S %s | cut -d: -f1) && systemctl restart pveproxy"
-                .formatted(Shell.word(module.group(1)));
+                .formatted(Shell.word(module.group("file")));
         return quoted.remedy(Remedy.refused(
                 "starting pveproxy again does not help while one of its modules is damaged",
                 Advice.onNode("restore the module, which an add-on may have edited", reinstall)

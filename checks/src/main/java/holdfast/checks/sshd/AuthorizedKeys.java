@@ -65,7 +65,7 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
         /** Describes the weak keys that do not fail: those of members, which the cluster needs. */
         Stream<String> exemptKeys() {
             return file.keys().stream()
-                    .filter(key -> !key.marks().contains("expired"))
+                    .filter(key -> !key.isExpired())
                     .filter(key -> failing.stream().map(FailingKey::key).noneMatch(key::equals))
                     .flatMap(key -> key.weakness().map(why -> key.describe() + ", " + why).stream());
         }

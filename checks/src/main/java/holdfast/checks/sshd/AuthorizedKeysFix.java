@@ -181,8 +181,8 @@ record AuthorizedKeysFix(Sshd sshd, Membership membership, Policy policy) {
                     "list the authority in sshd.authorized_keys, or remove it from %s".formatted(path)));
         }
         // With personal accounts, root needs no key of its own. The fix verifies a login to such an account.
-        boolean needsKey = !user.equals("root") || !hasPersonalAccounts();
-        if (needsKey && !leavesAdministratorKey(removal)) {
+        boolean mayLoseLastKey = user.equals("root") && hasPersonalAccounts();
+        if (!mayLoseLastKey && !leavesAdministratorKey(removal)) {
             return Optional.of(
                     refused("no administrator key would remain for %s".formatted(user), lastKeyAdvice(user)));
         }
@@ -229,7 +229,7 @@ record AuthorizedKeysFix(Sshd sshd, Membership membership, Policy policy) {
     /** A comment such as {@code root@vm} alone does not make a key a node's. */
     private boolean isOfNode(LoginKey key) {
         return key.nodeInComment()
-                .filter(name -> key.marks().contains("member")
+                .filter(name -> key.isOfMember()
                         || name.equals(membership.nodeName())
                         || membership.memberNames().contains(name))
                 .isPresent();

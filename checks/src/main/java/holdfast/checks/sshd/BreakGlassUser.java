@@ -32,15 +32,28 @@ record BreakGlassUser(
         boolean isIndependent) {
 
     private static BreakGlassUser failed(String name, List<FaultMessage> faults) {
-        return new BreakGlassUser(name, faults, true, List.of(), false, false);
+        return new BreakGlassUser(
+                name, faults, /* isCertain= */ true, List.of(), /* isVerified= */ false, /* isIndependent= */ false);
     }
 
     private static BreakGlassUser blockedBySshd(String name, FaultMessage fault) {
-        return new BreakGlassUser(name, List.of(fault), false, List.of(), false, false);
+        return new BreakGlassUser(
+                name,
+                List.of(fault),
+                /* isCertain= */ false,
+                List.of(),
+                /* isVerified= */ false,
+                /* isIndependent= */ false);
     }
 
     private static BreakGlassUser uncertain(String name, String uncertainty) {
-        return new BreakGlassUser(name, List.of(), false, List.of(uncertainty), false, false);
+        return new BreakGlassUser(
+                name,
+                List.of(),
+                /* isCertain= */ false,
+                List.of(uncertainty),
+                /* isVerified= */ false,
+                /* isIndependent= */ false);
     }
 
     boolean hasFaults() {
@@ -130,7 +143,8 @@ record BreakGlassUser(
         List<FaultMessage> accountFaults = login.accountFaults();
         boolean isVerified = outcome(test) == Outcome.ROOT;
         // A successful test overrules the configuration, but only for the address that it came from.
-        if (!(isVerified && login.isFromController())) {
+        boolean isVerifiedForAddress = isVerified && login.isFromController();
+        if (!isVerifiedForAddress) {
             Optional<FaultMessage> sshdFault = login.sshdFault();
             if (!accountFaults.isEmpty()) {
                 return failed(
@@ -143,7 +157,12 @@ record BreakGlassUser(
             }
         }
         return new BreakGlassUser(
-                name, List.of(), false, uncertainties(login, test), isVerified, login.isIndependentOfCluster());
+                name,
+                List.of(),
+                /* isCertain= */ false,
+                uncertainties(login, test),
+                isVerified,
+                login.isIndependentOfCluster());
     }
 
     private static List<String> uncertainties(EmergencyLogin login, Optional<Result> test) {

@@ -58,6 +58,10 @@ record ConfigLines(String main, List<Line> lines, Optional<Line> include, List<L
                             () -> new IllegalArgumentException("unrecognized sshd configuration line: " + printed));
         }
 
+        boolean isEndOfFile() {
+            return number == 0;
+        }
+
         Line toLine(String match) {
             String[] words = SEPARATOR.split(setting.strip(), 2);
             String value = words.length > 1 ? COMMENT.matcher(words[1]).replaceFirst("") : "";
@@ -69,6 +73,9 @@ record ConfigLines(String main, List<Line> lines, Optional<Line> include, List<L
                     match);
         }
     }
+
+    /** Two names for one value of PermitRootLogin. */
+    private static final List<String> WITHOUT_PASSWORD = List.of("prohibit-password", "without-password");
 
     private static final Pattern SEPARATOR = Pattern.compile("[\\s=]+");
     private static final Pattern COMMENT = Pattern.compile("\\s+#.*$");
@@ -108,13 +115,18 @@ record ConfigLines(String main, List<Line> lines, Optional<Line> include, List<L
 
     /** Whether one file on its own gives a setting one of these values, for a user from all of a network. */
     static boolean sets(String text, String user, Cidr network, String keyword, String... values) {
+        // The probe prints a file name and a line number before each line, but neither matters here.
         ConfigLines file = parse(text.lines().map("-\t1\t"::concat).collect(Collectors.joining("\n")));
         return network.boundaries().stream()
                 .filter(network::covers)
                 .map(address -> new Sshd.Caller(user, address.text(), "", Sshd.Kind.LISTED, Map.of(), List.of()))
-                .allMatch(caller -> file.winner(line -> line.keyword().equals(keyword), caller)
-                        .filter(line -> Stream.of(values).anyMatch(value -> same(line.value(), value)))
-                        .isPresent());
+                .allMatch(caller -> file.givesOneOf(List.of(values), keyword, caller));
+    }
+
+    private boolean givesOneOf(List<String> values, String keyword, Sshd.Caller caller) {
+        Optional<Line> winner = winner(line -> line.keyword().equals(keyword), caller);
+        return winner.isPresent()
+                && values.stream().anyMatch(value -> isSameValue(winner.get().value(), value));
     }
 
     /**
@@ -124,9 +136,13 @@ record ConfigLines(String main, List<Line> lines, Optional<Line> include, List<L
     List<String> unrecognized() {
         return matches.stream()
                 .filter(line -> !CRITERIA.matcher(line.value()).matches())
-                .filter(block -> lines.stream().anyMatch(line -> line.match().equals(block.value())))
+                .filter(this::hasSetting)
                 .map(line -> "%s: Match %s".formatted(line.place(), line.value()))
                 .toList();
+    }
+
+    private boolean hasSetting(Line block) {
+        return lines.stream().anyMatch(line -> line.match().equals(block.value()));
     }
 
     /**
@@ -149,49 +165,70 @@ record ConfigLines(String main, List<Line> lines, Optional<Line> include, List<L
     }
 
     static ConfigLines parse(String text) {
-        List<Line> lines = new ArrayList<>();
+        List<Row> rows = Stream.of(text.split("\n", -1))
+                .filter(printed -> !printed.isEmpty())
+                .map(Row::parse)
+                .toList();
+        List<Line> settings = new ArrayList<>();
         List<Line> blocks = new ArrayList<>();
-        Optional<Line> include = Optional.empty();
-        // A Match block ends with its file, and an Include inside a block inherits its condition.
-        Deque<String> openFiles = new ArrayDeque<>();
-        Deque<String> outerMatches = new ArrayDeque<>();
-        String match = "";
-        String main = "";
-        for (String printed : text.split("\n", -1)) {
-            if (printed.isEmpty()) {
+        List<Line> dropInIncludes = new ArrayList<>();
+        OpenFiles files = new OpenFiles();
+        for (Row row : rows) {
+            files.enter(row.file());
+            if (row.isEndOfFile()) {
+                files.leave();
                 continue;
             }
-            Row row = Row.parse(printed);
-            String file = row.file();
-            main = main.isEmpty() ? file : main;
-            if (openFiles.isEmpty() || !openFiles.peek().equals(file)) {
-                if (!openFiles.isEmpty()) {
-                    outerMatches.push(match);
-                }
-                openFiles.push(file);
-            }
-            if (row.number() == 0) {
-                openFiles.pop();
-                match = outerMatches.isEmpty() ? "" : outerMatches.pop();
-                continue;
-            }
-            Line line = row.toLine(match);
+            Line line = row.toLine(files.match());
             switch (line.keyword()) {
                 case "match" -> {
-                    match = line.value();
+                    files.startBlock(line.value());
                     blocks.add(line);
                 }
                 case "include" -> {
-                    if (openFiles.size() == 1
-                            && include.isEmpty()
-                            && line.value().contains("sshd_config.d")) {
-                        include = Optional.of(line);
+                    if (files.isInMainFile() && line.value().contains("sshd_config.d")) {
+                        dropInIncludes.add(line);
                     }
                 }
-                default -> lines.add(line);
+                default -> settings.add(line);
             }
         }
-        return new ConfigLines(main, lines, include, blocks);
+        String main = rows.isEmpty() ? "" : rows.getFirst().file();
+        return new ConfigLines(main, settings, dropInIncludes.stream().findFirst(), blocks);
+    }
+
+    /** The files that sshd is reading. A Match block ends with its file, and an Include inside a block inherits its condition. */
+    private static final class OpenFiles {
+
+        private record OpenFile(String name, String match) {}
+
+        /** The innermost file is first. */
+        private final Deque<OpenFile> stack = new ArrayDeque<>();
+
+        /** Opens a file, unless it is the current one. */
+        void enter(String name) {
+            if (stack.isEmpty() || !stack.getFirst().name().equals(name)) {
+                stack.push(new OpenFile(name, match()));
+            }
+        }
+
+        void leave() {
+            stack.pop();
+        }
+
+        void startBlock(String criteria) {
+            OpenFile current = stack.pop();
+            stack.push(new OpenFile(current.name(), criteria));
+        }
+
+        /** Returns the criteria of the current Match block; empty in the global section. */
+        String match() {
+            return stack.isEmpty() ? "" : stack.getFirst().match();
+        }
+
+        boolean isInMainFile() {
+            return stack.size() == 1;
+        }
     }
 
     /**
@@ -204,7 +241,7 @@ record ConfigLines(String main, List<Line> lines, Optional<Line> include, List<L
         List<String> keywords = keyword.equals("kbdinteractiveauthentication")
                 ? List.of(keyword, "challengeresponseauthentication")
                 : List.of(keyword);
-        return winner(line -> keywords.contains(line.keyword()) && same(line.value(), effective), caller);
+        return winner(line -> keywords.contains(line.keyword()) && isSameValue(line.value(), effective), caller);
     }
 
     /** Returns the line that applies to a connection, among those that can be the source of its value. */
@@ -227,21 +264,14 @@ record ConfigLines(String main, List<Line> lines, Optional<Line> include, List<L
         return groups != null && Stream.of(groups.split(" ")).allMatch(group -> isOutside(group, caller));
     }
 
+    /** Whether a block for every member of the group sets AuthenticationMethods, before any line that can be the effective one. */
     private boolean isOutside(String group, Sshd.Caller caller) {
         String effective = caller.settings().getOrDefault("authenticationmethods", "any");
-        for (Line line : lines) {
-            if (line.isInMatchBlock()
-                    && line.keyword().equals("authenticationmethods")
-                    && mayApply(line.match(), caller)) {
-                if (same(line.value().replaceAll("\\s+", " "), effective)) {
-                    return false;
-                }
-                if (isAlwaysRead(line.file()) && matchesEveryMember(line.match(), group)) {
-                    return true;
-                }
-            }
-        }
-        return false;
+        return lines.stream()
+                .filter(line -> line.isInMatchBlock() && line.keyword().equals("authenticationmethods"))
+                .filter(line -> mayApply(line.match(), caller))
+                .takeWhile(line -> !isSameValue(line.value().replaceAll("\\s+", " "), effective))
+                .anyMatch(line -> isAlwaysRead(line.file()) && matchesEveryMember(line.match(), group));
     }
 
     /** A file that is included within a Match block also has that block's condition. */
@@ -252,10 +282,12 @@ record ConfigLines(String main, List<Line> lines, Optional<Line> include, List<L
 
     private static boolean matchesEveryMember(String match, String group) {
         List<String> words = Globs.words(match).toList();
-        return words.size() == 2
-                && words.getFirst().equalsIgnoreCase("group")
-                && !words.getLast().contains("!")
-                && List.of(words.getLast().split(",", -1)).contains(group);
+        boolean testsOnlyGroup = words.size() == 2 && words.getFirst().equalsIgnoreCase("group");
+        if (!testsOnlyGroup) {
+            return false;
+        }
+        String patterns = words.getLast();
+        return !patterns.contains("!") && List.of(patterns.split(",", -1)).contains(group);
     }
 
     /** Describes the line that determines a setting, its location, and why no drop-in precedes it. */
@@ -275,9 +307,8 @@ record ConfigLines(String main, List<Line> lines, Optional<Line> include, List<L
 
     /** Whether a global setting takes effect because the Include of the drop-ins is missing or comes later. */
     private boolean precedesDropIns(Line line) {
-        return line.file().equals(main)
-                && line.isGlobal()
-                && include.filter(first -> first.number() < line.number()).isEmpty();
+        boolean followsInclude = include.isPresent() && include.get().number() < line.number();
+        return line.file().equals(main) && line.isGlobal() && !followsInclude;
     }
 
     private String whyNoDropInApplies(Line winner) {
@@ -294,11 +325,10 @@ record ConfigLines(String main, List<Line> lines, Optional<Line> include, List<L
                 : "; no drop-in file overrides it";
     }
 
-    private static boolean same(String written, String effective) {
+    private static boolean isSameValue(String written, String effective) {
         String value = written.toLowerCase(Locale.ROOT);
-        return value.equals(effective.toLowerCase(Locale.ROOT))
-                || (value.equals("prohibit-password") && effective.equals("without-password"))
-                || (value.equals("without-password") && effective.equals("prohibit-password"));
+        boolean areSynonyms = WITHOUT_PASSWORD.contains(value) && WITHOUT_PASSWORD.contains(effective);
+        return areSynonyms || value.equals(effective.toLowerCase(Locale.ROOT));
     }
 
     /** Returns false only if a criterion definitely does not match. Groups and other criteria are assumed to match. */

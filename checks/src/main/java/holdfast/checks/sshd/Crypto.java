@@ -26,10 +26,12 @@ import holdfast.remote.remedy.Remedy;
 import holdfast.remote.remedy.Service;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Checks that sshd offers only strong algorithms in a key exchange, regardless of what a client would accept. */
@@ -189,15 +191,13 @@ public final class Crypto implements Check.WithFiles<Sshd> {
     }
 
     private static boolean isAllowedByOtherFiles(Sshd sshd, String mac) {
-        String value = lines(sshd, MACS)
-                .filter(line -> !line.file().equals(DROP_IN))
-                .map(ConfigLines.Line::value)
-                .findFirst()
-                .orElse("+");
-        if (value.matches("[+^].*")) {
-            // The line extends sshd's default list.
+        Optional<ConfigLines.Line> first =
+                lines(sshd, MACS).filter(line -> !line.file().equals(DROP_IN)).findFirst();
+        boolean includesDefaultList = first.isEmpty() || first.get().value().matches("[+^].*");
+        if (includesDefaultList) {
             return true;
         }
+        String value = first.get().value();
         boolean isListed = Globs.list(value.replaceFirst("^-", ""), mac, /* addresses= */ false);
         return value.startsWith("-") ? !isListed : isListed;
     }
@@ -271,12 +271,12 @@ public final class Crypto implements Check.WithFiles<Sshd> {
         List<DropInFix.Cause> causes = new ArrayList<>();
         Sshd.Caller anyClient = new Sshd.Caller("root", "", "", Sshd.Kind.OUTSIDE, sshd.algorithms(), List.of());
         for (String keyword : StrongAlgorithms.KEYWORDS) {
-            List<String> offered = weak.of(keyword);
+            List<String> offeredWeak = weak.of(keyword);
             List<String> configured = names(sshd, keyword);
             List<String> removed = configured.stream()
-                    .filter(name -> offered.contains(name) || !strong.has(keyword, name))
+                    .filter(name -> offeredWeak.contains(name) || !strong.has(keyword, name))
                     .toList();
-            if (removed.isEmpty() && offered.isEmpty()) {
+            if (removed.isEmpty() && offeredWeak.isEmpty()) {
                 // The fix replaces the whole file, so it repeats the earlier removals.
                 if (!configured.isEmpty()
                         && lines(sshd, keyword).anyMatch(line -> line.file().equals(DROP_IN))) {
@@ -317,15 +317,19 @@ public final class Crypto implements Check.WithFiles<Sshd> {
 
     /** If a custom list is effective, subtracting names from sshd's default list would enable other algorithms again. */
     private static AlgorithmSetting setting(Sshd sshd, String keyword, List<String> removed, List<String> remaining) {
-        Optional<ConfigLines.Line> first = lines(sshd, keyword).findFirst();
-        if (first.isPresent()
-                && !(first.get().file().equals(DROP_IN) && first.get().value().matches("-[a-z0-9@.,-]+"))) {
-            return new AlgorithmSetting(keyword, remaining, false);
+        Optional<ConfigLines.Line> effective = lines(sshd, keyword).findFirst();
+        Set<String> subtracted = new LinkedHashSet<>();
+        if (effective.isPresent()) {
+            ConfigLines.Line line = effective.get();
+            boolean isOwnSubtraction =
+                    line.file().equals(DROP_IN) && line.value().matches("-[a-z0-9@.,-]+");
+            if (!isOwnSubtraction) {
+                return new AlgorithmSetting(keyword, remaining, false);
+            }
+            subtracted.addAll(List.of(line.value().substring(1).split(",")));
         }
-        Stream<String> earlier = first.stream()
-                .flatMap(line -> Stream.of(line.value().substring(1).split(",")));
-        return new AlgorithmSetting(
-                keyword, Stream.concat(earlier, removed.stream()).distinct().toList(), true);
+        subtracted.addAll(removed);
+        return new AlgorithmSetting(keyword, List.copyOf(subtracted), true);
     }
 
     private static Stream<ConfigLines.Line> lines(Sshd sshd, String keyword) {

@@ -12,9 +12,11 @@ import holdfast.model.accounts.AllowLists;
 import holdfast.model.accounts.SudoRules.Rule;
 import holdfast.remote.probe.LoginTest;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -44,7 +46,7 @@ record EmergencyLogin(Account account, Sshd.Caller caller, LoginKeys keys, Accou
                     "%s blocks all logins except root's"
                             .formatted(accounts.nologin().getFirst())));
         }
-        if (usableKeys().findAny().isEmpty() && authorities().findAny().isEmpty() && !usesKeysCommand()) {
+        if (!hasKeyOrAuthority() && !usesKeysCommand()) {
             faults.add(whyNoKey());
         }
         if (!account.isRoot() && accounts.sudo().isKnown(account)) {
@@ -54,10 +56,10 @@ record EmergencyLogin(Account account, Sshd.Caller caller, LoginKeys keys, Accou
     }
 
     private Optional<FaultMessage> sudoFault() {
-        if (sudo().isEmpty()) {
+        if (rootShellRule().isEmpty()) {
             return fault(FaultId.of("no-sudo"), "the user cannot become root with sudo");
         }
-        return sudo().flatMap(Rule::passwordOf).filter(this::isLocked).map(this::sudoPasswordLocked);
+        return rootShellRule().flatMap(Rule::passwordOf).filter(this::isLocked).map(this::sudoPasswordLocked);
     }
 
     private FaultMessage sudoPasswordLocked(String owner) {
@@ -102,7 +104,7 @@ record EmergencyLogin(Account account, Sshd.Caller caller, LoginKeys keys, Accou
     }
 
     private Optional<FaultMessage> sessionFault() {
-        if (optional("refuseconnection").equals("yes")
+        if (settingOrEmpty("refuseconnection").equals("yes")
                 || caller.setting("maxsessions").equals("0")) {
             return fault(
                     FaultId.of("connection-refused", caller.origin()),
@@ -130,24 +132,41 @@ record EmergencyLogin(Account account, Sshd.Caller caller, LoginKeys keys, Accou
     /** Returns what might reject the login, which only a real login can show. */
     List<String> loginUncertainties() {
         List<String> uncertainties = new ArrayList<>();
-        accounts.pam().stream()
-                .filter(module -> usesPam() && module.service().equals("sshd") && !module.checksPassword())
-                .forEach(module -> uncertainties.add("%s may reject the login".formatted(module.name())));
+        for (var module : accounts.pam()) {
+            if (isUsedBySshd(module.service()) && !module.checksPassword()) {
+                uncertainties.add("%s may reject the login".formatted(module.name()));
+            }
+        }
         if (!account.shell().matches(SHELLS)) {
             uncertainties.add("%s is not a known shell".formatted(account.shell()));
         }
-        if (!caller.setting("revokedkeys").equals("none")) {
+        if (isSet("revokedkeys")) {
             uncertainties.add("RevokedKeys may list the user's keys");
         }
-        if (usableKeys().findAny().isEmpty() && authorities().findAny().isEmpty()) {
+        if (!hasKeyOrAuthority()) {
             uncertainties.add("sshd gets the user's keys or principals from an external command");
         }
         if (!needsOnlyKey()) {
-            accounts.pam().stream()
-                    .filter(module -> usesPam() && module.service().equals("sshd") && module.checksPassword())
-                    .forEach(module -> uncertainties.add("%s may reject the user's password".formatted(module.name())));
+            for (var module : accounts.pam()) {
+                if (isUsedBySshd(module.service()) && module.checksPassword()) {
+                    uncertainties.add("%s may reject the user's password".formatted(module.name()));
+                }
+            }
         }
         return uncertainties;
+    }
+
+    private boolean isUsedBySshd(String pamService) {
+        return usesPam() && pamService.equals("sshd");
+    }
+
+    private boolean hasKeyOrAuthority() {
+        return usableKeys().findAny().isPresent() || authorities().findAny().isPresent();
+    }
+
+    /** sshd reports {@code none} for a file or command that is not configured. */
+    private boolean isSet(String keyword) {
+        return !caller.setting(keyword).equals("none");
     }
 
     boolean isFromController() {
@@ -167,8 +186,7 @@ record EmergencyLogin(Account account, Sshd.Caller caller, LoginKeys keys, Accou
 
     /** Whether a login can succeed with a key from /etc/pve although the local keys are revoked. */
     boolean mayHaveUsedSharedKeyOnly() {
-        return !caller.setting("revokedkeys").equals("none")
-                && files(account.name()).anyMatch(KeyFile::isShared);
+        return isSet("revokedkeys") && files(account.name()).anyMatch(KeyFile::isShared);
     }
 
     /** Returns what might reject sudo, which only a real login can show. */
@@ -179,10 +197,10 @@ record EmergencyLogin(Account account, Sshd.Caller caller, LoginKeys keys, Accou
         if (!accounts.sudo().isKnown(account)) {
             return List.of("the user's sudo rules could not be listed");
         }
+        boolean needsPassword = rootShellRule().flatMap(Rule::passwordOf).isPresent();
         return accounts.pam().stream()
                 .filter(module -> module.service().equals("sudo"))
-                .filter(module -> !module.checksPassword()
-                        || sudo().flatMap(Rule::passwordOf).isPresent())
+                .filter(module -> needsPassword || !module.checksPassword())
                 .map(module -> "%s may deny sudo".formatted(module.name()))
                 .toList();
     }
@@ -195,7 +213,11 @@ record EmergencyLogin(Account account, Sshd.Caller caller, LoginKeys keys, Accou
         return Stream.concat(files(account.name()), files(LoginKeys.AUTHORITIES))
                 .filter(file -> !file.isShared() && file.state() == State.READ)
                 .flatMap(file -> file.keys().stream())
-                .anyMatch(key -> Stream.concat(usableKeys(), authorities()).anyMatch(key::equals));
+                .anyMatch(this::isAccepted);
+    }
+
+    private boolean isAccepted(LoginKey key) {
+        return Stream.concat(usableKeys(), authorities()).anyMatch(key::equals);
     }
 
     /**
@@ -207,7 +229,8 @@ record EmergencyLogin(Account account, Sshd.Caller caller, LoginKeys keys, Accou
             return Optional.empty();
         }
         // A rule for a shell alone does not allow the test's command.
-        boolean withSudo = sudo().filter(rule ->
+        boolean withSudo = rootShellRule()
+                .filter(rule ->
                         rule.program().equals("ALL") && rule.passwordOf().isEmpty())
                 .isPresent();
         return Optional.of(new LoginTest(
@@ -219,7 +242,7 @@ record EmergencyLogin(Account account, Sshd.Caller caller, LoginKeys keys, Accou
     }
 
     /** Returns the rule that gives the account a root shell. sudo applies the last matching rule. */
-    private Optional<Rule> sudo() {
+    private Optional<Rule> rootShellRule() {
         List<Rule> rules = accounts.sudo().of(account.name()).stream()
                 .filter(Rule::isRootShell)
                 .toList();
@@ -230,7 +253,7 @@ record EmergencyLogin(Account account, Sshd.Caller caller, LoginKeys keys, Accou
         return accounts.all().stream().anyMatch(other -> other.name().equals(user) && !other.hasPassword());
     }
 
-    private String optional(String keyword) {
+    private String settingOrEmpty(String keyword) {
         return caller.settings().getOrDefault(keyword, "");
     }
 
@@ -239,9 +262,8 @@ record EmergencyLogin(Account account, Sshd.Caller caller, LoginKeys keys, Accou
     }
 
     private boolean usesKeysCommand() {
-        return !caller.setting("authorizedkeyscommand").equals("none")
-                || (!caller.setting("authorizedprincipalscommand").equals("none")
-                        && files(LoginKeys.AUTHORITIES).findAny().isPresent());
+        boolean hasAuthorityFile = files(LoginKeys.AUTHORITIES).findAny().isPresent();
+        return isSet("authorizedkeyscommand") || (isSet("authorizedprincipalscommand") && hasAuthorityFile);
     }
 
     private boolean needsOnlyKey() {
@@ -252,47 +274,51 @@ record EmergencyLogin(Account account, Sshd.Caller caller, LoginKeys keys, Accou
     /** Whether the account's keys, and its password if it has one, satisfy a list of methods. */
     private boolean canAuthenticate(String list) {
         List<String> methods = List.of(list.replace("any", "publickey").split(","));
-        long needed = methods.stream().filter("publickey"::equals).count();
-        return needed > 0
-                && needed <= Math.max(1, fingerprints(usableKeys()).size())
-                && methods.stream()
-                        .allMatch(method -> method.equals("publickey")
-                                || (account.hasPassword() && method.matches("password|keyboard-interactive.*")));
+        int neededKeys = Collections.frequency(methods, "publickey");
+        if (neededKeys == 0) {
+            return false;
+        }
+        // A certificate or a key from a command counts as one key.
+        int availableKeys = Math.max(1, fingerprints(usableKeys()).size());
+        return neededKeys <= availableKeys && methods.stream().allMatch(this::canUse);
+    }
+
+    private boolean canUse(String method) {
+        boolean takesPassword = method.matches("password|keyboard-interactive.*");
+        return method.equals("publickey") || (takesPassword && account.hasPassword());
     }
 
     private Stream<KeyFile> files(String owner) {
         return keys.of(owner).stream().filter(file -> file.isReadFor(caller));
     }
 
-    private Stream<LoginKey> listed(String owner) {
+    private Stream<LoginKey> readableKeys(String owner) {
         return files(owner).filter(file -> file.state() == State.READ).flatMap(file -> file.keys().stream());
     }
 
     Stream<LoginKey> usableKeys() {
-        return listed(account.name())
-                .filter(key ->
-                        !key.marks().contains("authority") && keyFault(key).isEmpty());
+        return readableKeys(account.name())
+                .filter(key -> !key.isAuthority() && keyFault(key).isEmpty());
     }
 
     /** Returns the keys that only {@code from=} keeps from giving a shell for this address. */
     Stream<LoginKey> keysForOtherSources() {
-        String excluded = "not-from=" + caller.address();
-        return listed(account.name())
-                .filter(key -> key.marks().contains(excluded) && !key.marks().contains("authority"))
+        String excluded = excludedSourceMark();
+        return readableKeys(account.name())
+                .filter(key -> key.marks().contains(excluded) && !key.isAuthority())
                 .filter(key -> keyFault(key.withoutMark(excluded)).isEmpty());
     }
 
     /** Returns the authorities whose certificates sshd accepts for the account. */
     private Stream<LoginKey> authorities() {
-        return Stream.concat(
-                listed(LoginKeys.AUTHORITIES).filter(_ -> !principals().isEmpty()),
-                listed(account.name())
-                        .filter(key -> key.marks().contains("authority")
-                                && optionFault(key).isEmpty()));
+        Stream<LoginKey> ofSshd = principals().isEmpty() ? Stream.empty() : readableKeys(LoginKeys.AUTHORITIES);
+        Stream<LoginKey> ofAccount = readableKeys(account.name())
+                .filter(key -> key.isAuthority() && optionFault(key).isEmpty());
+        return Stream.concat(ofSshd, ofAccount);
     }
 
     private Set<String> principals() {
-        return Stream.of(optional("principals").split(" "))
+        return Stream.of(settingOrEmpty("principals").split(" "))
                 .filter(name -> !name.isEmpty())
                 .collect(Collectors.toSet());
     }
@@ -305,8 +331,8 @@ record EmergencyLogin(Account account, Sshd.Caller caller, LoginKeys keys, Accou
             return new FaultMessage(
                     FaultId.of("key-file", file.state(), file.culprit()), file.state().messagePrefix + file.culprit());
         }
-        Optional<FaultMessage> rejected = listed(account.name())
-                .filter(key -> !key.marks().contains("member"))
+        Optional<FaultMessage> rejected = readableKeys(account.name())
+                .filter(key -> !key.isOfMember())
                 .flatMap(key -> keyFault(key).stream())
                 .findFirst();
         if (rejected.isPresent()) {
@@ -314,7 +340,7 @@ record EmergencyLogin(Account account, Sshd.Caller caller, LoginKeys keys, Accou
                     rejected.get().id(),
                     "sshd accepts none of the user's keys: " + rejected.get().text());
         }
-        if (listed(LoginKeys.AUTHORITIES).findAny().isPresent()) {
+        if (readableKeys(LoginKeys.AUTHORITIES).findAny().isPresent()) {
             return new FaultMessage(
                     FaultId.of("no-principal"), "the user has no key, and no principal in AuthorizedPrincipalsFile");
         }
@@ -324,7 +350,7 @@ record EmergencyLogin(Account account, Sshd.Caller caller, LoginKeys keys, Accou
     /** Returns why a key does not give a shell. */
     private Optional<FaultMessage> keyFault(LoginKey key) {
         if (key.isRsa() && key.bits() < Integer.parseInt(caller.settings().getOrDefault("requiredrsasize", "1024"))) {
-            String required = optional("requiredrsasize");
+            String required = settingOrEmpty("requiredrsasize");
             return fault(
                     FaultId.of("rsa-too-small", required, key.bits()),
                     "RequiredRSASize %s excludes a %d-bit RSA key".formatted(required, key.bits()));
@@ -354,26 +380,32 @@ record EmergencyLogin(Account account, Sshd.Caller caller, LoginKeys keys, Accou
     }
 
     private Optional<FaultMessage> optionFault(LoginKey key) {
-        return key.marks().stream()
-                .sorted()
-                .flatMap(mark -> markFault(key, mark).map(text -> new FaultMessage(FaultId.of(KEY_OPTION, mark), text)))
-                .findFirst();
+        for (String mark : new TreeSet<>(key.marks())) {
+            Optional<String> why = whyMarkDeniesShell(key, mark);
+            if (why.isPresent()) {
+                return fault(FaultId.of(KEY_OPTION, mark), why.get());
+            }
+        }
+        return Optional.empty();
     }
 
-    private Stream<String> markFault(LoginKey key, String mark) {
+    private Optional<String> whyMarkDeniesShell(LoginKey key, String mark) {
+        if (mark.equals(excludedSourceMark())) {
+            return Optional.of("from= excludes " + caller.from());
+        }
         return switch (mark) {
-            case "command" -> Stream.of("command= replaces the shell");
-            case "expired" -> Stream.of("expiry-time= has passed");
-            case "invalid" -> Stream.of("a key option is invalid");
-            case "member" -> Stream.of("the key belongs to a cluster member");
+            case "command" -> Optional.of("command= replaces the shell");
+            case "expired" -> Optional.of("expiry-time= has passed");
+            case "invalid" -> Optional.of("a key option is invalid");
+            case "member" -> Optional.of("the key belongs to a cluster member");
             case "principals" ->
-                key.marks().contains("authority")
-                        ? Stream.<String>empty()
-                        : Stream.of("principals= requires cert-authority");
-            default ->
-                mark.equals("not-from=" + caller.address())
-                        ? Stream.of("from= excludes " + caller.from())
-                        : Stream.<String>empty();
+                key.isAuthority() ? Optional.empty() : Optional.of("principals= requires cert-authority");
+            default -> Optional.empty();
         };
+    }
+
+    /** The mark of a key whose {@code from=} excludes this address. */
+    private String excludedSourceMark() {
+        return "not-from=" + caller.address();
     }
 }

@@ -59,7 +59,7 @@ record KeyApproval(Membership membership, Optional<String> ownKey, Set<String> a
         for (LoginKey key : file.keys()) {
             Optional<String> node = file.isShared() ? key.nodeInComment() : Optional.empty();
             long keysOfMember = key.isRsa() ? keysByMember.getOrDefault(node.orElse(""), 0L) : 0;
-            if (!key.marks().contains("expired") && !isCurrentMemberKey(key, node, keysOfMember)) {
+            if (!key.isExpired() && !isCurrentMemberKey(key, node, keysOfMember)) {
                 fault(key, node, keysOfMember)
                         .ifPresent(
                                 fault -> failing.add(new FailingKey(user, file, key, fault, isRemovable(key, fault))));
@@ -91,7 +91,7 @@ record KeyApproval(Membership membership, Optional<String> ownKey, Set<String> a
             return weak;
         }
         // A former member leaves its directory behind. The name in the comment alone is not evidence.
-        if (key.marks().contains("member") && node.isPresent() && !isMember(node.get())) {
+        if (key.isOfMember() && node.isPresent() && !isMember(node.get())) {
             return Optional.of(new FailingKey.FormerMember());
         }
         if (keysOfMember > 1 && !isThisNode(node)) {

@@ -26,27 +26,27 @@ final class KeywordFix {
 
     private static final Set<String> ALGORITHMS = Set.of("ciphers", "macs", "kexalgorithms", "hostkeyalgorithms");
 
-    /** The keywords and values that keep logins working. Lists that accumulate cannot be set by a drop-in. */
-    private static final Map<String, String> FIXABLE = Map.of(
-            "(hostbased|gssapi|kerberos|password|kbdinteractive)authentication|permit(emptypasswords|userenvironment"
-                    + "|userrc|tunnel|tty)|ignore(rhosts|userknownhosts)|x11(forwarding|uselocalhost)|gatewayports"
-                    + "|(allow(agent|tcp|streamlocal)|disable)forwarding|print(motd|lastlog)|compression|usedns"
-                    + "|tcpkeepalive|strictmodes|debianbanner|gssapi(cleanupcredentials|keyexchange)",
-            "[a-z-]+",
-            "usepam|pubkeyauthentication",
-            "yes",
-            "permitrootlogin",
-            "yes|prohibit-password",
-            "logingracetime|clientalive(interval|countmax)",
-            "\\d{1,9}",
-            "max(authtries|sessions|startups)|persourcemaxstartups|unusedconnectiontimeout",
-            "[1-9]\\d{0,8}(:\\d{1,9}){0,2}",
-            "loglevel|syslogfacility|fingerprinthash",
-            "[A-Z0-9]+",
-            "banner",
-            "none|/[\\w./-]+",
-            String.join("|", ALGORITHMS),
-            "\\w[\\w@.,-]*");
+    /** A pattern for keywords, and one for those of their values that keep logins working. */
+    private record Fixable(String keywords, String values) {}
+
+    private static final String ANY_WORD = "[a-z-]+";
+
+    /** Lists that accumulate are missing, because a drop-in cannot set them. */
+    private static final List<Fixable> FIXABLE = List.of(
+            new Fixable("(hostbased|gssapi|kerberos|password|kbdinteractive)authentication", ANY_WORD),
+            new Fixable("permit(emptypasswords|userenvironment|userrc|tunnel|tty)", ANY_WORD),
+            new Fixable("ignore(rhosts|userknownhosts)|gssapi(cleanupcredentials|keyexchange)", ANY_WORD),
+            new Fixable("(allow(agent|tcp|streamlocal)|disable|x11)forwarding|x11uselocalhost|gatewayports", ANY_WORD),
+            new Fixable("print(motd|lastlog)|compression|usedns|tcpkeepalive|strictmodes|debianbanner", ANY_WORD),
+            new Fixable("usepam|pubkeyauthentication", "yes"),
+            new Fixable("permitrootlogin", "yes|prohibit-password"),
+            new Fixable("logingracetime|clientalive(interval|countmax)", "\\d{1,9}"),
+            new Fixable(
+                    "max(authtries|sessions|startups)|persourcemaxstartups|unusedconnectiontimeout",
+                    "[1-9]\\d{0,8}(:\\d{1,9}){0,2}"),
+            new Fixable("loglevel|syslogfacility|fingerprinthash", "[A-Z0-9]+"),
+            new Fixable("banner", "none|/[\\w./-]+"),
+            new Fixable(String.join("|", ALGORITHMS), "\\w[\\w@.,-]*"));
 
     private static final String STARTUPS = "\\d{1,9}:\\d{1,9}:\\d{1,9}";
 
@@ -78,9 +78,7 @@ final class KeywordFix {
                     "Proxmox VE needs root logins between cluster members for migration, replication and shells",
                     "use the check sshd.root-login, which keeps them working");
         }
-        boolean mayBeMember = sshd.missingPeers().isPresent()
-                || sshd.callers().stream().anyMatch(caller -> caller.kind() == Sshd.Kind.PEER);
-        if (mayBeMember && !value.matches(IN_CLUSTER.getOrDefault(keyword, ".*"))) {
+        if (breaksCluster(sshd, keyword, value)) {
             return Remedy.refused(
                     "%s %s would break migration tunnels or consoles between cluster members".formatted(name, value),
                     "set it in a Match block that excludes the members, or waive the check");
@@ -95,16 +93,22 @@ final class KeywordFix {
             return Remedy.refused(
                     "'%s %s' would loosen one of the node's three limits".formatted(name, value), manually);
         }
-        return DropInFix.refusal(sshd, DROP_IN, List.of())
-                .or(() -> causes.stream()
-                        .flatMap(line -> overriding(name, line).stream())
-                        .findFirst())
-                .orElseGet(() -> withOverriddenLine(steps(sshd, name, value, deviation), name, causes));
+        Optional<Remedy> refusal = DropInFix.refusal(sshd, DROP_IN, List.of());
+        if (refusal.isPresent()) {
+            return refusal.get();
+        }
+        for (ConfigLines.Line cause : causes) {
+            Optional<Remedy> prevailing = refusalIfLinePrevails(name, cause);
+            if (prevailing.isPresent()) {
+                return prevailing.get();
+            }
+        }
+        return withOverriddenLine(steps(sshd, name, value, deviation), name, causes);
     }
 
     private static Remedy.Steps steps(Sshd sshd, String name, String value, Deviation deviation) {
         String keyword = SshdKeyword.of(name);
-        Edit edit = new SetKeyword(name, value, removed(deviation, keyword, value));
+        Edit edit = new SetKeyword(name, value, removedAlgorithms(deviation, keyword, value));
         List<String> spellings = List.of(SshdKeyword.withFormerName(keyword).split("\\|", -1));
         return DropInFix.steps(sshd, new Change.EditFile(DROP_IN, edit, /* live= */ false), spellings);
     }
@@ -118,13 +122,15 @@ final class KeywordFix {
                 .orElse(steps);
     }
 
+    /** Returns the value in sshd's syntax, if the check gives a value for every attribute that deviates. */
     private static Optional<String> wanted(Deviation deviation, String keyword) {
-        return deviation
-                .wanted("value")
-                .or(() -> deviation.wanted("words"))
-                .filter(value -> !value.isEmpty() && deviation.wanted().keySet().containsAll(deviation.attributes()))
-                .map(value -> ALGORITHMS.contains(keyword) ? String.join(",", ValueType.words(value)) : value)
-                .map(value -> value.equals(ValueType.UNLIMITED) ? "0" : value);
+        String given =
+                deviation.wanted("value").or(() -> deviation.wanted("words")).orElse("");
+        if (given.isEmpty() || !deviation.wanted().keySet().containsAll(deviation.attributes())) {
+            return Optional.empty();
+        }
+        String value = ALGORITHMS.contains(keyword) ? String.join(",", ValueType.words(given)) : given;
+        return Optional.of(value.equals(ValueType.UNLIMITED) ? "0" : value);
     }
 
     /** Compares two values of the form START:RATE:FULL. A higher rate of dropped connections is stricter. */
@@ -149,11 +155,16 @@ final class KeywordFix {
     }
 
     private static boolean isFixable(String keyword, String value) {
-        return FIXABLE.entrySet().stream()
-                .anyMatch(entry -> keyword.matches(entry.getKey()) && value.matches(entry.getValue()));
+        return FIXABLE.stream()
+                .anyMatch(fixable -> keyword.matches(fixable.keywords()) && value.matches(fixable.values()));
     }
 
-    private static Optional<Remedy> overriding(String name, ConfigLines.Line line) {
+    private static boolean breaksCluster(Sshd sshd, String keyword, String value) {
+        boolean mayBeMember = sshd.missingPeers().isPresent() || sshd.hasPeers();
+        return mayBeMember && !value.matches(IN_CLUSTER.getOrDefault(keyword, ".*"));
+    }
+
+    private static Optional<Remedy> refusalIfLinePrevails(String name, ConfigLines.Line line) {
         if (line.isInMatchBlock()) {
             return Optional.of(Remedy.refused(
                     "%s in %s is in the block 'Match %s', which a drop-in file does not override"
@@ -178,7 +189,7 @@ final class KeywordFix {
     }
 
     /** The algorithms that the fix removes, if it does nothing else. */
-    private static List<String> removed(Deviation deviation, String keyword, String value) {
+    private static List<String> removedAlgorithms(Deviation deviation, String keyword, String value) {
         if (!ALGORITHMS.contains(keyword)
                 || deviation.found().isEmpty()
                 || !(deviation.found().get().value("words") instanceof Reading.Known(var found))) {
@@ -213,15 +224,22 @@ final class KeywordFix {
             for (int i = 0; i < lines.size(); i++) {
                 String[] words = lines.get(i).strip().split("[\\s=]+", 2);
                 if (words.length == 2 && SshdKeyword.of(words[0]).equals(SshdKeyword.of(name))) {
-                    List<String> left = new ArrayList<>(ValueType.words(words[1]));
-                    left.removeAll(removed);
-                    boolean replaces = removed.isEmpty() || words[1].matches("[-+^].*");
-                    lines.set(i, name + " " + (replaces ? value : String.join(",", left)));
+                    lines.set(i, name + " " + valueReplacing(words[1]));
                     return String.join("\n", lines) + "\n";
                 }
             }
             lines.add(name + " " + value);
             return String.join("\n", lines) + "\n";
+        }
+
+        private String valueReplacing(String present) {
+            boolean modifiesDefaultList = present.matches("[-+^].*");
+            if (removed.isEmpty() || modifiesDefaultList) {
+                return value;
+            }
+            List<String> remaining = new ArrayList<>(ValueType.words(present));
+            remaining.removeAll(removed);
+            return String.join(",", remaining);
         }
 
         @Override

@@ -52,7 +52,7 @@ record LoginKeys(
     static final String HOST = "/";
 
     /** The comment that Proxmox VE gives to the key of a member's root. */
-    private static final Pattern NODE_COMMENT = Pattern.compile("root@([A-Za-z0-9-]{1,63})(?:\\..*)?");
+    private static final Pattern NODE_COMMENT = Pattern.compile("root@(?<node>[A-Za-z0-9-]{1,63})(?:\\..*)?");
 
     /** Whether sshd can use a file. */
     enum State {
@@ -118,6 +118,20 @@ record LoginKeys(
             return fingerprint + (comment.isEmpty() ? "" : " (" + Clean.line(comment, SAVED_PLAN_COMMENT_LENGTH) + ")");
         }
 
+        /** Whether it has the option {@code cert-authority}. */
+        boolean isAuthority() {
+            return marks.contains("authority");
+        }
+
+        boolean isExpired() {
+            return marks.contains("expired");
+        }
+
+        /** Whether its comment names a current or former cluster member. */
+        boolean isOfMember() {
+            return marks.contains("member");
+        }
+
         boolean isRsa() {
             return type.equals("RSA");
         }
@@ -125,7 +139,7 @@ record LoginKeys(
         /** Returns the node that a comment such as {@code root@pve1} names. */
         Optional<String> nodeInComment() {
             Matcher node = NODE_COMMENT.matcher(comment);
-            return node.matches() ? Optional.of(node.group(1)) : Optional.empty();
+            return node.matches() ? Optional.of(node.group("node")) : Optional.empty();
         }
 
         LoginKey withoutMark(String mark) {
@@ -180,9 +194,9 @@ record LoginKeys(
             List<String> title = List.of(name.split(" "));
             if (title.getFirst().equals("keys")) {
                 String owner = RowFormat.ofLeading(KeysTitle.class, title).owner();
-                List<String> programs = new ArrayList<>();
-                files.put(owner, files(section.text(), programs));
-                commands.put(owner, programs.stream().distinct().toList());
+                KeySources sources = parseKeySources(section.text());
+                files.put(owner, sources.files());
+                commands.put(owner, sources.commands());
             } else if (title.getFirst().equals("login")) {
                 LoginTitle login = RowFormat.ofLeading(LoginTitle.class, title);
                 Map<String, String> settings = SshdSettings.parse(section.text());
@@ -193,9 +207,9 @@ record LoginKeys(
                 .thenComparing(Sshd.Caller::kind)
                 .thenComparing(Sshd.Caller::address));
         Sections.Section accounts = required(sections, "people");
-        Optional<String> error = Optional.of(required(sections, "fingerprints"))
-                .filter(section -> !section.ok() || !section.text().isEmpty())
-                .map(section -> "ssh-keygen failed: " + section.error());
+        Sections.Section keygen = required(sections, "fingerprints");
+        boolean hasSucceeded = keygen.ok() && keygen.text().isEmpty();
+        Optional<String> error = hasSucceeded ? Optional.empty() : Optional.of("ssh-keygen failed: " + keygen.error());
         boolean isComplete = accounts.ok()
                 && files.containsKey(AUTHORITIES)
                 && Stream.of(accounts.text().split(" ")).allMatch(files::containsKey);
@@ -207,7 +221,11 @@ record LoginKeys(
                 .orElseThrow(() -> new IllegalArgumentException("the section '%s' is missing".formatted(name)));
     }
 
-    private static List<KeyFile> files(String text, List<String> commands) {
+    /** Where sshd gets one account's keys. */
+    private record KeySources(List<KeyFile> files, List<String> commands) {}
+
+    private static KeySources parseKeySources(String text) {
+        List<String> commands = new ArrayList<>();
         List<KeyFile> files = new ArrayList<>();
         List<LoginKey> keys = new ArrayList<>();
         // Backwards, because a file's keys follow it.
@@ -232,7 +250,8 @@ record LoginKeys(
         if (!keys.isEmpty()) {
             throw new IllegalArgumentException("the key list contains keys that are not associated with a file");
         }
-        return List.copyOf(files.reversed());
+        return new KeySources(
+                List.copyOf(files.reversed()), commands.stream().distinct().toList());
     }
 
     private static IllegalArgumentException unrecognized(String line) {
@@ -253,7 +272,7 @@ record LoginKeys(
         return of(user).stream()
                 .filter(file -> file.state() == State.READ)
                 .flatMap(file -> file.keys().stream())
-                .filter(key -> !key.marks().contains("expired") && !key.marks().contains("invalid"));
+                .filter(key -> !key.isExpired() && !key.marks().contains("invalid"));
     }
 
     /**
@@ -261,13 +280,16 @@ record LoginKeys(
      * node's comment, but the cluster authorizes its members' keys only for root.
      */
     Stream<LoginKey> personal(String user) {
-        return usable(user)
-                .filter(key -> !(key.marks().contains("member") && key.isRsa() && isAuthorizedForRoot(key)))
-                .filter(key -> usable(OWN).noneMatch(own -> own.fingerprint().equals(key.fingerprint())));
+        return usable(user).filter(key -> !isOfNode(key));
     }
 
-    private boolean isAuthorizedForRoot(LoginKey key) {
-        return usable("root").anyMatch(listed -> listed.fingerprint().equals(key.fingerprint()));
+    private boolean isOfNode(LoginKey key) {
+        boolean isMemberKey = key.isOfMember() && key.isRsa() && isUsableFor("root", key);
+        return isMemberKey || isUsableFor(OWN, key);
+    }
+
+    private boolean isUsableFor(String owner, LoginKey key) {
+        return usable(owner).anyMatch(listed -> listed.fingerprint().equals(key.fingerprint()));
     }
 
     /** Returns the credentials of each user for a plan, without the keys of nodes. */

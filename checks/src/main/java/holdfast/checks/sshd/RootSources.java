@@ -58,7 +58,7 @@ final class RootSources {
                 .toList();
         this.networks = sshd.hasPeers() ? Cidr.widest(sshd.peerNetworks()) : List.of();
         this.unread = addresses.unread();
-        this.mainAddresses = !sshd.hasPeers() ? List.of() : addresses(Sshd.Kind.PEER, Sshd.Kind.SELF);
+        this.mainAddresses = sshd.hasPeers() ? addresses(Sshd.Kind.PEER, Sshd.Kind.SELF) : List.of();
         this.networkAddresses = addresses.within(networks).stream()
                 .filter(address -> !mainAddresses.contains(address))
                 .toList();
@@ -177,9 +177,10 @@ final class RootSources {
     }
 
     private boolean blocksMember(Sshd.Caller caller) {
-        return caller.rootLogin().compareTo(policy.get(PolicyKeys.SSHD_ROOT_LOGIN_FROM_PEERS)) < 0
-                || (caller.setting("permitrootlogin").equals("forced-commands-only")
-                        && policy.get(PolicyKeys.SSHD_ROOT_LOGIN_FROM_PEERS) != RootLogin.NO);
+        RootLogin required = policy.get(PolicyKeys.SSHD_ROOT_LOGIN_FROM_PEERS);
+        boolean isTooStrict = caller.rootLogin().compareTo(required) < 0;
+        boolean deniesShell = caller.setting("permitrootlogin").equals("forced-commands-only");
+        return isTooStrict || (deniesShell && required != RootLogin.NO);
     }
 
     /** Returns the connections from the policy's sources that sshd blocks. The password settings are another check's. */

@@ -162,9 +162,9 @@ public final class SshRootLogin implements Check.WithFiles<SshRootLogin.Facts> {
 
     /** The addresses from which root must be able to log in. */
     private static List<Cidr> required(Sshd sshd, Policy policy) {
+        boolean requiresMembers = policy.get(PolicyKeys.SSHD_ROOT_LOGIN_FROM_PEERS) != RootLogin.NO;
         Stream<Cidr> members = sshd.callers().stream()
-                .filter(caller -> caller.kind() == Sshd.Kind.PEER
-                        && policy.get(PolicyKeys.SSHD_ROOT_LOGIN_FROM_PEERS) != RootLogin.NO)
+                .filter(caller -> requiresMembers && caller.kind() == Sshd.Kind.PEER)
                 .flatMap(caller -> caller.source().stream());
         return Stream.concat(policy.loginExceptions().rootSources().stream(), members)
                 .distinct()
@@ -201,7 +201,7 @@ public final class SshRootLogin implements Check.WithFiles<SshRootLogin.Facts> {
                     ? Optional.of(fix.remedy())
                     : Optional.empty();
         }
-        return Optional.of(fix.removal(without).filter(_ -> !isNeeded).orElseGet(fix::remedy));
+        return Optional.of(isNeeded ? fix.remedy() : fix.removal(without).orElseGet(fix::remedy));
     }
 
     /** Returns the policy's value for any address, but never a looser one than this. */

@@ -59,7 +59,8 @@ public final class SshdFact implements Fact<SshdFact.State> {
             + ScriptFile.beside(Sshd.class, "effective.pl")
             + "section('finished');\n";
 
-    private static final LoginKeys NO_KEYS = new LoginKeys(Map.of(), Map.of(), List.of(), Optional.empty(), false);
+    private static final LoginKeys NO_KEYS =
+            new LoginKeys(Map.of(), Map.of(), List.of(), Optional.empty(), /* isComplete= */ false);
 
     private final Map<List<String>, Probe.Command<State>> commands = Collections.synchronizedMap(new HashMap<>());
 
@@ -117,17 +118,11 @@ public final class SshdFact implements Fact<SshdFact.State> {
     public Reading<List<Observation>> observe(State state, Query query) {
         Sshd sshd = state.sshd;
         String keyword = SshdKeyword.of(query.subject());
-        Optional<String> doubt = sshd.stale()
-                .map(stale -> "%s: run '%s' and scan again".formatted(stale.why(), stale.command(sshd.reloadCommand())))
-                .or(sshd::otherServer)
-                .or(() -> linesOf(sshd, keyword).unrecognized().stream()
-                        .findFirst()
-                        .map("sshd could not be queried for the block at %s"::formatted));
+        Optional<String> doubt = whyUnreliable(sshd, keyword);
         if (doubt.isPresent()) {
             return new Reading.Unknown<>(doubt.get());
         }
-        if (!sshd.algorithms().containsKey(keyword)
-                && sshd.callers().stream().noneMatch(caller -> caller.settings().containsKey(keyword))) {
+        if (!isReported(sshd, keyword)) {
             return OPTIONAL.contains(keyword)
                     ? Reading.known(List.of())
                     : Reading.unknown(
@@ -139,27 +134,57 @@ public final class SshdFact implements Fact<SshdFact.State> {
         return Reading.known(List.copyOf(observations(sshd, query).keySet()));
     }
 
+    /** Returns why the output of {@code sshd -T} may not be what every connection gets. */
+    private static Optional<String> whyUnreliable(Sshd sshd, String keyword) {
+        if (sshd.stale().isPresent()) {
+            ReloadState.Stale stale = sshd.stale().get();
+            return Optional.of(
+                    "%s: run '%s' and scan again".formatted(stale.why(), stale.command(sshd.reloadCommand())));
+        }
+        if (sshd.otherServer().isPresent()) {
+            return sshd.otherServer();
+        }
+        return linesOf(sshd, keyword).unrecognized().stream()
+                .findFirst()
+                .map("sshd could not be queried for the block at %s"::formatted);
+    }
+
+    private static boolean isReported(Sshd sshd, String keyword) {
+        return sshd.algorithms().containsKey(keyword)
+                || sshd.callers().stream().anyMatch(caller -> caller.settings().containsKey(keyword));
+    }
+
     /** One observation, with an example of its connections, for each result that the query can distinguish. */
     private static Map<Observation, Sshd.Caller> observations(Sshd sshd, Query query) {
         String keyword = SshdKeyword.of(query.subject());
-        Map<List<String>, Sshd.Caller> distinct = new LinkedHashMap<>();
-        for (Sshd.Caller caller : sshd.callers()) {
-            String value =
-                    caller.settings().getOrDefault(keyword, sshd.algorithms().getOrDefault(keyword, ""));
-            distinct.putIfAbsent(
-                    selectsCallers(query) ? List.of(value, caller.user(), kind(caller)) : List.of(value), caller);
-        }
+        Collection<Sshd.Caller> examples = exampleCallers(sshd, keyword, query);
         Map<Observation, Sshd.Caller> found = new LinkedHashMap<>();
-        distinct.forEach((key, caller) -> {
-            String value = SshdKeyword.canonical(keyword, key.getFirst());
+        for (Sshd.Caller caller : examples) {
+            String value = SshdKeyword.canonical(keyword, reportedValue(sshd, keyword, caller));
             Map<String, String> values =
                     Map.of("value", value, "words", value, "user", caller.user(), "caller", kind(caller));
             Observation observation = Observation.of("sshd " + query.subject(), values)
-                    .in(distinct.size() == 1 ? "" : context(caller, distinct.values()))
+                    .in(examples.size() == 1 ? "" : context(caller, examples))
                     .from(origin(sshd, keyword, caller));
             found.put(observation, caller);
-        });
+        }
         return found;
+    }
+
+    /** Returns the first connection with each value, and with each user and kind if the query selects by those. */
+    private static Collection<Sshd.Caller> exampleCallers(Sshd sshd, String keyword, Query query) {
+        Map<List<String>, Sshd.Caller> examples = new LinkedHashMap<>();
+        for (Sshd.Caller caller : sshd.callers()) {
+            String value = reportedValue(sshd, keyword, caller);
+            List<String> distinction =
+                    selectsCallers(query) ? List.of(value, caller.user(), kind(caller)) : List.of(value);
+            examples.putIfAbsent(distinction, caller);
+        }
+        return examples.values();
+    }
+
+    private static String reportedValue(Sshd sshd, String keyword, Sshd.Caller caller) {
+        return caller.settings().getOrDefault(keyword, sshd.algorithms().getOrDefault(keyword, ""));
     }
 
     private static ValueOrigin origin(Sshd sshd, String keyword, Sshd.Caller caller) {
@@ -218,8 +243,9 @@ public final class SshdFact implements Fact<SshdFact.State> {
                     .findFirst()
                     .or(() -> lastFirst.stream().findFirst());
         }
+        Predicate<ConfigLines.Line> modifiesDefaultList = line -> line.value().matches("[-+^].*");
         return written.winner(
-                line -> line.isGlobal() || line.value().matches("[-+^].*") || hasEffectiveValue.test(line), caller);
+                line -> line.isGlobal() || modifiesDefaultList.test(line) || hasEffectiveValue.test(line), caller);
     }
 
     @Override

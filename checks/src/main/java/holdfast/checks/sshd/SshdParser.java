@@ -84,11 +84,12 @@ final class SshdParser {
                 .orElse(Map.of());
     }
 
+    /** The section is empty if the addresses of all members are known. */
     private static Optional<String> missingPeers(Sections sections) {
-        return sections.section("missing-peers")
+        String why = sections.section("missing-peers")
                 .map(section -> section.text().strip())
-                .or(() -> Optional.of("the node did not report them"))
-                .filter(why -> !why.isEmpty());
+                .orElse("the node did not report them");
+        return why.isEmpty() ? Optional.empty() : Optional.of(why);
     }
 
     /** If host bits are set, Proxmox VE uses the enclosing network. */
@@ -131,13 +132,14 @@ final class SshdParser {
                 .orElse(List.of("root"));
         String usualLocal = text(sections, "local").strip();
         List<Caller> callers = new ArrayList<>();
-        sections.all().forEach((name, section) -> {
-            CallerTitle title = RowFormat.parseLeading(CallerTitle.class, List.of(name.split(" ")))
-                    .orElse(null);
+        for (Map.Entry<String, Sections.Section> section : sections.all().entrySet()) {
+            List<String> words = List.of(section.getKey().split(" "));
+            CallerTitle title = RowFormat.parseLeading(CallerTitle.class, words).orElse(null);
             if (title == null) {
-                return;
+                continue;
             }
-            Map<String, String> settings = SshdSettings.parse(settingsText(sections, section.text()));
+            Map<String, String> settings =
+                    SshdSettings.parse(settingsText(sections, section.getValue().text()));
             String to = title.local().equals(usualLocal) ? "" : title.local().replaceFirst("/(\\d+)$", " port $1");
             if (hasMatchBlocks) {
                 Kind kind = Objects.requireNonNull(addresses.get(title.address()), "settings for an unlisted address");
@@ -149,7 +151,7 @@ final class SshdParser {
                     callers.add(new Caller("nobody", address, "", kind, settings, rootGroups));
                 });
             }
-        });
+        }
         List<String> order = List.copyOf(addresses.keySet());
         callers.sort(Comparator.comparing(Caller::user)
                 .thenComparingInt(caller -> order.indexOf(caller.address()))

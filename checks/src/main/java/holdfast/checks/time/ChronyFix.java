@@ -37,16 +37,16 @@ public final class ChronyFix {
     /** With iburst, chrony initially polls every two seconds. A slow or distant server needs more than one burst. */
     private static final Duration SETTLE = Duration.ofMinutes(3);
 
-    private static final Duration SERVICE = Duration.ofSeconds(40);
+    private static final Duration SERVICE_TIMEOUT = Duration.ofSeconds(40);
 
     /** Two packages at most, from a mirror that may be slow. */
-    private static final Duration INSTALL = Duration.ofMinutes(5);
+    private static final Duration INSTALL_TIMEOUT = Duration.ofMinutes(5);
 
     /** The other time daemons. At most one of them is installed, because their packages conflict. */
-    private static final List<String> OTHERS = List.of("systemd-timesyncd", "ntpsec", "ntp", "openntpd");
+    private static final List<String> OTHER_DAEMONS = List.of("systemd-timesyncd", "ntpsec", "ntp", "openntpd");
 
-    /** Its time is that of the installation. */
-    private static final String INSTALLED = "/var/lib/holdfast/.chrony-installed";
+    /** The modification time of this file is the time of the installation. */
+    private static final String INSTALL_MARKER = "/var/lib/holdfast/.chrony-installed";
 
     private static final String APT = "apt-get -qq -o DPkg::Lock::Timeout=60 -o Dpkg::Options::=--force-confold";
 
@@ -68,7 +68,7 @@ public final class ChronyFix {
             "the fix rewrites %s, which could end the authentication of these time servers".formatted(FILE),
             "move their lines to a file of your own in %s, whose name ends with .sources".formatted(TimeState.SOURCES));
 
-    private static final Pattern SERVER = Pattern.compile("(?m)^server (\\S+)");
+    private static final Pattern SERVER = Pattern.compile("(?m)^server (?<name>\\S+)");
 
     /** A running chrony has used up the updates in which it may step the clock, so they are granted again. */
     private static final String STEP_AGAIN =
@@ -86,14 +86,14 @@ public final class ChronyFix {
             printf '%s\\n' "$plan" | awk '$1 == "Remv" && $2 !~ /^(systemd-timesyncd|ntp|ntpsec|openntpd)$/ { print "apt would remove " $2; bad = 1 } END { exit bad }' || exit 1
             @APT@ -y --no-install-recommends --no-upgrade install chrony -o APT::Get::Purge=false || exit 1
             mkdir -p /var/lib/holdfast && touch @MARK@ || exit 1
-            systemctl unmask -q chrony.service && systemctl enable -q chrony.service && systemctl start chrony.service && @SLEW@""".replace("@APT@", APT).replace("@MARK@", INSTALLED).replace("@SLEW@", SLEW);
+            systemctl unmask -q chrony.service && systemctl enable -q chrony.service && systemctl start chrony.service && @SLEW@""".replace("@APT@", APT).replace("@MARK@", INSTALL_MARKER).replace("@SLEW@", SLEW);
 
     private static final String QUERIES = "sntp() (\n%s)\n%s"
             .formatted(
                     Perl.command(ScriptFile.beside(ChronyFix.class, "sntp.pl")),
                     ScriptFile.beside(ChronyFix.class, "clock.sh"));
 
-    private static final Duration WAIT = Duration.ofSeconds(60);
+    private static final Duration SOURCE_WAIT = Duration.ofSeconds(60);
 
     /**
      * A step changes the time of the boot, as computed from the uptime. It follows the selection of a reachable source;
@@ -105,7 +105,7 @@ public final class ChronyFix {
             (@COMMAND@) || exit
             for _ in $(seq @TRIES@); do chronyc -c -n sources 2>/dev/null | grep -Eq '^.,[*],([^,]*,){3}[1-7]' && break; sleep 1; done
             awk -v a="$before" -v b="$(booted)" 'BEGIN { s = b - a; if (s * s > 0.25)
-                printf "@note chrony stepped the clock %s by %.1f s, which neither rollback nor undo reverses\\n", (s < 0 ? "back" : "forward"), (s < 0 ? -s : s) }'""".replace("@TRIES@", Long.toString(WAIT.toSeconds()));
+                printf "@note chrony stepped the clock %s by %.1f s, which neither rollback nor undo reverses\\n", (s < 0 ? "back" : "forward"), (s < 0 ? -s : s) }'""".replace("@TRIES@", Long.toString(SOURCE_WAIT.toSeconds()));
 
     /**
      * The model of the sources template.
@@ -139,36 +139,46 @@ public final class ChronyFix {
                         "correct time.servers in the policy"));
     }
 
+    /** Returns the fix for a node on which chrony is not the only daemon, or is not synchronized. */
     static Remedy of(Synchronized.Facts facts, Policy policy) {
         Optional<Remedy> invalid = invalidServer(policy);
         if (invalid.isPresent()) {
             return invalid.get();
         }
-        if (facts.state().chrony().isOffline()) {
+        TimeState state = facts.state();
+        if (state.chrony().isOffline()) {
             return TimeObstacles.OFFLINE;
         }
-        ChronyFix fix = new ChronyFix(facts, policy.get(PolicyKeys.TIME_SERVERS));
-        boolean hasNoSource = !fix.isSynchronized()
-                && facts.state().chrony().polled().stream().noneMatch(TimeState.PolledSource::responds);
-        Optional<Remedy> futile = TimeObstacles.ofTrial(trial(facts), fix.servers);
-        if (hasNoSource && !trial(facts).gotResponse() && futile.isPresent()) {
-            return futile.get();
+        List<String> servers = policy.get(PolicyKeys.TIME_SERVERS);
+        if (state.isSynchronized("chrony")) {
+            return new ChronyFix(facts, servers).buildRemedy();
         }
-        if (fix.isSynchronized()) {
-            return fix.remedy();
+
+        Optional<Remedy> refusal = noRespondingServer(facts, servers).or(() -> authenticatedFormerServer(state));
+        if (refusal.isPresent()) {
+            return refusal.get();
         }
-        for (FormerServer server : facts.state().formerServers().orElse(List.of())) {
-            if (server.isAuthenticated()) {
-                return TimeObstacles.authenticatedServer(server);
-            }
+        if (!servers.isEmpty()) {
+            return new ChronyFix(facts, servers).buildRemedy();
         }
-        if (!fix.servers.isEmpty()) {
-            return fix.remedy();
-        }
-        Remedy remedy = facts.state().isCutOff() && !fix.isRunning()
-                ? TimeObstacles.cutOff(facts.state())
-                : keepingServers(facts);
-        return TimeObstacles.namingUnreadServers(remedy, facts.state().unreadServers());
+        boolean wouldBeCutOffToo = state.isCutOff() && !state.active().contains("chrony");
+        Remedy remedy = wouldBeCutOffToo ? TimeObstacles.cutOff(state) : keepingServers(facts);
+        return TimeObstacles.namingUnreadServers(remedy, state.unreadServers());
+    }
+
+    /** Refuses if neither chrony's sources nor the policy's servers respond. */
+    private static Optional<Remedy> noRespondingServer(Synchronized.Facts facts, List<String> servers) {
+        TimeSources.Trial trial = trial(facts);
+        boolean hasRespondingSource =
+                facts.state().chrony().polled().stream().anyMatch(TimeState.PolledSource::responds);
+        return hasRespondingSource || trial.gotResponse() ? Optional.empty() : TimeObstacles.ofTrial(trial, servers);
+    }
+
+    private static Optional<Remedy> authenticatedFormerServer(TimeState state) {
+        return state.formerServers().orElse(List.of()).stream()
+                .filter(FormerServer::isAuthenticated)
+                .findFirst()
+                .map(TimeObstacles::authenticatedServer);
     }
 
     private static TimeSources.Trial trial(Synchronized.Facts facts) {
@@ -197,33 +207,35 @@ public final class ChronyFix {
         Change isLoaded = new Change.Verify(
                 "chronyc -c -N sources -a | grep -qF%s || { echo 'chrony has not loaded the new time servers'; exit 1; }"
                         .formatted(patterns));
-        return new ChronyFix(facts, servers).withoutStep(List.of(isLoaded, KEEPS_AUTHENTICATION));
+        return new ChronyFix(facts, servers).buildReload(List.of(isLoaded, KEEPS_AUTHENTICATION));
     }
 
     /** Replaces the servers in the present {@link #FILE} of a running chrony. An empty policy keeps them. */
     static Optional<Remedy> replacing(String text, Synchronized.Facts facts, Policy policy) {
-        List<String> servers = policy.get(PolicyKeys.TIME_SERVERS);
-        if (servers.isEmpty()) {
-            servers = SERVER.matcher(text)
-                    .results()
-                    .map(line -> line.group(1))
-                    .distinct()
-                    .toList();
-        }
+        List<String> listed = policy.get(PolicyKeys.TIME_SERVERS);
+        List<String> servers = listed.isEmpty() ? serversIn(text) : listed;
         if (servers.isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(new ChronyFix(facts, servers).withoutStep(List.of()));
+        return Optional.of(new ChronyFix(facts, servers).buildReload(List.of()));
+    }
+
+    private static List<String> serversIn(String text) {
+        return SERVER.matcher(text)
+                .results()
+                .map(line -> line.group("name"))
+                .distinct()
+                .toList();
     }
 
     /** Loads the servers into a running chrony, if they agree with the clock. */
-    private Remedy withoutStep(List<Change> safeguards) {
+    private Remedy buildReload(List<Change> safeguards) {
         addValidatedSources();
         changes.add(RELOAD);
         changes.addAll(safeguards);
         Remedy.Steps steps = Remedy.steps(changes.toArray(Change[]::new)).settlingWithin(SETTLE);
         return steps.given(Change.Precondition.keeps(
-                query("replacement_obstacle"),
+                clockScript("replacement_obstacle"),
                 "the new time servers may not keep the clock synchronized",
                 new TimeObstacles(steps, /* isRunning= */ true, /* ignoresServers= */ false, List.of())));
     }
@@ -241,30 +253,32 @@ public final class ChronyFix {
             }
         }
         List<String> names = former.stream().map(FormerServer::name).distinct().toList();
-        return new ChronyFix(facts, names).remedy();
+        return new ChronyFix(facts, names).buildRemedy();
     }
 
-    private Remedy remedy() {
+    /** Collects the changes and notes, so each instance calls it only once. */
+    private Remedy buildRemedy() {
         if (state.chrony().installed()) {
-            Optional<Remedy> refused = useOnlyChrony();
-            if (refused.isPresent()) {
-                return refused.get();
+            Optional<Remedy> refusal = obstacleOfInstalledChrony();
+            if (refusal.isPresent()) {
+                return refusal.get();
             }
+            addSwitchToChrony();
         } else {
-            install();
+            addInstallation();
         }
         noteFormerServers();
         if (state.active().stream().anyMatch(daemon -> daemon.contains("ntp"))) {
             changes.add(
                     Change.Precondition.unused(
-                            query("other_clients"),
+                            clockScript("other_clients"),
                             "chrony would replace the daemon that serves time to other hosts, and serves none by default",
                             "point them to another server, or install chrony manually and add 'allow NETWORK' to /etc/chrony/chrony.conf"));
         }
         if (!isSynchronized()) {
             changes.add(Change.Precondition.ends(
                             "the steady clock of the node and its running containers (neither rollback nor undo reverses a step)",
-                            query("step"))
+                            clockScript("step"))
                     .identifiedBy(Identity.of(List.of("the steady clock"))));
         }
         if (writesSources()) {
@@ -282,7 +296,11 @@ public final class ChronyFix {
         List<String> dropped = new ArrayList<>();
         for (FormerServer server : state.formerServers().orElse(List.of())) {
             boolean isKept = writesSources() && servers.contains(server.name());
-            (isKept ? kept : dropped).add(server.describe());
+            if (isKept) {
+                kept.add(server.describe());
+            } else {
+                dropped.add(server.describe());
+            }
         }
         if (!dropped.isEmpty()) {
             notes.add("chrony does not take over these time servers: " + Plural.list(dropped, 8));
@@ -295,12 +313,12 @@ public final class ChronyFix {
     private Remedy.Steps unlessObstructed(Remedy.Steps steps) {
         boolean ignoresServers = !servers.isEmpty() && !writesSources();
         return steps.given(Change.Precondition.keeps(
-                query("obstacle"),
+                clockScript("obstacle"),
                 "the clock would not be synchronized within three minutes",
-                new TimeObstacles(steps, isRunning(), ignoresServers, slewManually())));
+                new TimeObstacles(steps, isRunning(), ignoresServers, manualSlewSteps())));
     }
 
-    private List<CharSequence> slewManually() {
+    private List<CharSequence> manualSlewSteps() {
         List<CharSequence> steps = new ArrayList<>();
         if (!state.chrony().installed()) {
             steps.add(
@@ -311,7 +329,7 @@ public final class ChronyFix {
                     "add the servers: printf 'server %%s iburst\\n' %s >%s".formatted(String.join(" ", servers), FILE));
         }
         if (state.chrony().installed() && !isRunning()) {
-            String start = unit().start(SERVICE).manual() + TimeObstacles.WITHOUT_STEP;
+            String start = unit().start(SERVICE_TIMEOUT).manual() + TimeObstacles.WITHOUT_STEP;
             steps.add("start chrony without stepping the clock: " + start);
         } else {
             steps.add(TimeObstacles.RESTART);
@@ -321,7 +339,7 @@ public final class ChronyFix {
     }
 
     /** Calls a function of {@code clock.sh}. */
-    private String query(String function) {
+    private String clockScript(String function) {
         String newServers = writesSources() ? String.join(" ", servers) : "";
         String estimate =
                 clock.map(offset -> Long.toString(correctionSeconds(offset))).orElse("");
@@ -341,44 +359,55 @@ public final class ChronyFix {
                         run.purpose(),
                         run.undo(),
                         run.touches(),
-                        run.limit().plus(WAIT),
+                        run.limit().plus(SOURCE_WAIT),
                         run.manual())
                 .declaring(run.effects());
     }
 
-    /** For an installed chrony: stops the other daemons, starts chrony, and adds servers if it has no source. */
-    private Optional<Remedy> useOnlyChrony() {
+    /** Refuses if chronyd rejects its configuration, or if it runs unsynchronized and cannot be given other servers. */
+    private Optional<Remedy> obstacleOfInstalledChrony() {
+        TimeState.Chrony chrony = state.chrony();
+        if (isSynchronized()) {
+            return Optional.empty();
+        }
+        if (!chrony.readsSources().isKnown()) {
+            return TimeObstacles.ofConfiguration(chrony);
+        }
+        if (!isRunning()) {
+            return Optional.empty();
+        }
+        return servers.isEmpty()
+                ? Optional.of(TimeObstacles.withoutServers(chrony))
+                : TimeObstacles.ofConfiguration(chrony);
+    }
 
-        if (!isSynchronized() && state.chrony().readsSources() instanceof Reading.Unknown<Boolean>) {
-            return TimeObstacles.ofConfiguration(state.chrony());
-        }
-        if (isRunning() && !isSynchronized() && servers.isEmpty()) {
-            return Optional.of(TimeObstacles.withoutServers(state.chrony()));
-        }
+    /** For an installed chrony: adds servers if it has no source, stops the other daemons, and starts chrony. */
+    private void addSwitchToChrony() {
         if (!isSynchronized() && !servers.isEmpty()) {
-            if (state.chrony().readsSources().orThrow()) {
-                addValidatedSources();
-                if (isRunning()) {
-                    addReload();
-                }
-            } else if (isRunning()) {
-                return TimeObstacles.ofConfiguration(state.chrony());
-            } else {
-                notes.add(
-                        "the chrony configuration does not include %s, so chrony starts with its existing sources and without time.servers"
-                                .formatted(TimeState.SOURCES));
-            }
+            addServers();
         }
         for (String daemon : state.active()) {
             ServiceUnit other = state.units().get(daemon);
             if (other != null && !daemon.equals("chrony")) {
-                changes.add(other.stop(SERVICE));
+                changes.add(other.stop(SERVICE_TIMEOUT));
             }
         }
         if (!isRunning()) {
             changes.add(reportingStep(startWithoutStep()));
         }
-        return Optional.empty();
+    }
+
+    private void addServers() {
+        if (!state.chrony().readsSources().orThrow()) {
+            notes.add(
+                    "the chrony configuration does not include %s, so chrony starts with its existing sources and without time.servers"
+                            .formatted(TimeState.SOURCES));
+            return;
+        }
+        addValidatedSources();
+        if (isRunning()) {
+            addReload();
+        }
     }
 
     /** chronyd responds with "200 OK" even for a file that it cannot use, so the file is validated separately first. */
@@ -396,13 +425,13 @@ public final class ChronyFix {
 
     private void addReload() {
         String command = STEP_AGAIN + " && " + RELOAD.command();
-        changes.add(
-                reportingStep(new Change.Run(command, "wait for the new time sources", "", List.of(), SERVICE, "")));
+        changes.add(reportingStep(
+                new Change.Run(command, "wait for the new time sources", "", List.of(), SERVICE_TIMEOUT, "")));
         changes.add(RELOAD);
     }
 
     private Change.Run startWithoutStep() {
-        Change.Run start = unit().start(SERVICE);
+        Change.Run start = unit().start(SERVICE_TIMEOUT);
         return new Change.Run(
                         start.command() + " && " + SLEW, start.purpose(), start.undo(), start.touches(), start.limit())
                 .declaring(start.effects())
@@ -410,8 +439,8 @@ public final class ChronyFix {
     }
 
     /** Debian's package enables and starts the service, and apt removes the conflicting daemon. */
-    private void install() {
-        List<String> replaced = OTHERS.stream()
+    private void addInstallation() {
+        List<String> replaced = OTHER_DAEMONS.stream()
                 .filter(name -> state.chrony().packages().get(name) == TimeState.PackageStatus.INSTALLED)
                 .toList();
         if (!servers.isEmpty()) {
@@ -439,18 +468,18 @@ public final class ChronyFix {
             effects.add(Effect.Kind.PACKAGE.of(name).reversed());
             effects.add(Effect.unit(name));
         }
-        return new Change.Run(INSTALL_COMMAND, purpose, uninstall(replaced), List.of(), INSTALL)
+        return new Change.Run(INSTALL_COMMAND, purpose, undoCommand(replaced), List.of(), INSTALL_TIMEOUT)
                 .declaring(List.copyOf(effects))
                 .manual("apt install chrony");
     }
 
-    private String uninstall(List<String> replaced) {
+    private String undoCommand(List<String> replaced) {
         // Preserve what existed before the installation: the configuration of a previously removed chrony.
         boolean hadConfiguration = state.chrony().packages().get("chrony") == TimeState.PackageStatus.CONFIG_FILES;
         StringBuilder undo = new StringBuilder(AptLock.WAIT + AptLock.RECOVERY + AptLock.KEEPING_DATA)
                 .append(
                         "export LC_ALL=C DEBIAN_FRONTEND=noninteractive; recover_dpkg chrony %s && keeping_data %s chrony "
-                                .formatted(String.join(" ", replaced), INSTALLED));
+                                .formatted(String.join(" ", replaced), INSTALL_MARKER));
         if (replaced.isEmpty()) {
             return undo.append(APT)
                     .append(hadConfiguration ? " -y remove chrony" : " -y purge chrony")
@@ -473,6 +502,7 @@ public final class ChronyFix {
         return state.units().getOrDefault("chrony", new ServiceUnit(CHRONY, "", "", "", false));
     }
 
+    /** Whether the changes that were added so far write {@link #FILE}. */
     private boolean writesSources() {
         return changes.stream().anyMatch(Change.WriteFile.class::isInstance);
     }

@@ -74,12 +74,15 @@ public final class Synchronized implements Check.WithFiles<Synchronized.Facts> {
         Verdict clock = evaluateClock(facts, policy);
         List<String> servers = policy.get(PolicyKeys.TIME_SERVERS);
         List<String> active = facts.state().active();
-        if (servers.isEmpty() || active.size() != 1 || !facts.state().isSynchronized(active.getFirst())) {
+        boolean hasOneSynchronizedDaemon = active.size() == 1 && facts.state().isSynchronized(active.getFirst());
+        if (servers.isEmpty() || !hasOneSynchronizedDaemon) {
             return clock;
         }
-        return unusedServers(facts, servers, policy)
-                .map(fault -> clock instanceof Verdict.Pass ? fault : FaultId.withFurther(clock, fault))
-                .orElse(clock);
+        Optional<Verdict> unused = unusedServers(facts, servers, policy);
+        if (unused.isEmpty()) {
+            return clock;
+        }
+        return clock instanceof Verdict.Pass ? unused.get() : FaultId.withFurther(clock, unused.get());
     }
 
     /** A fix that starts or stops a daemon can leave the servers to the next run. The fix that adds them verifies that. */

@@ -442,7 +442,7 @@ public final class QuorumPoll {
                 .toList();
         return Placement.of(all, QuorumPoll::missing).clusters().stream()
                 .filter(cluster -> !cluster.isStandalone()
-                        && state(cluster.group().members()).responded())
+                        && state(cluster.group().members()).haveAllPresentResponded())
                 .flatMap(cluster -> cluster.nodes().stream())
                 .map(QueriedNode::name)
                 .filter(name -> !results.containsKey(name))

@@ -132,17 +132,17 @@ public final class ClusterState {
          * a start, corosync expects only the members' votes until more are present at once (votequorum_readconfig,
          * recalculate_quorum).
          */
-        private OptionalInt leastExpected() {
-            return conf().stream()
-                    .mapToInt(conf -> conf.expectedVotes().orElse(QuorumOptions.memberVotes(conf)))
-                    .findFirst();
+        private static int leastExpected(CorosyncConf conf) {
+            return conf.expectedVotes().orElse(QuorumOptions.memberVotes(conf));
         }
 
         /** last_man_standing and allow_downscale lower and raise the expected votes automatically. */
         private boolean isLoweredManually() {
             boolean isAutomatic =
                     count.flags().contains("LastManStanding") || count.flags().contains("AllowDownscale");
-            return !isAutomatic && leastExpected().stream().anyMatch(least -> count.expected() < least);
+            return !isAutomatic
+                    && conf().filter(conf -> count.expected() < leastExpected(conf))
+                            .isPresent();
         }
 
         /** The names of the configured members that it does not see. */
@@ -159,14 +159,14 @@ public final class ClusterState {
          * separately.
          */
         public boolean lacksDevice() {
-            return conf().flatMap(CorosyncConf::device)
-                            .filter(device -> device.votes() > 0)
-                            .isPresent()
-                    && count.deviceVotes() == 0;
+            boolean hasVotingDevice = conf().flatMap(CorosyncConf::device)
+                    .filter(device -> device.votes() > 0)
+                    .isPresent();
+            return hasVotingDevice && count.deviceVotes() == 0;
         }
 
         /** Returns the configured votes, or the expected votes if that is more. */
-        public int wanted() {
+        public int wantedVotes() {
             return Math.max(configured().orElse(0), count.expected());
         }
     }
@@ -178,6 +178,11 @@ public final class ClusterState {
     public record Partition(String ringId, Set<Integer> ids, List<RespondingMember> members) {
         public Partition {
             members = List.copyOf(members);
+        }
+
+        private static Partition of(List<RespondingMember> members) {
+            RespondingMember first = members.getFirst();
+            return new Partition(first.count().ringId(), first.sees(), members);
         }
     }
 
@@ -331,17 +336,20 @@ public final class ClusterState {
 
     /** Only a member itself knows all of its addresses. */
     private Reading<Votes> withDeviceMember(Votes votes) {
-        Reading<Votes> result = Reading.known(votes);
-        if (votes.device().isPresent() && votes.deviceMember().isEmpty()) {
-            for (MemberState state : states().toList()) {
-                Reading<Boolean> serves = state.servesDevice();
-                if (serves.matches(known -> known)) {
-                    return Reading.known(votes.withDeviceOn(Optional.of(state.name())));
-                }
-                result = result.then(known -> serves.map(_ -> known));
+        if (votes.device().isEmpty() || votes.deviceMember().isPresent()) {
+            return Reading.known(votes);
+        }
+        for (MemberState state : states().toList()) {
+            if (state.servesDevice().orElse(false)) {
+                return Reading.known(votes.withDeviceOn(Optional.of(state.name())));
             }
         }
-        return result;
+        for (MemberState state : states().toList()) {
+            if (state.servesDevice() instanceof Reading.Unknown(var why)) {
+                return new Reading.Unknown<>(why);
+            }
+        }
+        return Reading.known(votes);
     }
 
     /** Returns the member that runs the server of the cluster's own QDevice. */
@@ -357,10 +365,7 @@ public final class ClusterState {
                     .computeIfAbsent(responder.count().ringId() + " " + responder.sees(), _ -> new ArrayList<>())
                     .add(responder);
         }
-        return byMembership.values().stream()
-                .map(responding -> new Partition(
-                        responding.get(0).count().ringId(), responding.get(0).sees(), responding))
-                .toList();
+        return byMembership.values().stream().map(Partition::of).toList();
     }
 
     /** Describes what the members of a partition see. */
@@ -449,16 +454,21 @@ public final class ClusterState {
 
     /** Returns the address at which the other members log in to one: that of its host name, or else of its first link. */
     String loginAddress(String node) {
-        String name = idOf(node).stream()
-                .mapToObj(id -> names.getOrDefault(id, node))
-                .findFirst()
-                .orElse(node);
-        return states().flatMap(state -> state.membership().members().stream())
-                .flatMap(members ->
-                        Optional.ofNullable(members.nodes().get(name)).flatMap(Membership.MemberNode::ip).stream())
+        OptionalInt id = idOf(node);
+        String name = id.isPresent() ? nameOf(id.getAsInt()) : node;
+        return states().flatMap(state -> hostAddress(name, state).stream())
                 .findFirst()
                 .or(() -> addressesOf(name).stream().findFirst())
                 .orElse(name);
+    }
+
+    /** Returns the address of a member's host name, as another member reports it. */
+    private static Optional<String> hostAddress(String name, MemberState reporter) {
+        return reporter.membership()
+                .members()
+                .toOptional()
+                .map(members -> members.nodes().get(name))
+                .flatMap(Membership.MemberNode::ip);
     }
 
     /** Returns the member with this ID, if it was queried. */
@@ -474,20 +484,24 @@ public final class ClusterState {
      * inventory name takes precedence.
      */
     public OptionalInt idOf(String name) {
-        String own = queried.stream()
+        String host = queried.stream()
                 .filter(view -> view.isCalled(name))
                 .flatMap(view -> view.name().stream())
                 .findFirst()
                 .orElse(name);
-        OptionalInt byName = uniqueId(member -> member.equalsIgnoreCase(own));
-        if (byName.isPresent() || (!own.contains(".") && !own.contains(":"))) {
+        OptionalInt byName = idOfMember(host);
+        boolean isShortName = !host.contains(".") && !host.contains(":");
+        if (byName.isPresent() || isShortName) {
             return byName;
         }
-        OptionalInt byAddress = uniqueId(member -> addressesOf(member).contains(own));
+        OptionalInt byAddress = uniqueId(member -> addressesOf(member).contains(host));
         // The first octet of an address is not a name.
-        return byAddress.isPresent() || own.matches("[0-9.]+")
-                ? byAddress
-                : uniqueId(member -> member.equalsIgnoreCase(own.replaceFirst("\\..*", "")));
+        boolean isIpv4Address = host.matches("[0-9.]+");
+        if (byAddress.isPresent() || isIpv4Address) {
+            return byAddress;
+        }
+        String withoutDomain = host.replaceFirst("\\..*", "");
+        return idOfMember(withoutDomain);
     }
 
     /** Unlike {@link #idOf}, it accepts only the name in the cluster, which can be another member's inventory name. */
@@ -546,24 +560,27 @@ public final class ClusterState {
      * @param without the IDs of members to ignore
      */
     public int margin(RespondingMember responder, Set<Integer> without) {
-        boolean shared = deviceMember().isPresent();
-        return responding().stream()
-                .filter(other ->
-                        other.count().quorate() == responder.count().quorate() && !isAmong(other.node(), without))
-                .mapToInt(other -> margin(other.count(), shared))
+        boolean deviceOnMember = deviceMember().isPresent();
+        return responding.stream()
+                .filter(other -> other.count().quorate() == responder.count().quorate())
+                .filter(other -> !isAmong(other.node(), without))
+                .mapToInt(other -> margin(other.count(), deviceOnMember))
                 .min()
-                .orElse(margin(responder.count(), shared));
+                .orElse(margin(responder.count(), deviceOnMember));
     }
 
     /** Returns the spare votes in one member's count; negative only without quorum. */
     public static int margin(Quorum count, boolean deviceOnMember) {
-        return count.margin() - (deviceOnMember ? Math.min(count.deviceVotes(), Math.max(0, count.margin())) : 0);
+        if (!deviceOnMember || count.margin() <= 0) {
+            return count.margin();
+        }
+        return Math.max(0, count.margin() - count.deviceVotes());
     }
 
     /** The members whose corosync counts fewer votes than are configured, or than it expects. */
     public List<RespondingMember> incomplete() {
         return responding().stream()
-                .filter(responder -> responder.count().total() < responder.wanted())
+                .filter(responder -> responder.count().total() < responder.wantedVotes())
                 .toList();
     }
 
@@ -571,20 +588,27 @@ public final class ClusterState {
      * Whether every member that corosync counts as present has responded, so that there is no need to wait for the
      * others.
      */
-    public boolean responded() {
-        Set<Integer> respondingIds = new TreeSet<>();
-        Set<Integer> seen = new TreeSet<>();
-        for (RespondingMember responder : responding) {
-            idOf(responder.node()).ifPresent(respondingIds::add);
-            seen.addAll(responder.sees());
+    public boolean haveAllPresentResponded() {
+        Set<Integer> respondingIds = respondingIds();
+        return !respondingIds.isEmpty() && respondingIds.containsAll(seenIds());
+    }
+
+    private Set<Integer> respondingIds() {
+        Set<Integer> ids = new TreeSet<>();
+        for (RespondingMember member : responding) {
+            idOf(member.node()).ifPresent(ids::add);
         }
-        return !respondingIds.isEmpty() && respondingIds.containsAll(seen);
+        return ids;
+    }
+
+    /** Returns the members that at least one responding member sees in its partition. */
+    private Set<Integer> seenIds() {
+        return responding.stream().flatMap(member -> member.sees().stream()).collect(Collectors.toSet());
     }
 
     /** Returns the configured members that no responding member sees: they are down or in a separate partition. */
     public List<String> unseen() {
-        Set<Integer> seen = new TreeSet<>();
-        responding().forEach(responder -> seen.addAll(responder.sees()));
+        Set<Integer> seen = seenIds();
         return names().entrySet().stream()
                 .filter(entry -> !seen.contains(entry.getKey()))
                 .map(Map.Entry::getValue)
@@ -611,7 +635,10 @@ public final class ClusterState {
     public Set<Integer> beingChanged() {
         Set<Integer> ids = new TreeSet<>();
         for (RunActivity activity : work.activities()) {
-            activity.member().orElse(Optional.empty()).map(this::idOfMember).ifPresent(id -> id.ifPresent(ids::add));
+            Optional<String> member = activity.member().orElse(Optional.empty());
+            if (member.isPresent()) {
+                idOfMember(member.get()).ifPresent(ids::add);
+            }
         }
         return ids;
     }
@@ -626,22 +653,21 @@ public final class ClusterState {
     /** Returns the members whose links reach none of the other members. */
     public List<RespondingMember> isolated() {
         return responding.stream()
-                .filter(responder -> responder
-                        .state()
-                        .corosync()
-                        .then(RunningCorosync::links)
-                        .matches(LinkStates::isolated))
+                .filter(member -> linkStates(member.state()).matches(LinkStates::isolated))
                 .toList();
+    }
+
+    private static Reading<LinkStates> linkStates(MemberState member) {
+        return member.corosync().then(RunningCorosync::links);
     }
 
     /** Returns the links reported down to members that are up: counted by corosync, or responding to this run. */
     public List<DeadLink> deadLinks() {
-        Set<Integer> responded = new TreeSet<>();
-        responding.forEach(member -> idOf(member.node()).ifPresent(responded::add));
+        Set<Integer> respondingIds = respondingIds();
         List<DeadLink> dead = new ArrayList<>();
         for (RespondingMember member : responding) {
             Set<Integer> up = new TreeSet<>(member.sees());
-            up.addAll(responded);
+            up.addAll(respondingIds);
             dead.addAll(deadLinks(member.state(), up));
         }
         return dead;
@@ -649,10 +675,8 @@ public final class ClusterState {
 
     private List<DeadLink> deadLinks(MemberState member, Set<Integer> up) {
         List<DeadLink> dead = new ArrayList<>();
-        for (LinkStates.Link link : member.corosync()
-                .then(RunningCorosync::links)
-                .map(LinkStates::links)
-                .orElse(List.of())) {
+        List<LinkStates.Link> links = linkStates(member).map(LinkStates::links).orElse(List.of());
+        for (LinkStates.Link link : links) {
             for (int peer : link.peers().keySet()) {
                 if (up.contains(peer) && !link.reaches(peer)) {
                     dead.add(new DeadLink(member.name(), nameOf(peer), link.number()));
@@ -675,7 +699,9 @@ public final class ClusterState {
         }
         for (MemberState state : states().toList()) {
             Reading<Optional<String>> own = state.files().then(ClusterFiles::corosyncConf);
-            best = version(own) > version(best) ? own : best;
+            if (version(own) > version(best)) {
+                best = own;
+            }
         }
         return best;
     }
@@ -689,22 +715,24 @@ public final class ClusterState {
         return fromBestMember(ClusterFiles::highAvailability);
     }
 
-    /** Prefers quorate members: the files of an isolated member are stale. */
+    /** Returns the first known value, or else the last error. */
     private <T> Reading<T> fromBestMember(Function<ClusterFiles, Reading<T>> part) {
         Reading<T> last = Reading.unknown("no member could be queried");
-        List<MemberState> order = new ArrayList<>();
-        referenceMember().ifPresent(responder -> order.add(responder.state()));
-        responding().stream()
-                .filter(responder -> responder.count().quorate())
-                .forEach(responder -> order.add(responder.state()));
-        states().forEach(order::add);
-        for (MemberState state : order) {
+        for (MemberState state : quorateStatesFirst()) {
             last = state.files().then(part);
             if (last.isKnown()) {
                 return last;
             }
         }
         return last;
+    }
+
+    /** Starts with the reference member and the quorate ones, because the files of an isolated member are stale. */
+    private List<MemberState> quorateStatesFirst() {
+        Stream<RespondingMember> quorate =
+                responding.stream().filter(member -> member.count().quorate());
+        Stream<RespondingMember> preferred = Stream.concat(referenceMember().stream(), quorate);
+        return Stream.concat(preferred.map(RespondingMember::state), states()).toList();
     }
 
     private Stream<MemberState> states() {

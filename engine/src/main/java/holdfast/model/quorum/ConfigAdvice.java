@@ -53,7 +53,7 @@ public final class ConfigAdvice {
 
     private final ClusterState cluster;
     private final Rejoin rejoin;
-    private final Reading<Optional<String>> sharedRead;
+    private final Reading<Optional<String>> sharedReading;
     private final Optional<String> shared;
     private final Optional<CorosyncConf> sharedConf;
     private final List<Member> all = new ArrayList<>();
@@ -65,8 +65,8 @@ public final class ConfigAdvice {
     public ConfigAdvice(ClusterState cluster, Rejoin rejoin) {
         this.cluster = cluster;
         this.rejoin = rejoin;
-        this.sharedRead = cluster.sharedText();
-        this.shared = sharedRead.orElse(Optional.empty());
+        this.sharedReading = cluster.sharedText();
+        this.shared = sharedReading.orElse(Optional.empty());
         this.sharedConf = shared.flatMap(text -> CorosyncConf.read(text).toOptional());
         boolean isQuorate = cluster.referenceMember()
                 .filter(member -> member.count().quorate())
@@ -95,7 +95,8 @@ public final class ConfigAdvice {
         List<RejoinFault> faults = rejoin.faults().stream()
                 .filter(fault -> fault.cause() != Cause.HOST)
                 .toList();
-        if (faults.isEmpty() && !rejoin.isSharedFileRejected() && !inQuorum.isEmpty()) {
+        boolean hasOnlyDifferences = faults.isEmpty() && !rejoin.isSharedFileRejected();
+        if (hasOnlyDifferences && !inQuorum.isEmpty()) {
             steps.add("retry in a few seconds: a corosync.conf change may still be propagating");
         }
         // With two_node or a QDevice, half of the members can have quorum.
@@ -145,7 +146,7 @@ public final class ConfigAdvice {
     /** Returns whether the steps change the shared file. */
     private boolean repairInQuorum() {
         String first = inQuorum.getFirst().node();
-        if (!sharedRead.isKnown()) {
+        if (!sharedReading.isKnown()) {
             steps.add("on %s, check why /etc/pve is not available: systemctl status pve-cluster".formatted(first));
             return false;
         }
@@ -172,7 +173,7 @@ public final class ConfigAdvice {
             steps.add("replace the local file with the shared one; on %s: cp %s %s"
                     .formatted(String.join(", ", differing), SHARED_FILE, LOCAL_FILE));
         }
-        load(first);
+        addReloadSteps(first);
         return false;
     }
 
@@ -239,8 +240,9 @@ public final class ConfigAdvice {
     }
 
     /** Loads a valid shared file, which needs a restart only for the settings that a reload leaves as they are. */
-    private void load(String node) {
-        Optional<Member> outdated = inQuorum.stream().filter(this::runsOther).findFirst();
+    private void addReloadSteps(String node) {
+        Optional<Member> outdated =
+                inQuorum.stream().filter(this::runsOtherConfiguration).findFirst();
         Optional<Member> refusing = inQuorum.stream()
                 .filter(member -> member.state().settings().matches(RunningCorosync.Settings::isReloadRefused))
                 .findFirst();
@@ -260,7 +262,7 @@ public final class ConfigAdvice {
         }
     }
 
-    private boolean runsOther(Member member) {
+    private boolean runsOtherConfiguration(Member member) {
         return member.running().isPresent()
                 && sharedConf.isPresent()
                 && !member.running().equals(sharedConf);
@@ -286,7 +288,7 @@ public final class ConfigAdvice {
                     : copyFrom(cluster, source.get().node(), SHARED_FILE, LOCAL_FILE);
             steps.add("on %s: %s".formatted(member.node(), command));
         }
-        if (needsFile || runsOther(member) || hasFault(member)) {
+        if (needsFile || runsOtherConfiguration(member) || hasFault(member)) {
             restarted.add(member.node());
         }
     }

@@ -138,7 +138,7 @@ public record Headroom(
                             ? "no other member responded"
                             : "the other members did not report their free capacity");
         }
-        Headroom found = of(place(guests, targets.loads(), migration, starts), from, guests.keySet(), targets);
+        Headroom found = summarize(place(guests, targets.loads(), migration, starts), from, guests.keySet(), targets);
         // A member with unknown capacity may have the room that the others lack, or may be the one that HA chooses.
         if (!targets.unknown().isEmpty() && (found.decision() == Decision.NO_GO || migration.isPresent())) {
             String why = "%s did not report free capacity; on the remaining members: %s"
@@ -226,16 +226,17 @@ public record Headroom(
         return new Packing(placement, targets, preference, migration);
     }
 
-    private static Headroom of(Packing packing, String from, Set<GuestConfig> guests, Targets targets) {
+    private static Headroom summarize(Packing packing, String from, Set<GuestConfig> guests, Targets targets) {
         long available = targets.freeMemory();
         Map<String, MoveObstacle> stranded = packing.stranded;
         List<GuestConfig> movable = guests.stream()
-                .filter(guest -> stranded.getOrDefault(guest.id(), NO_MEMORY).equals(NO_MEMORY))
+                .filter(guest -> !stranded.containsKey(guest.id()) || NO_MEMORY.equals(stranded.get(guest.id())))
                 .toList();
         long needed = movable.stream().mapToLong(GuestConfig::memory).sum();
-        long least = movable.stream().mapToLong(GuestConfig::leastMemory).sum();
+        long neededWithBallooning =
+                movable.stream().mapToLong(GuestConfig::leastMemory).sum();
         List<String> reasons = new ArrayList<>();
-        String sum = "%s on %s %s %s, and the other members have %s free"
+        String memoryTotals = "%s on %s %s %s, and the other members have %s free"
                 .formatted(
                         Plural.count(movable.size(), "guest"),
                         from,
@@ -245,11 +246,12 @@ public record Headroom(
         Map<MoveObstacle, List<String>> byObstacle = new LinkedHashMap<>();
         stranded.forEach((guest, why) ->
                 byObstacle.computeIfAbsent(why, _ -> new ArrayList<>()).add(guest));
-        byObstacle.forEach((obstacle, ids) -> reasons.add(describe(obstacle, QuorumAssessment.listed(ids), sum)));
-        if (stranded.containsValue(NO_MEMORY) && least < needed) {
-            reasons.add("with ballooning, the guests need at least %s".formatted(gibibytes(least)));
+        byObstacle.forEach(
+                (obstacle, ids) -> reasons.add(describe(obstacle, QuorumAssessment.listed(ids), memoryTotals)));
+        if (stranded.containsValue(NO_MEMORY) && neededWithBallooning < needed) {
+            reasons.add("with ballooning, the guests need at least %s".formatted(gibibytes(neededWithBallooning)));
         }
-        reasons.addAll(stranded.isEmpty() ? List.of(sum) : targets.exclusions());
+        reasons.addAll(stranded.isEmpty() ? List.of(memoryTotals) : targets.exclusions());
         return new Headroom(
                 stranded.isEmpty() ? Decision.GO : Decision.NO_GO,
                 guests.stream().map(GuestConfig::id).sorted().toList(),

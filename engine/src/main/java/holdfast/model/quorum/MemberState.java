@@ -150,7 +150,13 @@ public record MemberState(
         // A member that was removed from the node list but is still present counts, under corosync's name for it.
         count.members().stream()
                 .filter(row -> row.id() != 0 && conf.node(row.id()).isEmpty())
-                .forEach(row -> voters.add(new Votes.Voter(row.id(), row.name(), row.votes(), true, false, false)));
+                .forEach(row -> voters.add(new Votes.Voter(
+                        row.id(),
+                        row.name(),
+                        row.votes(),
+                        /* present= */ true,
+                        /* deviceVote= */ false,
+                        /* masterWins= */ false)));
         return new Votes(
                 voters,
                 conf.device().map(device -> new Votes.Device(device.votes(), Votes.Algorithm.of(device.algorithm()))),
@@ -191,7 +197,9 @@ public record MemberState(
                     .orElseGet(() ->
                             present(voters).mapToInt(Votes.Voter::id).max().orElse(0)));
         }
-        if (node.matches("[0-9 ]+") && node.matches("[0 ]*+[1-9].*")) {
+        boolean isListOfIds = node.matches("[0-9 ]+");
+        boolean hasNonZeroId = node.matches("[0 ]*+[1-9].*");
+        if (isListOfIds && hasNonZeroId) {
             return new Votes.TieBreaker.Listed(Arrays.stream(node.strip().split("\\s+"))
                     .filter(id -> id.length() < 10)
                     .map(Integer::parseInt)

@@ -4,20 +4,28 @@ import holdfast.model.proxmox.GuestConfig;
 import holdfast.model.proxmox.GuestPlacement;
 import holdfast.model.proxmox.MigrationFacts;
 import holdfast.model.proxmox.MigrationPrecondition;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 
-/** One attempt to place guests on the remaining members, HA's guests first, and then the largest. */
+/**
+ * One attempt to place guests on the remaining members, HA's guests first, and then the largest. Each guest ends up in
+ * either {@link #targets} or {@link #stranded}.
+ *
+ * <p>For example, pve2 has 10 GiB free and pve3 has 6 GiB, and a guest of 8 GiB is to be migrated. If holdfast chooses
+ * the target, the guest goes to pve2. If HA manages the guest, it is stranded, because HA may choose pve3.
+ */
 final class Packing {
 
+    /** The member for each guest that was placed. */
     final Map<String, String> targets = new TreeMap<>();
 
     /** The guests that were not placed. */
@@ -27,14 +35,14 @@ final class Packing {
     private final List<TargetMember> members;
     private final Comparator<TargetMember> preference;
     private final Optional<Migration> migration;
-    private final Map<String, OlderScheduler> older = new TreeMap<>();
+    private final Map<String, OlderSchedulerLoad> olderSchedulerLoads = new TreeMap<>();
 
     /** A member's load if HA counts only its own guests, as pve-ha-manager did before 5.1.2. */
-    private static final class OlderScheduler {
+    private static final class OlderSchedulerLoad {
         long guests;
         long free;
 
-        OlderScheduler(long guests, long free) {
+        OlderSchedulerLoad(long guests, long free) {
             this.guests = guests;
             this.free = free;
         }
@@ -52,7 +60,7 @@ final class Packing {
         for (TargetMember member : members) {
             long managed =
                     member.guests.stream().filter(placement.managed()::contains).count();
-            older.put(member.name, new OlderScheduler(managed, member.free));
+            olderSchedulerLoads.put(member.name, new OlderSchedulerLoad(managed, member.free));
         }
     }
 
@@ -68,102 +76,138 @@ final class Packing {
         guests.entrySet().stream()
                 .filter(guest -> isMovedByHa(guest.getKey()))
                 .sorted(Map.Entry.comparingByKey(byId))
-                .forEach(guest -> attempt(guest.getKey(), () -> placeAsHa(guest.getKey(), guest.getValue())));
-        members.forEach(member -> member.free = leastFree(member));
+                .forEach(guest -> place(guest.getKey(), guest.getValue()));
+        // The other guests get only the memory that is left with either version of HA's scheduler.
+        for (TargetMember member : members) {
+            member.free = leastFree(member);
+        }
         guests.entrySet().stream()
                 .filter(guest -> !isMovedByHa(guest.getKey()))
                 .sorted(Map.Entry.comparingByKey(largestFirst))
-                .forEach(guest -> attempt(guest.getKey(), () -> place(guest.getKey(), guest.getValue())));
+                .forEach(guest -> place(guest.getKey(), guest.getValue()));
         return this;
     }
 
-    private void attempt(GuestConfig guest, Supplier<Optional<MoveObstacle>> placing) {
-        migration
-                .flatMap(known -> known.precondition(guest))
-                .flatMap(MigrationPrecondition::obstacle)
-                .<MoveObstacle>map(MoveObstacle.Stated::new)
-                .or(placing)
-                .ifPresent(obstacle -> stranded.put(guest.id(), obstacle));
+    private void place(GuestConfig guest, MigrationFacts source) {
+        Optional<String> failedPrecondition =
+                migration.flatMap(known -> known.precondition(guest)).flatMap(MigrationPrecondition::obstacle);
+        if (failedPrecondition.isPresent()) {
+            strand(guest, new MoveObstacle.Stated(failedPrecondition.get()));
+        } else if (isMovedByHa(guest)) {
+            placeAsHa(guest, source);
+        } else {
+            placeOnBestMember(guest, source);
+        }
     }
 
     private long leastFree(TargetMember member) {
-        return Math.min(member.free, older(member).free);
+        return Math.min(member.free, olderSchedulerLoad(member).free);
     }
 
-    private OlderScheduler older(TargetMember member) {
-        return Objects.requireNonNull(older.get(member.name));
+    private OlderSchedulerLoad olderSchedulerLoad(TargetMember member) {
+        return Objects.requireNonNull(olderSchedulerLoads.get(member.name));
     }
 
     private boolean isMovedByHa(GuestConfig guest) {
         return migration.isPresent() && placement.managed().contains(guest.id());
     }
 
-    /** Returns the obstacle, if the guest was not placed. */
-    private Optional<MoveObstacle> place(GuestConfig guest, MigrationFacts source) {
-        Map<TargetMember, GuestNeed> lacking = new LinkedHashMap<>();
-        members.forEach(member -> member.lack(guest, source)
-                .or(() -> rulesAllow(guest, member) ? Optional.empty() : Optional.of(placementByRules(guest)))
-                .ifPresent(lack -> lacking.put(member, lack)));
-        Optional<TargetMember> target = members.stream()
-                .filter(member -> !lacking.containsKey(member) && member.free >= guest.memory())
-                .min(Comparator.comparing((TargetMember member) -> member.mayNotStart(guest))
-                        .thenComparing(TargetMember::preventsReturn)
-                        .thenComparing(preference));
-        if (target.isPresent()) {
-            return put(guest, target.get());
+    /** Chooses among the members that meet all of the guest's needs. */
+    private void placeOnBestMember(GuestConfig guest, MigrationFacts source) {
+        List<TargetMember> suitable = new ArrayList<>();
+        Set<GuestNeed> unmet = new LinkedHashSet<>();
+        for (TargetMember member : members) {
+            Optional<GuestNeed> need = member.unmetNeed(guest, source);
+            if (need.isPresent()) {
+                unmet.add(need.get());
+            } else if (rulesAllow(guest, member)) {
+                suitable.add(member);
+            } else {
+                unmet.add(placementByRules(guest));
+            }
         }
-        boolean oneLacksOnlyMemory = lacking.size() < members.size();
-        List<GuestNeed> needs = oneLacksOnlyMemory
-                ? List.of(GuestNeed.MEMORY)
-                : lacking.values().stream().distinct().toList();
-        return Optional.of(new MoveObstacle.NoTarget(needs));
+        if (suitable.isEmpty()) {
+            strand(guest, new MoveObstacle.NoTarget(List.copyOf(unmet)));
+            return;
+        }
+
+        Comparator<TargetMember> bestFirst = Comparator.comparing((TargetMember member) -> member.mayNotStart(guest))
+                .thenComparing(TargetMember::preventsReturn)
+                .thenComparing(preference);
+        Optional<TargetMember> target = suitable.stream()
+                .filter(member -> member.free >= guest.memory())
+                .min(bestFirst);
+        if (target.isPresent()) {
+            assign(guest, target.get());
+        } else {
+            strand(guest, new MoveObstacle.NoTarget(GuestNeed.MEMORY));
+        }
     }
 
     /**
      * HA considers only its rules and the members' load (pve-ha-manager, Manager.pm), so every member that it may choose
      * must be able to take the guest. The guest is then counted where the default scheduler would put it.
      */
-    private Optional<MoveObstacle> placeAsHa(GuestConfig guest, MigrationFacts source) {
-        List<String> choices =
-                placement.choices(members.stream().map(member -> member.name).toList(), guest.id());
-        List<TargetMember> preferred =
-                members.stream().filter(member -> choices.contains(member.name)).toList();
+    private void placeAsHa(GuestConfig guest, MigrationFacts source) {
+        List<String> names = members.stream().map(member -> member.name).toList();
+        List<String> preferredNames = placement.choices(names, guest.id());
+        List<TargetMember> preferred = members.stream()
+                .filter(member -> preferredNames.contains(member.name))
+                .toList();
         List<TargetMember> candidates =
                 preferred.stream().filter(member -> rulesAllow(guest, member)).toList();
-        boolean isKeptApart = candidates.isEmpty();
-        if (isKeptApart) {
-            // Disabling the rule helps only if these members can take the guest, so they are tested in the same way.
-            candidates = preferred.stream()
-                    .filter(member -> rulesAllowWithoutSeparation(guest, member))
-                    .toList();
-        }
         if (candidates.isEmpty()) {
-            return Optional.of(new MoveObstacle.NoTarget(placementByRules(guest)));
+            strand(guest, obstacleOfRules(guest, source, preferred));
+            return;
         }
         for (TargetMember member : candidates) {
-            Optional<GuestNeed> need = member.lack(guest, source);
-            if (need.isPresent() || leastFree(member) < guest.memory()) {
-                GuestNeed lacking = need.orElse(GuestNeed.MEMORY);
-                return Optional.of(
-                        isKeptApart
-                                ? new MoveObstacle.NoTarget(List.of(placementByRules(guest), lacking))
-                                : new MoveObstacle.HaChoice(member.name, lacking));
+            Optional<GuestNeed> need = unmetNeedOrMemory(member, guest, source);
+            if (need.isPresent()) {
+                strand(guest, new MoveObstacle.HaChoice(member.name, need.get()));
+                return;
             }
         }
-        if (isKeptApart) {
-            return Optional.of(new MoveObstacle.KeptApart(placement.separatingRules(guest.id())));
-        }
-        OlderScheduler chosen =
-                older(Collections.min(candidates, Comparator.comparingLong(member -> older(member).guests)));
-        chosen.guests++;
-        chosen.free -= guest.memory();
-        return put(guest, Collections.min(candidates, Comparator.comparingInt(member -> member.guests.size())));
+        countForOlderScheduler(guest, candidates);
+        assign(guest, Collections.min(candidates, Comparator.comparingInt(member -> member.guests.size())));
     }
 
-    private Optional<MoveObstacle> put(GuestConfig guest, TargetMember member) {
+    /** Explains why HA's rules leave no member. Disabling a separating rule helps only if those members can take the guest. */
+    private MoveObstacle obstacleOfRules(GuestConfig guest, MigrationFacts source, List<TargetMember> preferred) {
+        List<TargetMember> separated = preferred.stream()
+                .filter(member -> rulesAllowWithoutSeparation(guest, member))
+                .toList();
+        if (separated.isEmpty()) {
+            return new MoveObstacle.NoTarget(placementByRules(guest));
+        }
+        for (TargetMember member : separated) {
+            Optional<GuestNeed> need = unmetNeedOrMemory(member, guest, source);
+            if (need.isPresent()) {
+                return new MoveObstacle.NoTarget(List.of(placementByRules(guest), need.get()));
+            }
+        }
+        return new MoveObstacle.KeptApart(placement.separatingRules(guest.id()));
+    }
+
+    private Optional<GuestNeed> unmetNeedOrMemory(TargetMember member, GuestConfig guest, MigrationFacts source) {
+        Optional<GuestNeed> need = member.unmetNeed(guest, source);
+        return need.isEmpty() && leastFree(member) < guest.memory() ? Optional.of(GuestNeed.MEMORY) : need;
+    }
+
+    private void countForOlderScheduler(GuestConfig guest, List<TargetMember> candidates) {
+        List<OlderSchedulerLoad> loads =
+                candidates.stream().map(this::olderSchedulerLoad).toList();
+        OlderSchedulerLoad lowest = Collections.min(loads, Comparator.comparingLong(load -> load.guests));
+        lowest.guests++;
+        lowest.free -= guest.memory();
+    }
+
+    private void assign(GuestConfig guest, TargetMember member) {
         member.take(guest);
         targets.put(guest.id(), member.name);
-        return Optional.empty();
+    }
+
+    private void strand(GuestConfig guest, MoveObstacle obstacle) {
+        stranded.put(guest.id(), obstacle);
     }
 
     private GuestNeed placementByRules(GuestConfig guest) {

@@ -54,10 +54,15 @@ final class RejoinAnalysis {
         for (String node : keys.undetermined()) {
             unread.putIfAbsent(node, "its key could not be compared with that of the other present members");
         }
-        Reading<Optional<String>> sharedError = sharedErrors.isEmpty()
-                ? Reading.unknown("%s", unread.values().stream().findFirst().orElse("no member could test it"))
-                : Reading.known(isRejectedByAll() ? sharedErrors.getFirst() : Optional.empty());
-        return new Rejoin(faults, unread, Map.of(), List.of(), sharedError);
+        return new Rejoin(faults, unread, Map.of(), List.of(), sharedError());
+    }
+
+    /** Returns corosync's error for the shared file, if every member that has tested the file rejects it. */
+    private Reading<Optional<String>> sharedError() {
+        if (sharedErrors.isEmpty()) {
+            return Reading.unknown("%s", unread.values().stream().findFirst().orElse("no member could test it"));
+        }
+        return Reading.known(isRejectedByAll() ? sharedErrors.getFirst() : Optional.empty());
     }
 
     /** Returns the result of each member that has tested the cluster's shared file. */
@@ -104,14 +109,19 @@ final class RejoinAnalysis {
         if (member.start().error() instanceof Reading.Unknown(var why)) {
             unread.put(member.node(), "corosync -t has no result (%s)".formatted(why));
         } else if (error.isEmpty()) {
-            Optional<String> optionError = member.bootText().flatMap(QuorumOptions::error);
-            if (optionError.isPresent()) {
-                faults.add(rejection(member, optionError.get()));
-            } else {
-                compare(member, conflicts);
-            }
+            examineAcceptedFile(member, conflicts);
         } else if (!isExplained(error.get(), member, wrongNames)) {
             faults.add(rejection(member, error.get()));
+        }
+    }
+
+    /** {@code corosync -t} accepts quorum options that conflict, and settings that the running members cannot work with. */
+    private void examineAcceptedFile(StartingMember member, Optional<JoinConflicts> conflicts) {
+        Optional<String> optionError = member.bootText().flatMap(QuorumOptions::error);
+        if (optionError.isPresent()) {
+            faults.add(rejection(member, optionError.get()));
+        } else {
+            compare(member, conflicts);
         }
     }
 
@@ -169,7 +179,9 @@ final class RejoinAnalysis {
             return;
         }
         if (conflicts.isEmpty()) {
-            cluster.referenceMember().ifPresent(_ -> unread.put(member.node(), "the running configuration is unknown"));
+            if (cluster.referenceMember().isPresent()) {
+                unread.put(member.node(), "the running configuration is unknown");
+            }
             return;
         }
         CorosyncConf file = parsed.orThrow();

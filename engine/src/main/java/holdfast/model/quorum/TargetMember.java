@@ -69,7 +69,7 @@ final class TargetMember {
      *
      * @param source the facts of the member that runs the guest
      */
-    Optional<GuestNeed> lack(GuestConfig guest, MigrationFacts source) {
+    Optional<GuestNeed> unmetNeed(GuestConfig guest, MigrationFacts source) {
         Map<String, Long> copiedBytes = copied(guest).stream()
                 .collect(Collectors.groupingBy(Disk::storage, Collectors.summingLong(Disk::bytes)));
         Set<String> storages = new TreeSet<>(guest.storages());

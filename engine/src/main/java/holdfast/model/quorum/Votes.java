@@ -235,14 +235,18 @@ public record Votes(
      * @param lost member IDs; absent members have no effect
      */
     public Forecast without(Set<Integer> lost) {
-        if (present().stream().noneMatch(Voter::deviceVote)
-                || voters.stream().noneMatch(voter -> lost.contains(voter.id()) && servesDevice(voter))) {
-            return withoutMembers(lost);
-        }
-        // The server votes even while corosync on its member is stopped, so this also applies to an absent member.
-        List<Voter> remaining =
-                present().stream().filter(voter -> !lost.contains(voter.id())).toList();
-        int votes = memberVotes(remaining);
+        boolean countsDevice = present().stream().anyMatch(Voter::deviceVote);
+        // The server votes even while corosync on its member is stopped, so an absent member counts too.
+        boolean losesDevice = voters.stream().anyMatch(voter -> lost.contains(voter.id()) && servesDevice(voter));
+        return countsDevice && losesDevice ? withoutMembersAndDevice(lost) : withoutMembers(lost);
+    }
+
+    private List<Voter> remainingAfter(Set<Integer> lost) {
+        return present().stream().filter(voter -> !lost.contains(voter.id())).toList();
+    }
+
+    private Forecast withoutMembersAndDevice(Set<Integer> lost) {
+        int votes = memberVotes(remainingAfter(lost));
         String because = describeRemaining(votes, expected, needed) + "; "
                 + VoteAdvice.deviceOn(deviceMember().orElseThrow());
         return quorate && votes >= needed
@@ -252,8 +256,7 @@ public record Votes(
 
     private Forecast withoutMembers(Set<Integer> lost) {
         List<Voter> before = present();
-        List<Voter> remaining =
-                before.stream().filter(voter -> !lost.contains(voter.id())).toList();
+        List<Voter> remaining = remainingAfter(lost);
         if (!quorate) {
             return Forecast.losingQuorum(
                     memberVotes(remaining) + deviceVotes(remaining), needed, "the cluster has already lost quorum");
@@ -265,7 +268,7 @@ public record Votes(
         if (remaining.isEmpty()) {
             return Forecast.losingQuorum(0, needed, "no member would remain");
         }
-        Forecast atOnce = after(before, remaining, expected, needed, rules.tieBreaker());
+        Forecast atOnce = after(before, remaining, currentThreshold());
         if (atOnce.quorate()) {
             return afterLastManStanding(before, remaining, atOnce);
         }
@@ -280,11 +283,12 @@ public record Votes(
     /** After its window, last_man_standing counts members rather than votes, which fails if some have no vote. */
     private Forecast afterLastManStanding(List<Voter> before, List<Voter> remaining, Forecast atOnce) {
         int own = memberVotes(remaining);
-        if (!rules.lastManStanding() || device.isPresent() || own == remaining.size() || remaining.size() < needed) {
+        boolean lowersExpectedVotes = usesLastManStanding() && remaining.size() >= needed;
+        if (!lowersExpectedVotes || own == remaining.size()) {
             return atOnce;
         }
         TieBreaker tie = own >= needed ? renewed(rules.tieBreaker(), remaining) : rules.tieBreaker();
-        Forecast later = after(before, remaining, remaining.size(), remaining.size() / 2 + 1, tie);
+        Forecast later = after(before, remaining, new Threshold(remaining.size(), remaining.size() / 2 + 1, tie));
         if (later.quorate()) {
             return atOnce;
         }
@@ -294,36 +298,54 @@ public record Votes(
         return Forecast.losingQuorum(own, later.needed(), because);
     }
 
+    /** last_man_standing excludes a QDevice (votequorum.c). */
+    private boolean usesLastManStanding() {
+        return rules.lastManStanding() && device.isEmpty();
+    }
+
     private static String seconds(int millis) {
         return millis % 1000 == 0 ? Integer.toString(millis / 1000) : Double.toString(millis / 1000.0);
     }
 
+    /** What a partition needs for quorum. last_man_standing changes it after each loss. */
+    private record Threshold(int expected, int needed, TieBreaker tieBreaker) {}
+
+    private Threshold currentThreshold() {
+        return new Threshold(expected, needed, rules.tieBreaker());
+    }
+
+    private boolean isOneVoteEnough(List<Voter> members) {
+        return rules.twoNode() && members.size() <= 2;
+    }
+
     /** Decides as {@code are_we_quorate} would on every remaining member. */
-    private Forecast after(List<Voter> before, List<Voter> remaining, int expecting, int enough, TieBreaker tie) {
-        boolean isOneEnough = rules.twoNode() && remaining.size() <= 2;
-        int needs = isOneEnough ? 1 : enough;
+    private Forecast after(List<Voter> before, List<Voter> remaining, Threshold threshold) {
+        int required = isOneVoteEnough(remaining) ? 1 : threshold.needed();
         boolean getsDeviceVotes =
-                deviceVotesFor(remaining) && remaining.stream().allMatch(Voter::deviceVote);
-        int own = memberVotes(remaining);
-        int certain = own + (getsDeviceVotes ? deviceVotes() : 0);
-        String count = describeRemaining(certain, expecting, needs);
-        if (certain >= needs && isOneEnough) {
-            return Forecast.keepingQuorum(certain, needs, count + ": two_node allows a single member to keep quorum");
+                wouldDeviceVoteFor(remaining) && remaining.stream().allMatch(Voter::deviceVote);
+        int ofMembers = memberVotes(remaining);
+        int total = ofMembers + (getsDeviceVotes ? deviceVotes() : 0);
+        String count = describeRemaining(total, threshold.expected(), required);
+
+        if (total >= required && isOneVoteEnough(remaining)) {
+            return Forecast.keepingQuorum(total, required, count + ": two_node allows a single member to keep quorum");
         }
-        if (certain >= needs) {
-            return Forecast.keepingQuorum(certain, needs, certain > own ? count + ", QDevice included" : count);
+        if (total >= required) {
+            return Forecast.keepingQuorum(total, required, total > ofMembers ? count + ", QDevice included" : count);
         }
-        if (own == expecting / 2 && before.size() - remaining.size() < needs && winsTie(tie, before, remaining)) {
+        int lostMembers = before.size() - remaining.size();
+        boolean isTie = ofMembers == threshold.expected() / 2 && lostMembers < required;
+        if (isTie && winsTie(threshold.tieBreaker(), before, remaining)) {
             String because = "%s would remain, exactly half, including the tie-breaker node (auto_tie_breaker)"
-                    .formatted(votesOf(own, expecting));
-            return Forecast.keepingQuorum(own, needs, because);
+                    .formatted(votesOf(ofMembers, threshold.expected()));
+            return Forecast.keepingQuorum(ofMembers, required, because);
         }
         if (getsDeviceVotes && remaining.stream().allMatch(Voter::masterWins)) {
             String because = "%s would remain, and the QDevice alone provides quorum (master_wins)"
-                    .formatted(votesOf(certain, expecting));
-            return Forecast.keepingQuorum(certain, needs, because);
+                    .formatted(votesOf(total, threshold.expected()));
+            return Forecast.keepingQuorum(total, required, because);
         }
-        return Forecast.losingQuorum(certain, needs, count + whyNoDevice(remaining));
+        return Forecast.losingQuorum(total, required, count + describeDeviceVote(remaining));
     }
 
     private static String votesOf(int votes, int expecting) {
@@ -334,7 +356,7 @@ public record Votes(
         return "%s would remain, %s needed".formatted(votesOf(votes, expecting), Plural.count(needs, "is", "are"));
     }
 
-    private String whyNoDevice(List<Voter> remaining) {
+    private String describeDeviceVote(List<Voter> remaining) {
         if (device.isEmpty() || deviceVotes() == 0) {
             return "";
         }
@@ -348,7 +370,7 @@ public record Votes(
         }
         return switch (device.get().algorithm()) {
             case FFSPLIT ->
-                deviceVotesFor(remaining)
+                wouldDeviceVoteFor(remaining)
                         ? ", QDevice included"
                         : "; the QDevice votes only for a partition with at least half of the members (ffsplit)";
             case LMS -> ", QDevice included";
@@ -358,21 +380,23 @@ public record Votes(
 
     /** Whether quorum survives losing the members one at a time, in any order, with time to settle in between. */
     private boolean survivesSequentially(List<Voter> before, List<Voter> remaining) {
-        // LMS is off where a member has more than one vote, and it excludes a QDevice (votequorum.c).
-        if (!rules.lastManStanding()
-                || device.isPresent()
-                || voters.stream().anyMatch(voter -> voter.votes() != 1)
-                || before.size() - remaining.size() < 2) {
+        // last_man_standing is off where a member has more than one vote (votequorum.c).
+        boolean hasOneVoteEach = voters.stream().allMatch(voter -> voter.votes() == 1);
+        boolean losesSeveral = before.size() - remaining.size() >= 2;
+        if (!usesLastManStanding() || !hasOneVoteEach || !losesSeveral) {
             return false;
         }
         List<Voter> leaving = new ArrayList<>(before);
         leaving.removeAll(remaining);
         // All members have equal votes, so the order only affects the tie-breaker. The worst cases are losing the
         // tie-breaker node first or last, or the lowest ID first.
-        leaving.sort(Comparator.comparingInt(Voter::id));
-        boolean lowestFirst = survivesInOrder(before, leaving);
-        leaving.sort(Comparator.comparingInt(this::rank));
-        return lowestFirst && survivesInOrder(before, leaving) && survivesInOrder(before, leaving.reversed());
+        List<Voter> byId =
+                leaving.stream().sorted(Comparator.comparingInt(Voter::id)).toList();
+        List<Voter> byRank =
+                byId.stream().sorted(Comparator.comparingInt(this::rank)).toList();
+        return survivesInOrder(before, byId)
+                && survivesInOrder(before, byRank)
+                && survivesInOrder(before, byRank.reversed());
     }
 
     /** Ranks a node by its priority as tie-breaker, lowest first. */
@@ -387,32 +411,41 @@ public record Votes(
     }
 
     private boolean survivesInOrder(List<Voter> before, List<Voter> leaving) {
-        List<Voter> now = before;
-        int expecting = expected;
-        int enough = needed;
-        TieBreaker tie = rules.tieBreaker();
-        // Below a majority, the expected votes decrease only if the previously lowest node is present, whatever the
-        // tie-breaker.
-        OptionalInt lowest = tie instanceof TieBreaker.Lowest(int id)
-                ? OptionalInt.of(id)
-                : memberVotes(now) >= enough ? lowest(now) : OptionalInt.empty();
-        for (Voter gone : leaving) {
-            List<Voter> next = new ArrayList<>(now);
-            next.remove(gone);
-            if (!after(now, next, expecting, enough, tie).quorate()) {
+        boolean hasTieBreaker = !(rules.tieBreaker() instanceof TieBreaker.None);
+        List<Voter> members = before;
+        Threshold threshold = currentThreshold();
+        OptionalInt lowestId = lowestIdAtLastMajority();
+        for (Voter lost : leaving) {
+            List<Voter> remaining = new ArrayList<>(members);
+            remaining.remove(lost);
+            if (!after(members, remaining, threshold).quorate()) {
                 return false;
             }
-            boolean majority = next.size() >= enough;
-            boolean lowestIsThere = lowest.isPresent() && has(next, lowest.getAsInt());
-            if (majority || (!(tie instanceof TieBreaker.None) && lowestIsThere)) {
-                expecting = next.size();
-                enough = rules.twoNode() && next.size() <= 2 ? 1 : next.size() / 2 + 1;
-                lowest = lowest(next);
-                tie = renewed(tie, next);
+            // Below a majority, the expected votes decrease only if the previously lowest node is present, whatever the
+            // tie-breaker.
+            boolean hasMajority = remaining.size() >= threshold.needed();
+            boolean keepsLowest = lowestId.isPresent() && has(remaining, lowestId.getAsInt());
+            if (hasMajority || (hasTieBreaker && keepsLowest)) {
+                threshold = lowered(threshold, remaining);
+                lowestId = lowest(remaining);
             }
-            now = next;
+            members = remaining;
         }
         return true;
+    }
+
+    /** Empty if corosync does not report it, and the members have no majority now. */
+    private OptionalInt lowestIdAtLastMajority() {
+        if (rules.tieBreaker() instanceof TieBreaker.Lowest(int id)) {
+            return OptionalInt.of(id);
+        }
+        return memberVotes(present()) >= needed ? lowest(present()) : OptionalInt.empty();
+    }
+
+    /** Returns the threshold once last_man_standing expects only these members. */
+    private Threshold lowered(Threshold threshold, List<Voter> members) {
+        int majority = isOneVoteEnough(members) ? 1 : members.size() / 2 + 1;
+        return new Threshold(members.size(), majority, renewed(threshold.tieBreaker(), members));
     }
 
     /** The lowest and highest IDs are recalculated whenever there are enough votes. */
@@ -456,7 +489,7 @@ public record Votes(
     }
 
     /** Whether qnetd would vote for these members if they were the only ones left. */
-    private boolean deviceVotesFor(List<Voter> remaining) {
+    private boolean wouldDeviceVoteFor(List<Voter> remaining) {
         return device.isPresent()
                 && switch (device.get().algorithm()) {
                     // With an even number of members, half is enough, because the other half no longer contacts qnetd.

@@ -150,9 +150,7 @@ record SshdLoad(Sections output, List<String> changed, NextLoad.Clients clients)
         }
         List<LoadFault> faults = new ArrayList<>();
         for (String keyword : keywords) {
-            if (mayWorkNow(login, keyword)) {
-                faults.add(fault(login, keyword));
-            }
+            faultUnlessRefusedNow(login, keyword).ifPresent(faults::add);
         }
         return faults;
     }
@@ -186,7 +184,34 @@ record SshdLoad(Sections output, List<String> changed, NextLoad.Clients clients)
 
     /** A client refuses a server that no longer presents the key in its known_hosts file. */
     private Optional<LoadFault> lostHostKey(SshdLogin login) {
-        List<String> trusted = switch (login.client().role()) {
+        List<String> trusted = trustedHostKeys(login);
+        if (trusted.isEmpty()) {
+            return Optional.empty();
+        }
+        boolean loadsTrustedKey = false;
+        for (String line : output.required("host-keys").lines().toList()) {
+            HostKeyRow key = RowFormat.of(HostKeyRow.class, List.of(line.split(" ", 2)));
+            if (trusted.contains(key.fingerprint())) {
+                if (login.hasAlgorithm("hostkeyalgorithms", key.type())) {
+                    return Optional.empty();
+                }
+                loadsTrustedKey = true;
+            }
+        }
+        if (loadsTrustedKey) {
+            return faultUnlessRefusedNow(login, "hostkeyalgorithms");
+        }
+        List<String> replaced =
+                login.list("hostkey").stream().filter(changed::contains).toList();
+        if (replaced.isEmpty()) {
+            return faultUnlessRefusedNow(login, "hostkey");
+        }
+        return Optional.of(fault(login.client(), "the new host key in " + Plural.list(replaced, 3), replaced));
+    }
+
+    /** Returns the fingerprints that the client is known to require. */
+    private List<String> trustedHostKeys(SshdLogin login) {
+        return switch (login.client().role()) {
             case CONTROLLER ->
                 login.settings().containsKey("hostcertificate")
                         ? List.of()
@@ -194,24 +219,9 @@ record SshdLoad(Sections output, List<String> changed, NextLoad.Clients clients)
             case MEMBER -> output.required("pinned").lines().toList();
             case POLICY -> List.of();
         };
-        if (trusted.isEmpty()) {
-            return Optional.empty();
-        }
-        String keyword = "hostkey";
-        for (String line : output.required("host-keys").lines().toList()) {
-            HostKeyRow key = RowFormat.of(HostKeyRow.class, List.of(line.split(" ", 2)));
-            if (trusted.contains(key.fingerprint())) {
-                if (login.hasAlgorithm("hostkeyalgorithms", key.type())) {
-                    return Optional.empty();
-                }
-                keyword = "hostkeyalgorithms";
-            }
-        }
-        List<String> replaced =
-                login.list("hostkey").stream().filter(changed::contains).toList();
-        if (keyword.equals("hostkey") && !replaced.isEmpty()) {
-            return Optional.of(fault(login.client(), "the new host key in " + Plural.list(replaced, 3), replaced));
-        }
+    }
+
+    private Optional<LoadFault> faultUnlessRefusedNow(SshdLogin login, String keyword) {
         return mayWorkNow(login, keyword) ? Optional.of(fault(login, keyword)) : Optional.empty();
     }
 

@@ -59,6 +59,13 @@ record SshdLogin(
      */
     record Line(String file, int number, String keyword, String value) {
 
+        /** OpenSSH 8.5 renamed the keywords that end with KeyTypes. */
+        boolean sets(String wanted) {
+            return keyword.toLowerCase(Locale.ROOT)
+                    .replace("keytypes", "algorithms")
+                    .equals(wanted);
+        }
+
         String describe() {
             return "'%s %s' in %s"
                     .formatted(keyword, Clean.line(value, TextSize.NAME), number == 0 ? file : file + ":" + number);
@@ -145,21 +152,11 @@ record SshdLogin(
 
     /** Returns the lines that can be the source of a setting. */
     List<Line> sources(String keyword) {
-        List<Line> all = new ArrayList<>();
-        List<Line> withValue = new ArrayList<>();
-        for (Line line : lines) {
-            // OpenSSH 8.5 renamed this keyword.
-            if (line.keyword
-                    .toLowerCase(Locale.ROOT)
-                    .replace("keytypes", "algorithms")
-                    .equals(keyword)) {
-                all.add(line);
-                if (line.value.equalsIgnoreCase(settings.get(keyword))) {
-                    withValue.add(line);
-                }
-            }
-        }
-        return withValue.isEmpty() ? all : withValue;
+        List<Line> all = lines.stream().filter(line -> line.sets(keyword)).toList();
+        List<Line> withEffectiveValue = all.stream()
+                .filter(line -> line.value.equalsIgnoreCase(settings.get(keyword)))
+                .toList();
+        return withEffectiveValue.isEmpty() ? all : withEffectiveValue;
     }
 
     /** Returns the keywords that refuse the account or deny it a shell, whatever its credentials are. */
@@ -215,7 +212,8 @@ record SshdLogin(
         }
         List<Optional<String>> obstacles =
                 candidates.stream().map(this::obstacle).toList();
-        if (!obstacles.contains(Optional.<String>empty())) {
+        boolean refusesEveryKey = obstacles.stream().allMatch(Optional::isPresent);
+        if (refusesEveryKey) {
             obstacles.forEach(obstacle -> keywords.add(obstacle.orElseThrow()));
         }
         return keywords;
