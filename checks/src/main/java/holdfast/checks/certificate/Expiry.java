@@ -330,13 +330,12 @@ public final class Expiry implements Check.OfNode<NodeCertificates> {
             return expiringChain(facts.files());
         }
         Remedy renewal = facts.renew(files);
+        List<String> withWrongKey =
+                wrongKeys.stream().map(CertificateKeys.Key::certificate).toList();
         for (CertificateFile one : failing) {
-            boolean hasWrongKey =
-                    wrongKeys.stream().anyMatch(key -> key.certificate().equals(one.file()));
-            if (renewal instanceof Remedy.Steps steps
-                    && !hasWrongKey
-                    && one.life() instanceof Reading.Known(var life)) {
-                renewal = restricted(steps, one.file(), life);
+            boolean isUsable = one.life().isKnown() && !withWrongKey.contains(one.file());
+            if (isUsable && renewal instanceof Remedy.Steps steps) {
+                renewal = restricted(steps, one.file(), one.life().orThrow());
             }
         }
         return renewal;

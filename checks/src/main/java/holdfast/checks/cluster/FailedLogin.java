@@ -54,8 +54,9 @@ record FailedLogin(String from, String to, String network, String error, boolean
 
     /** Whether the login fails because the cluster does not know a key of this member. */
     boolean isExplainedBy(MemberLogins member) {
-        return (from.equals(member.name()) && !member.isRootKeyKnown())
-                || (to.equals(member.name()) && (!member.isHostKeyKnown() || !member.isLinked()));
+        boolean isUnknownSource = from.equals(member.name()) && !member.isRootKeyKnown();
+        boolean isReadyTarget = member.isHostKeyKnown() && member.isLinked();
+        return isUnknownSource || (to.equals(member.name()) && !isReadyTarget);
     }
 
     /** Returns the advice for a login through a migration or replication network. */

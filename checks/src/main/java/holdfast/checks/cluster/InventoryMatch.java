@@ -53,8 +53,9 @@ public final class InventoryMatch implements Check.OfInventory<Membership> {
         List<String> missing = gap.missing().stream()
                 .map(member -> Clean.line(member, FINGERPRINT_NAME_LENGTH))
                 .toList();
-        if (!gap.former().isEmpty() || (!missing.isEmpty() && !gap.isAmbiguous())) {
-            return failure(gap.isAmbiguous() ? List.of() : missing, gap.former());
+        List<String> certainlyMissing = gap.isAmbiguous() ? List.of() : missing;
+        if (!certainlyMissing.isEmpty() || !gap.former().isEmpty()) {
+            return failure(certainlyMissing, gap.former());
         }
         if (!gap.unreachable().isEmpty()) {
             return unknown(

@@ -38,7 +38,10 @@ final class TunnelFaults {
     }
 
     private static MigrationTunnel worse(MigrationTunnel first, MigrationTunnel second) {
-        return second.fails() || (!first.fails() && !second.isKnown()) ? second : first;
+        if (second.fails()) {
+            return second;
+        }
+        return first.fails() || second.isKnown() ? first : second;
     }
 
     int tested() {

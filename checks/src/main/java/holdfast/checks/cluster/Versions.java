@@ -51,7 +51,7 @@ public final class Versions implements Check.OfCluster<NodeFacts> {
     private static final String QEMU = "pve-qemu-kvm";
 
     /** A machine type is named after QEMU's major and minor version, and an older QEMU does not support it. */
-    private static final Pattern SERIES = Pattern.compile("(?:\\d+:)?(\\d{1,4}\\.\\d{1,4})\\b.*");
+    private static final Pattern SERIES = Pattern.compile("(?:\\d+:)?(?<series>\\d{1,4}\\.\\d{1,4})\\b.*");
 
     /** The members by their QEMU release, the newest last. */
     private record MixedReleases(NavigableMap<String, List<String>> bySeries) {
@@ -124,7 +124,7 @@ public final class Versions implements Check.OfCluster<NodeFacts> {
     private static Reading<String> series(NodeFacts facts) {
         Matcher version = SERIES.matcher(facts.packages().getOrDefault(QEMU, ""));
         return version.matches()
-                ? Reading.known(version.group(1))
+                ? Reading.known(version.group("series"))
                 : Reading.unknown("dpkg did not report the version of %s", QEMU);
     }
 

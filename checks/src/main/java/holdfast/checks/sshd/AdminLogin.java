@@ -11,6 +11,7 @@ import holdfast.model.accounts.KeyAccess;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.Probe;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -29,14 +30,16 @@ public final class AdminLogin {
     private AdminLogin() {}
 
     public static Probe<KeyAccess> probe(Policy policy, String user) {
-        return Probe.both(
-                Sshd.probe(policy),
-                Accounts.probe(policy),
-                (sshd, accounts) -> accounts.all().stream()
-                        .filter(account -> account.name().equals(user))
-                        .findFirst()
-                        .map(account -> existing(account, sshd, accounts))
-                        .orElseGet(() -> predicted(user, sshd)));
+        return Probe.both(Sshd.probe(policy), Accounts.probe(policy), (sshd, accounts) -> access(user, sshd, accounts));
+    }
+
+    private static KeyAccess access(String user, Sshd sshd, Accounts accounts) {
+        for (Account account : accounts.all()) {
+            if (account.name().equals(user)) {
+                return existing(account, sshd, accounts);
+            }
+        }
+        return predicted(user, sshd);
     }
 
     private static KeyAccess existing(Account account, Sshd sshd, Accounts accounts) {
@@ -71,10 +74,12 @@ public final class AdminLogin {
 
     /** Returns the first fault that the account's fix does not remove. A key for other sources is no fault. */
     private static Optional<String> remainingFault(EmergencyLogin login) {
+        Set<String> ignored = new HashSet<>(FIXED);
+        if (login.keysForOtherSources().findAny().isPresent()) {
+            ignored.add(EmergencyLogin.KEY_OPTION);
+        }
         return Stream.concat(login.accountFaults().stream(), login.sshdFault().stream())
-                .filter(fault -> !FIXED.contains(fault.id().key()))
-                .filter(fault -> !fault.id().key().equals(EmergencyLogin.KEY_OPTION)
-                        || login.keysForOtherSources().findAny().isEmpty())
+                .filter(fault -> !ignored.contains(fault.id().key()))
                 .map(FaultMessage::text)
                 .findFirst();
     }

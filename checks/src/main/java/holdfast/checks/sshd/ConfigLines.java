@@ -197,7 +197,10 @@ record ConfigLines(String main, List<Line> lines, Optional<Line> include, List<L
         return new ConfigLines(main, settings, dropInIncludes.stream().findFirst(), blocks);
     }
 
-    /** The files that sshd is reading. A Match block ends with its file, and an Include inside a block inherits its condition. */
+    /**
+     * The files that sshd is reading. A Match block ends with its file, and an Include inside a block inherits its
+     * condition.
+     */
     private static final class OpenFiles {
 
         private record OpenFile(String name, String match) {}

@@ -324,12 +324,12 @@ public final class Crypto implements Check.WithFiles<Sshd> {
             boolean isOwnSubtraction =
                     line.file().equals(DROP_IN) && line.value().matches("-[a-z0-9@.,-]+");
             if (!isOwnSubtraction) {
-                return new AlgorithmSetting(keyword, remaining, false);
+                return new AlgorithmSetting(keyword, remaining, /* isWithout= */ false);
             }
             subtracted.addAll(List.of(line.value().substring(1).split(",")));
         }
         subtracted.addAll(removed);
-        return new AlgorithmSetting(keyword, List.copyOf(subtracted), true);
+        return new AlgorithmSetting(keyword, List.copyOf(subtracted), /* isWithout= */ true);
     }
 
     private static Stream<ConfigLines.Line> lines(Sshd sshd, String keyword) {

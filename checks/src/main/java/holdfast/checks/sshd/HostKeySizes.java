@@ -62,9 +62,9 @@ final class HostKeySizes {
             return failure(weak, algorithms, sshd);
         }
         // sshd -T lists RSA algorithms even without such a key.
-        boolean isKnown = files.stream().noneMatch(file -> file.keys().isEmpty())
-                && (!rsa.isEmpty() || sshd.login().offered().isEmpty());
-        return algorithms instanceof Verdict.Pass && !isKnown
+        boolean lacksOfferedKey = rsa.isEmpty() && sshd.login().offered().isPresent();
+        boolean hasUnreadFile = files.stream().anyMatch(file -> file.keys().isEmpty());
+        return algorithms instanceof Verdict.Pass && (lacksOfferedKey || hasUnreadFile)
                 ? unknown("the size of the RSA host key could not be determined")
                 : algorithms;
     }

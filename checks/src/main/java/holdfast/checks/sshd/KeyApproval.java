@@ -58,11 +58,13 @@ record KeyApproval(Membership membership, Optional<String> ownKey, Set<String> a
         List<FailingKey> failing = new ArrayList<>();
         for (LoginKey key : file.keys()) {
             Optional<String> node = file.isShared() ? key.nodeInComment() : Optional.empty();
-            long keysOfMember = key.isRsa() ? keysByMember.getOrDefault(node.orElse(""), 0L) : 0;
-            if (!key.isExpired() && !isCurrentMemberKey(key, node, keysOfMember)) {
-                fault(key, node, keysOfMember)
-                        .ifPresent(
-                                fault -> failing.add(new FailingKey(user, file, key, fault, isRemovable(key, fault))));
+            long keysOfMember = key.isRsa() ? node.map(keysByMember::get).orElse(0L) : 0;
+            if (key.isExpired() || isCurrentMemberKey(key, node, keysOfMember)) {
+                continue;
+            }
+            Optional<Fault> fault = fault(key, node, keysOfMember);
+            if (fault.isPresent()) {
+                failing.add(new FailingKey(user, file, key, fault.get(), isRemovable(key, fault.get())));
             }
         }
         return failing;
@@ -82,7 +84,8 @@ record KeyApproval(Membership membership, Optional<String> ownKey, Set<String> a
         if (ownKey.equals(Optional.of(key.fingerprint()))) {
             return true;
         }
-        return keysOfMember == 1 && (ownKey.isEmpty() || !isThisNode(node));
+        boolean isOtherKeyOfThisNode = ownKey.isPresent() && isThisNode(node);
+        return keysOfMember == 1 && !isOtherKeyOfThisNode;
     }
 
     private Optional<Fault> fault(LoginKey key, Optional<String> node, long keysOfMember) {

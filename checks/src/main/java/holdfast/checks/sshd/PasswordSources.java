@@ -41,11 +41,12 @@ record PasswordSources(Sshd sshd, LoginExceptions exceptions, Map<String, List<S
     private static Map<String, List<String>> groups(Sections sections, List<String> users) {
         Map<String, List<String>> groups = new HashMap<>();
         for (String user : users) {
-            if (sections.section("user " + user)
+            String name = "user " + user;
+            boolean isMissing = sections.section(name)
                     .filter(section -> section.text().contains("no such user"))
-                    .isEmpty()) {
-                groups.put(
-                        user, List.of(sections.required("user " + user).strip().split(" ")));
+                    .isPresent();
+            if (!isMissing) {
+                groups.put(user, List.of(sections.required(name).strip().split(" ")));
             }
         }
         return groups;

@@ -22,7 +22,7 @@ final class StrongAlgorithms {
     /** The releases of Debian 11, 12 and 13, and all later ones. A release in between uses the older one's lists. */
     private static final List<String> RELEASES = List.of("8.4", "9.2", "10.0", "10.1");
 
-    private static final Pattern OPENSSH = Pattern.compile("OpenSSH_(\\d{1,3})\\.(\\d{1,3})");
+    private static final Pattern OPENSSH = Pattern.compile("OpenSSH_(?<release>\\d{1,3}\\.\\d{1,3})");
 
     /** Broken, or close to it: SHA-1 in a key exchange or signature, CBC, RC4, MD5. */
     private static final Pattern BROKEN =
@@ -57,18 +57,15 @@ final class StrongAlgorithms {
      */
     static StrongAlgorithms of(String software) {
         Matcher version = OPENSSH.matcher(software);
-        String best = RELEASES.getLast();
-        if (version.find()) {
-            int wanted = number(version.group(1), version.group(2));
-            best = RELEASES.getFirst();
-            for (String release : RELEASES) {
-                String[] parts = release.split("\\.");
-                if (number(parts[0], parts[1]) <= wanted) {
-                    best = release;
-                }
-            }
-        }
-        return ALL.getOrDefault(best, new StrongAlgorithms(Map.of()));
+        String release = version.find() ? latestReleaseUpTo(number(version.group("release"))) : RELEASES.getLast();
+        return ALL.getOrDefault(release, new StrongAlgorithms(Map.of()));
+    }
+
+    private static String latestReleaseUpTo(int limit) {
+        return RELEASES.reversed().stream()
+                .filter(release -> number(release) <= limit)
+                .findFirst()
+                .orElse(RELEASES.getFirst());
     }
 
     /** Returns the lists for the policy's profile. */
@@ -81,8 +78,12 @@ final class StrongAlgorithms {
         return new StrongAlgorithms(wider);
     }
 
-    private static int number(String major, String minor) {
-        return Integer.parseInt(major) * 1000 + Integer.parseInt(minor);
+    /** Returns a number by which releases such as 9.2 and 10.0 can be compared. */
+    private static int number(String release) {
+        String[] parts = release.split("\\.");
+        int major = Integer.parseInt(parts[0]);
+        int minor = Integer.parseInt(parts[1]);
+        return major * 1000 + minor;
     }
 
     /** Whether an algorithm may be offered. Kerberos algorithms and extension markers are not evaluated. */
@@ -90,7 +91,7 @@ final class StrongAlgorithms {
         return name.startsWith("gss-")
                 || name.startsWith("ext-info-")
                 || name.startsWith("kex-strict-")
-                || Globs.list(lists.getOrDefault(keyword, ""), name, false);
+                || Globs.list(lists.getOrDefault(keyword, ""), name, /* addresses= */ false);
     }
 
     static boolean isBroken(String name) {

@@ -6,6 +6,7 @@ import holdfast.remote.probe.Reading;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.TreeSet;
 
 /** The part of a {@link QuorumAssessment} that concerns corosync's configuration, and the members' return after a restart. */
@@ -39,11 +40,12 @@ final class ConfigAssessment {
 
     /** Whether the steps already say how this absent member returns. */
     boolean repairs(String member) {
-        return cluster.idOf(member).stream()
-                .mapToObj(cluster::queried)
-                .flatMap(Optional::stream)
-                .anyMatch(view ->
-                        advice.filter(steps -> steps.restarts(view.node())).isPresent());
+        OptionalInt id = cluster.idOf(member);
+        if (advice.isEmpty() || id.isEmpty()) {
+            return false;
+        }
+        Optional<ClusterState.MemberView> view = cluster.queried(id.getAsInt());
+        return view.isPresent() && advice.get().restarts(view.get().node());
     }
 
     private void assessFaults() {
@@ -144,7 +146,8 @@ final class ConfigAssessment {
 
     private void reportUnread(int id, String name, String why) {
         String sentence = "could not determine whether %s would rejoin after a restart: %s".formatted(name, why);
-        if (!query.without().contains(id) || !query.allPresent()) {
+        boolean mustRejoin = query.without().contains(id) && query.allPresent();
+        if (!mustRejoin) {
             findings.addNote(sentence);
             return;
         }

@@ -58,18 +58,19 @@ record DecisionDetails(ClusterState cluster, Set<Integer> without) {
 
     private String withClientState(Votes.Voter voter) {
         return voter.name()
-                + client(voter.id()).map(state -> " (" + state + ")").orElse("");
+                + clientState(voter.id()).map(state -> " (" + state + ")").orElse("");
     }
 
     /** The state of a member's QDevice client. */
-    private Optional<String> client(int id) {
-        return cluster.queried(id)
-                .flatMap(view ->
-                        view.state().toOptional().map(state -> state.corosync().then(RunningCorosync::device)))
-                .map(reading -> switch (reading) {
-                    case Reading.Known(var known) -> known.state();
-                    case Reading.Unknown(var why) -> why;
-                });
+    private Optional<String> clientState(int id) {
+        return cluster.queried(id).flatMap(view -> view.state().toOptional()).map(DecisionDetails::clientState);
+    }
+
+    private static String clientState(MemberState member) {
+        return switch (member.corosync().then(RunningCorosync::device)) {
+            case Reading.Known(var client) -> client.state();
+            case Reading.Unknown(var why) -> why;
+        };
     }
 
     /** Returns every configured or queried member. */
@@ -85,10 +86,12 @@ record DecisionDetails(ClusterState cluster, Set<Integer> without) {
                     view.map(this::view).orElseGet(QuorumDecision.View.NotQueried::new),
                     reference.map(responder -> responder.sees().contains(id))));
         });
-        cluster.queried().stream()
-                .filter(view -> !listed.contains(view.node()))
-                .forEach(view -> members.add(new QuorumDecision.Member(
-                        view.node(), Optional.of(view.node()), view(view), Optional.empty())));
+        for (ClusterState.MemberView view : cluster.queried()) {
+            if (!listed.contains(view.node())) {
+                members.add(
+                        new QuorumDecision.Member(view.node(), Optional.of(view.node()), view(view), Optional.empty()));
+            }
+        }
         return members;
     }
 

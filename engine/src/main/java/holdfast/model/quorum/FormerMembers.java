@@ -7,12 +7,12 @@ import holdfast.model.quorum.ClusterState.MemberView;
 import holdfast.model.quorum.ClusterState.RespondingMember;
 import holdfast.remote.probe.Reading;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
+import java.util.stream.Collectors;
 
 /**
  * Finds nodes that were removed from a cluster but still run. {@code pvecm delnode} removes a node from the members'
@@ -28,16 +28,14 @@ final class FormerMembers {
                 .filter(responder -> responder.count().quorate());
         Optional<CorosyncConf> authoritative =
                 quorate.flatMap(RespondingMember::conf).or(() -> mostCommon(queried));
+        if (authoritative.isEmpty()) {
+            return List.of();
+        }
+        CorosyncConf conf = authoritative.get();
         List<Former> former = new ArrayList<>();
         for (MemberView view : queried) {
-            if (authoritative.isPresent()
-                    && view.state() instanceof Reading.Known(var state)
-                    && !isListed(authoritative.get(), state)
-                    && !hasNewerConfiguration(state, authoritative.get())
-                    && quorate.filter(responder -> isInSameRing(responder, state))
-                            .isEmpty()) {
-                former.add(new Former(
-                        view.node(), state.name(), authoritative.get().configVersion()));
+            if (view.state() instanceof Reading.Known(var state) && !mayBeMember(state, conf, quorate)) {
+                former.add(new Former(view.node(), state.name(), conf.configVersion()));
             }
         }
         long responded = queried.stream().filter(view -> view.state().isKnown()).count();
@@ -45,21 +43,28 @@ final class FormerMembers {
         return former.size() == responded ? List.of() : former;
     }
 
-    /** Without quorum no member is authoritative, so the most common configuration is used; the newest on a tie, and none of two equally new ones. */
+    private static boolean mayBeMember(
+            MemberState state, CorosyncConf authoritative, Optional<RespondingMember> quorate) {
+        boolean isInQuorateRing = quorate.isPresent() && isInSameRing(quorate.get(), state);
+        return isInQuorateRing || isListed(authoritative, state) || hasNewerConfiguration(state, authoritative);
+    }
+
+    /**
+     * Without quorum no member is authoritative, so the most common configuration is used. On a tie, the newest is used.
+     * If that is a tie too, there is none.
+     */
     private static Optional<CorosyncConf> mostCommon(List<MemberView> queried) {
-        Map<CorosyncConf, Integer> holders = new HashMap<>();
-        for (MemberView view : queried) {
-            view.state()
-                    .ifKnown(state ->
-                            state.membership().corosync().ifPresent(conf -> holders.merge(conf, 1, Integer::sum)));
-        }
-        Comparator<Map.Entry<CorosyncConf, Integer>> weight = Map.Entry.<CorosyncConf, Integer>comparingByValue()
-                .thenComparingLong(entry -> entry.getKey().configVersion());
-        return holders.entrySet().stream()
-                .filter(one -> holders.entrySet().stream()
-                        .allMatch(other -> other.equals(one) || weight.compare(one, other) > 0))
-                .map(Map.Entry::getKey)
-                .findFirst();
+        Map<CorosyncConf, Long> holders = queried.stream()
+                .flatMap(view -> view.state().stream())
+                .flatMap(state -> state.membership().corosync().stream())
+                .collect(Collectors.groupingBy(conf -> conf, Collectors.counting()));
+        Comparator<CorosyncConf> weight = Comparator.comparingLong(
+                        (CorosyncConf conf) -> holders.getOrDefault(conf, 0L))
+                .thenComparingLong(CorosyncConf::configVersion);
+        List<CorosyncConf> bestFirst =
+                holders.keySet().stream().sorted(weight.reversed()).toList();
+        boolean isTie = bestFirst.size() > 1 && weight.compare(bestFirst.get(0), bestFirst.get(1)) == 0;
+        return isTie ? Optional.empty() : bestFirst.stream().findFirst();
     }
 
     /** A node that has just joined has the new configuration before the others load it. */
@@ -70,27 +75,32 @@ final class FormerMembers {
                 .isPresent();
     }
 
+    /** A node also counts as listed if the configuration does not allow a decision. */
     private static boolean isListed(CorosyncConf conf, MemberState state) {
-        OptionalInt id = state.count()
-                .map(count -> count.members().stream()
-                        .filter(Quorum.Voter::local)
-                        .mapToInt(Quorum.Voter::id)
-                        .findFirst())
-                .orElse(OptionalInt.empty());
-        List<String> own = state.membership().corosync().stream()
-                .flatMap(known -> known.nodes().stream())
-                .filter(node ->
-                        node.name().equalsIgnoreCase(state.name()) || (id.isPresent() && node.id() == id.getAsInt()))
+        List<String> ownAddresses = ownAddresses(state);
+        // Members without names can only be identified by address, which requires the node's own configuration.
+        boolean hasNamelessMember =
+                conf.nodes().stream().anyMatch(node -> node.addresses().contains(node.name()));
+        if (conf.nodes().isEmpty() || (hasNamelessMember && ownAddresses.isEmpty())) {
+            return true;
+        }
+        return conf.nodes().stream()
+                .anyMatch(node -> node.name().equalsIgnoreCase(state.name())
+                        || !Collections.disjoint(node.addresses(), ownAddresses));
+    }
+
+    /** Returns the link addresses that a node's own configuration has for its name or its ID. */
+    private static List<String> ownAddresses(MemberState state) {
+        Optional<Integer> ownId = state.count().stream()
+                .flatMap(count -> count.members().stream())
+                .filter(Quorum.Voter::local)
+                .map(Quorum.Voter::id)
+                .findFirst();
+        return state.membership().corosync().stream()
+                .flatMap(own -> own.nodes().stream())
+                .filter(node -> node.name().equalsIgnoreCase(state.name()) || ownId.equals(Optional.of(node.id())))
                 .flatMap(node -> node.addresses().stream())
                 .toList();
-        // Members without names can only be identified by address, which requires the node's own configuration.
-        boolean nameless =
-                conf.nodes().stream().anyMatch(node -> node.addresses().contains(node.name()));
-        return conf.nodes().isEmpty()
-                || (nameless && own.isEmpty())
-                || conf.nodes().stream()
-                        .anyMatch(node -> node.name().equalsIgnoreCase(state.name())
-                                || node.addresses().stream().anyMatch(own::contains));
     }
 
     /** A node that was removed from the list still participates until the next membership change. */

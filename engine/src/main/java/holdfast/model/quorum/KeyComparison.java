@@ -37,10 +37,11 @@ final class KeyComparison {
         this.cluster = cluster;
         for (StartingMember member : members) {
             boolean isPresent = cluster.isPresent(member.node());
-            member.start()
-                    .key()
-                    .ifPresent(
-                            key -> holders.add(new Holder(member.node(), key, isPresent && key.age() != Age.CHANGED)));
+            Optional<CorosyncStart.Key> key = member.start().key();
+            if (key.isPresent()) {
+                boolean isRunningWithIt = isPresent && key.get().age() != Age.CHANGED;
+                holders.add(new Holder(member.node(), key.get(), isRunningWithIt));
+            }
         }
     }
 
@@ -91,33 +92,34 @@ final class KeyComparison {
         long read = holders.stream()
                 .filter(holder -> cluster.isPresent(holder.node()))
                 .count();
-        return read
-                >= cluster.referenceMember().map(member -> member.sees().size()).orElse(0);
+        int present =
+                cluster.referenceMember().map(member -> member.sees().size()).orElse(0);
+        return read >= present;
     }
 
     /** Returns a member with the key that most members run with, or else with the most common one. */
     private Optional<Holder> source() {
         Map<String, List<Holder>> byDigest = new LinkedHashMap<>();
         for (Holder holder : holders) {
-            holder.key()
-                    .digest()
-                    .ifPresent(digest -> byDigest.computeIfAbsent(digest, _ -> new ArrayList<>())
-                            .add(holder));
+            Optional<String> digest = holder.key().digest();
+            if (digest.isPresent()) {
+                byDigest.computeIfAbsent(digest.get(), _ -> new ArrayList<>()).add(holder);
+            }
         }
         return byDigest.values().stream()
-                .max(Comparator.comparingLong(KeyComparison::unchanged)
-                        .thenComparingLong(KeyComparison::running)
+                .max(Comparator.comparingLong(KeyComparison::countUnchanged)
+                        .thenComparingLong(KeyComparison::countRunning)
                         .thenComparingInt(List::size))
                 .flatMap(group -> group.stream().max(Comparator.comparing(Holder::isRunningWithIt)));
     }
 
-    private static long unchanged(List<Holder> group) {
+    private static long countUnchanged(List<Holder> group) {
         return group.stream()
                 .filter(holder -> holder.isRunningWithIt() && holder.key().age() == Age.LOADED)
                 .count();
     }
 
-    private static long running(List<Holder> group) {
+    private static long countRunning(List<Holder> group) {
         return group.stream().filter(Holder::isRunningWithIt).count();
     }
 

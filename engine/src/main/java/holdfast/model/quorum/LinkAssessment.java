@@ -28,18 +28,10 @@ final class LinkAssessment {
         boolean isEnforced = query.without().isEmpty() && query.minLinks() > 1;
         for (ClusterState.RespondingMember member : cluster.responding()) {
             if (isEnforced && cluster.isPresent(member.node()) && member.sees().size() > 1) {
-                count(member, query.minLinks());
+                examineLinks(member, query.minLinks());
             }
         }
-        downLinks(cluster).forEach((link, pairs) -> {
-            String sentence = "link %d is down between %s".formatted(link, String.join(", ", pairs));
-            if (requiredLinks.contains(link)) {
-                findings.addObstacle("%s: %s, but the policy requires %d (cluster.min_links)"
-                        .formatted(sentence, Plural.count(fewestUp, "link remains", "links remain"), query.minLinks()));
-            } else {
-                findings.addNote(sentence);
-            }
-        });
+        downLinks(cluster).forEach((link, pairs) -> reportDownLink(link, pairs, query.minLinks()));
         if (!findings.obstacles().isEmpty()) {
             findings.addStep(
                     "check the cables, switch ports, VLANs, MTU and firewalls of that network; corosync reconnects without a restart");
@@ -53,7 +45,17 @@ final class LinkAssessment {
         }
     }
 
-    private void count(ClusterState.RespondingMember member, int minLinks) {
+    private void reportDownLink(int link, Set<String> pairs, int minLinks) {
+        String sentence = "link %d is down between %s".formatted(link, String.join(", ", pairs));
+        if (requiredLinks.contains(link)) {
+            findings.addObstacle("%s: %s, but the policy requires %d (cluster.min_links)"
+                    .formatted(sentence, Plural.count(fewestUp, "link remains", "links remain"), minLinks));
+        } else {
+            findings.addNote(sentence);
+        }
+    }
+
+    private void examineLinks(ClusterState.RespondingMember member, int minLinks) {
         switch (member.state().corosync().then(RunningCorosync::links)) {
             case Reading.Unknown(var why) -> {
                 findings.addUnknown("the links of %s could not be read: %s".formatted(member.node(), why));
@@ -87,7 +89,8 @@ final class LinkAssessment {
                 .orElse(List.of());
         Map<Integer, Set<String>> pairs = new TreeMap<>();
         for (ClusterState.DeadLink dead : cluster.deadLinks()) {
-            if (cutOff.contains(dead.from()) == cutOff.contains(dead.to())) {
+            boolean areOnSameSide = cutOff.contains(dead.from()) == cutOff.contains(dead.to());
+            if (areOnSameSide) {
                 pairs.computeIfAbsent(dead.link(), _ -> new LinkedHashSet<>()).add(dead.between());
             }
         }

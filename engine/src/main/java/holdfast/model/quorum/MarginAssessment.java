@@ -19,24 +19,27 @@ record MarginAssessment(ClusterState cluster, QuorumQuery query, MissingMembers 
         if (!count.quorate()) {
             return;
         }
-        String sum = "%d of %d votes present, %d needed".formatted(count.present(), count.configured(), count.needed());
+        String tally =
+                "%d of %d votes present, %d needed".formatted(count.present(), count.configured(), count.needed());
         if (votes.filter(Votes::single).isPresent()) {
-            findings.addCalculation("%s; this is the only member, so no other node depends on its vote".formatted(sum));
+            findings.addCalculation(
+                    "%s; this is the only member, so no other node depends on its vote".formatted(tally));
             return;
         }
         String device = cluster.deviceMember()
                 .map(member -> "; " + VoteAdvice.deviceOn(member))
                 .orElse("");
         if (count.margin() < query.minMargin()) {
-            reportTooFewVotes(belowPolicy(sum + lowerCount(reference, count.margin()), count.margin()) + device, votes);
+            reportTooFewVotes(
+                    belowPolicy(tally + lowerCount(reference, count.margin()), count.margin()) + device, votes);
             return;
         }
         List<CriticalVoter> critical =
                 query.minMargin() > 0 ? votes.map(Votes::criticalVoters).orElse(List.of()) : List.of();
         if (critical.isEmpty()) {
-            findings.addCalculation("%s, %s%s".formatted(sum, spareVotes(count.margin()), device));
+            findings.addCalculation("%s, %s%s".formatted(tally, spareVotes(count.margin()), device));
         } else {
-            reportTooFewVotes(sum + dependsOn(critical), votes);
+            reportTooFewVotes(tally + dependsOn(critical), votes);
         }
     }
 

@@ -61,9 +61,11 @@ public final class QuorumAssessment {
 
     /** Whether the cluster cannot spare a member although all votes are present. Few checks read more than the count. */
     public static boolean isAlwaysNeeded(MemberState member) {
-        if (!(member.count() instanceof Reading.Known(var count))
-                || !count.quorate()
-                || count.total() < count.highestExpected()) {
+        if (!(member.count() instanceof Reading.Known(var count))) {
+            return false;
+        }
+        boolean hasAllVotes = count.quorate() && count.total() >= count.highestExpected();
+        if (!hasAllVotes) {
             return false;
         }
         return member.votes()

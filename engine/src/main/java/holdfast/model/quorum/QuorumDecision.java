@@ -150,15 +150,22 @@ public record QuorumDecision(
      */
     public QuorumDecision and(Decision other, List<String> otherReasons, List<String> steps) {
         Decision both = decision.worse(other);
-        List<String> why = new ArrayList<>(decision == both ? reasons : List.of());
-        why.addAll(other == both ? otherReasons : List.of());
-        List<String> then = new ArrayList<>(next);
-        then.addAll(steps);
-        // Reasons for an unknown result become notes of a NO-GO; the vote count of a GO is dropped.
+        List<String> allReasons = new ArrayList<>();
         List<String> allNotes = new ArrayList<>(notes);
-        allNotes.addAll(decision == both || decision == Decision.GO ? List.of() : reasons);
-        allNotes.addAll(other == both || other == Decision.GO ? List.of() : otherReasons);
-        return new QuorumDecision(both, why, then, allNotes, count, device, members, forecast, losses);
+        // Reasons for an unknown result become notes of a NO-GO; the vote count of a GO is dropped.
+        if (decision == both) {
+            allReasons.addAll(reasons);
+        } else if (decision == Decision.CANNOT_TELL) {
+            allNotes.addAll(reasons);
+        }
+        if (other == both) {
+            allReasons.addAll(otherReasons);
+        } else if (other == Decision.CANNOT_TELL) {
+            allNotes.addAll(otherReasons);
+        }
+        List<String> allSteps = new ArrayList<>(next);
+        allSteps.addAll(steps);
+        return new QuorumDecision(both, allReasons, allSteps, allNotes, count, device, members, forecast, losses);
     }
 
     /** Returns a copy with more notes. */

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Whether the members of a cluster would rejoin it after a restart.
@@ -90,9 +91,9 @@ public record Rejoin(
     public Rejoin ignoring(List<IgnoredFault> ignored, List<String> restarting) {
         boolean ignoresSharedFile = !restarting.isEmpty()
                 && restarting.stream().map(this::ofSharedFile).allMatch(ignored::contains);
-        List<RejoinFault> remaining = faults.stream()
-                .filter(fault -> fault.cause() == Cause.SHARED_FILE ? !ignoresSharedFile : !ignored.contains(of(fault)))
-                .toList();
+        Predicate<RejoinFault> isIgnored =
+                fault -> fault.cause() == Cause.SHARED_FILE ? ignoresSharedFile : ignored.contains(of(fault));
+        List<RejoinFault> remaining = faults.stream().filter(isIgnored.negate()).toList();
         Map<String, String> remainingUnread = new LinkedHashMap<>(unread);
         remainingUnread.keySet().removeIf(node -> ignored.contains(ofUnread(node)));
         Reading<Optional<String>> error = ignoresSharedFile ? sharedError.map(_ -> Optional.empty()) : sharedError;

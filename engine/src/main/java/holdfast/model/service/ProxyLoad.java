@@ -58,17 +58,14 @@ record ProxyLoad(Sections output, List<String> changed, NextLoad.Clients clients
         if (output.section("pair").isPresent()) {
             // The certificate, the key, and the error.
             List<String> lines = output.required("pair").lines().toList();
+            String error = lines.get(2);
+            List<String> files = lines.subList(0, 2);
             faults.add(new LoadFault(
-                    Service.PVEPROXY,
-                    LoadFault.Kind.CERTIFICATE,
-                    "the API",
-                    lines.get(2),
-                    lines.subList(0, 2),
-                    LoadAction.RELOAD));
+                    Service.PVEPROXY, LoadFault.Kind.CERTIFICATE, "the API", error, files, LoadAction.RELOAD));
         }
         List<String> settings = output.required("settings").lines().toList();
         List<BoundSocket> listeners = BoundSocket.parse(output.required("sockets"));
-        Optional<BoundSocket> next = listenIp(settings);
+        Optional<BoundSocket> nextListener = listenIp(settings);
         for (Client client : apiClients()) {
             boolean isReached = listeners.stream().anyMatch(listener -> listener.accepts(client.destination));
             boolean mayHaveAccess = isReached || client.destination.isEmpty();
@@ -76,8 +73,8 @@ record ProxyLoad(Sections output, List<String> changed, NextLoad.Clients clients
                 faults.add(client.refusedBy("the access list (ALLOW_FROM, DENY_FROM, POLICY)", LoadAction.RELOAD));
             }
             // A reload keeps the socket.
-            if (isReached && next.isPresent() && !next.get().accepts(client.destination)) {
-                faults.add(client.refusedBy("LISTEN_IP=" + next.get().address(), LoadAction.RESTART));
+            if (isReached && nextListener.isPresent() && !nextListener.get().accepts(client.destination)) {
+                faults.add(client.refusedBy("LISTEN_IP=" + nextListener.get().address(), LoadAction.RESTART));
             }
         }
         return faults;

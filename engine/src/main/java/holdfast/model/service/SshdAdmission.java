@@ -75,7 +75,8 @@ public record SshdAdmission(AccessPath path, Cidr source, Set<String> obstacles)
         String last = method.equals(AccessPath.PASSWORD) ? "password|keyboard-interactive(:\\w+)?" : "publickey";
         boolean completesLogin =
                 Stream.of(login.setting(METHODS).split(" ")).anyMatch(list -> list.matches(".+,(" + last + ")"));
-        if (completesLogin && obstacles.remove(METHODS)) {
+        if (completesLogin && obstacles.contains(METHODS)) {
+            obstacles.remove(METHODS);
             obstacles.add(FIRST_FACTOR);
         }
         return new SshdAdmission(AccessPath.login(login.client().user(), method), source, Set.copyOf(obstacles));
