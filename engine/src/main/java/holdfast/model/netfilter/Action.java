@@ -42,7 +42,19 @@ sealed interface Action {
      * @param forget the bits that get an unknown value
      */
     record Mark(long clear, long flip, long copy, long forget) implements Action {
-        static final Mark UNKNOWN = new Mark(0, 0, 0, -1);
+        static final Mark UNKNOWN = forgetting(-1);
+
+        static Mark setting(long clear, long flip) {
+            return new Mark(clear, flip, 0, 0);
+        }
+
+        static Mark copying(long clear, long copy) {
+            return new Mark(clear, 0, copy, 0);
+        }
+
+        static Mark forgetting(long bits) {
+            return new Mark(0, 0, 0, bits);
+        }
     }
 
     /** Exempts the packet from connection tracking. */
@@ -59,7 +71,8 @@ sealed interface Action {
             implements Action {
 
         static Translate unknown(boolean ipv6) {
-            return new Translate(Optional.of(AddressSet.all(ipv6)), Optional.of(RuleCondition.Ports.ALL), false);
+            return new Translate(
+                    Optional.of(AddressSet.all(ipv6)), Optional.of(RuleCondition.Ports.ALL), /* redirect= */ false);
         }
     }
 

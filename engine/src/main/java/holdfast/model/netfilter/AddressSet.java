@@ -15,23 +15,98 @@ import java.util.Optional;
 /**
  * A set of addresses of one family, stored as the sorted boundaries of its ranges. Every operation on two sets is a
  * single pass over both, however many networks they were built from.
+ *
+ * <p>For example, the networks 10.0.0.0/24 and 10.0.2.0/24 have the boundaries 10.0.0.0, 10.0.1.0, 10.0.2.0 and 10.0.3.0.
+ * An address is in the set if an odd number of boundaries is at or below it.
  */
 public final class AddressSet {
 
-    /** Combines the membership of an address in two sets. */
-    private interface Rule {
-        boolean has(boolean one, boolean other);
+    /** Decides whether an address is in the result of an operation on two sets. */
+    private interface Operation {
+        boolean includes(boolean isInFirst, boolean isInSecond);
+    }
+
+    /** An address as an unsigned number of 128 bits. */
+    private record Boundary(long high, long low) implements Comparable<Boundary> {
+        static final Boundary ZERO = new Boundary(0, 0);
+
+        static Boundary of(InetAddress address) {
+            BigInteger value = new BigInteger(1, address.getAddress());
+            return new Boundary(value.shiftRight(Long.SIZE).longValue(), value.longValue());
+        }
+
+        Boundary next() {
+            return new Boundary(low == -1 ? high + 1 : high, low + 1);
+        }
+
+        Boundary previous() {
+            return new Boundary(low == 0 ? high - 1 : high, low - 1);
+        }
+
+        Boundary withLowestBitsSet(int count) {
+            return new Boundary(high | lowestBits(Math.max(0, count - Long.SIZE)), low | lowestBits(count));
+        }
+
+        private static long lowestBits(int count) {
+            return count >= Long.SIZE ? -1L : (1L << count) - 1;
+        }
+
+        @Override
+        public int compareTo(Boundary other) {
+            return compare(high, low, other.high, other.low);
+        }
+    }
+
+    /**
+     * A range of addresses.
+     *
+     * @param end the address after the last one, which wraps around to zero after the last IPv6 address
+     */
+    private record Range(Boundary start, Boundary end) {
+        private static final double IPV6_SIZE = Math.pow(2, 128);
+
+        static Range of(Cidr network) {
+            Boundary first = Boundary.of(network.address());
+            int hostBits = network.address().getAddress().length * Byte.SIZE - network.prefix();
+            return new Range(first, first.withLowestBitsSet(hostBits).next());
+        }
+
+        boolean isEndless() {
+            return end.equals(Boundary.ZERO);
+        }
+
+        /** Whether there is no gap between this range and one that starts later. */
+        boolean touches(Range later) {
+            return isEndless() || later.start.compareTo(end) <= 0;
+        }
+
+        Range mergedWith(Range later) {
+            if (isEndless()) {
+                return this;
+            }
+            return later.isEndless() || later.end.compareTo(end) > 0 ? new Range(start, later.end) : this;
+        }
+
+        double size() {
+            // Subtract as integers: a double cannot distinguish the two ends of a small IPv6 network.
+            long borrow = Long.compareUnsigned(end.low, start.low) < 0 ? 1 : 0;
+            double size = unsigned(end.high - start.high - borrow) * Math.pow(2, 64) + unsigned(end.low - start.low);
+            return size == 0 ? IPV6_SIZE : size;
+        }
+
+        private static double unsigned(long half) {
+            return half >= 0 ? half : half + Math.pow(2, 64);
+        }
     }
 
     /** The IPv6 addresses that are valid on one link only. */
-    public static final AddressSet LINK_LOCAL =
-            of(true, Cidr.parse("fe80::/10").stream().toList());
+    public static final AddressSet LINK_LOCAL = of(Cidr.parse("fe80::/10").orElseThrow());
 
     private final boolean ipv6;
 
     /**
      * The upper and lower half of each boundary, ascending and unsigned. With an odd count, the last range extends to
-     * the last address.
+     * the last address. They are primitive arrays, because a blocklist can have a hundred thousand entries.
      */
     private final long[] high;
 
@@ -57,101 +132,74 @@ public final class AddressSet {
 
     /** Returns the addresses of these networks, ignoring those of the other family. */
     public static AddressSet of(boolean ipv6, Collection<Cidr> networks) {
-        List<long[]> parts = new ArrayList<>(networks.size());
+        List<Range> ranges = new ArrayList<>(networks.size());
         for (Cidr network : networks) {
             if (network.isIpv6() == ipv6) {
-                parts.add(part(network));
+                ranges.add(Range.of(network));
             }
         }
-        return ofParts(ipv6, parts);
+        return ofRanges(ipv6, ranges);
     }
 
     /** Returns the union of sets of one family. */
     static AddressSet union(List<AddressSet> sets) {
-        List<long[]> parts = new ArrayList<>();
+        List<Range> ranges = new ArrayList<>();
         for (AddressSet set : sets) {
-            for (int i = 0; i < set.high.length; i += 2) {
-                boolean endless = i + 1 == set.high.length;
-                parts.add(new long[] {
-                    set.high[i],
-                    set.low[i],
-                    endless ? 0 : set.high[i + 1],
-                    endless ? 0 : set.low[i + 1],
-                    endless ? 1 : 0
-                });
+            for (int i = 0; i < set.rangeCount(); i++) {
+                ranges.add(set.rangeAt(i));
             }
         }
-        return ofParts(sets.getFirst().ipv6, parts);
+        return ofRanges(sets.getFirst().ipv6, ranges);
     }
 
     /** Returns an inclusive range of addresses. */
     public static AddressSet range(InetAddress from, InetAddress to) {
         boolean ipv6 = from.getAddress().length == 16;
-        long[] first = halves(from.getAddress());
-        long[] last = halves(to.getAddress());
-        long[] end = next(last, ipv6);
-        return ofParts(ipv6, List.of(new long[] {first[0], first[1], end[0], end[1], isEnd(end, ipv6) ? 1 : 0}));
+        return ofRanges(
+                ipv6, List.of(new Range(Boundary.of(from), Boundary.of(to).next())));
     }
 
-    /** Returns the start and end of a network as two halves each, and whether it includes the last address. */
-    private static long[] part(Cidr network) {
-        byte[] bytes = network.address().getAddress();
-        boolean ipv6 = bytes.length == 16;
-        long[] first = halves(bytes);
-        int bits = bytes.length * 8 - network.prefix();
-        long[] last = {
-            first[0] | (bits > 64 ? mask(bits - 64) : 0), first[1] | (bits >= 64 ? -1L : mask(bits)),
-        };
-        long[] end = next(last, ipv6);
-        return new long[] {first[0], first[1], end[0], end[1], isEnd(end, ipv6) ? 1 : 0};
-    }
-
-    private static long mask(int bits) {
-        return bits >= 64 ? -1L : (1L << bits) - 1;
-    }
-
-    private static long[] halves(byte[] bytes) {
-        BigInteger value = new BigInteger(1, bytes);
-        return new long[] {value.shiftRight(64).longValue(), value.longValue()};
-    }
-
-    private static long[] next(long[] address, boolean ipv6) {
-        long lower = address[1] + 1;
-        return new long[] {ipv6 && lower == 0 ? address[0] + 1 : address[0], lower};
-    }
-
-    /** The value after the last IPv6 address wraps around to 0; for IPv4 it does not. */
-    private static boolean isEnd(long[] place, boolean ipv6) {
-        return ipv6 && place[0] == 0 && place[1] == 0;
-    }
-
-    private static AddressSet ofParts(boolean ipv6, List<long[]> parts) {
-        parts = new ArrayList<>(parts);
-        parts.sort(Comparator.<long[]>comparingLong(part -> part[0] ^ Long.MIN_VALUE)
-                .thenComparingLong(part -> part[1] ^ Long.MIN_VALUE));
-        long[] high = new long[parts.size() * 2];
-        long[] low = new long[parts.size() * 2];
-        int count = 0;
-        boolean endless = false;
-        for (long[] part : parts) {
-            if (endless) {
-                break;
-            }
-            boolean touches = count > 0 && compare(part[0], part[1], high[count - 1], low[count - 1]) <= 0;
-            if (!touches) {
-                high[count] = part[0];
-                low[count] = part[1];
-                count += 2;
-            }
-            endless = part[4] == 1;
-            if (endless) {
-                count--;
-            } else if (!touches || compare(part[2], part[3], high[count - 1], low[count - 1]) > 0) {
-                high[count - 1] = part[2];
-                low[count - 1] = part[3];
+    private static AddressSet ofRanges(boolean ipv6, List<Range> ranges) {
+        List<Boundary> boundaries = new ArrayList<>();
+        for (Range range : merged(ranges)) {
+            boundaries.add(range.start());
+            if (!range.isEndless()) {
+                boundaries.add(range.end());
             }
         }
-        return new AddressSet(ipv6, Arrays.copyOf(high, count), Arrays.copyOf(low, count));
+        long[] high = new long[boundaries.size()];
+        long[] low = new long[boundaries.size()];
+        Arrays.setAll(high, i -> boundaries.get(i).high());
+        Arrays.setAll(low, i -> boundaries.get(i).low());
+        return new AddressSet(ipv6, high, low);
+    }
+
+    /** Sorts ranges, and joins those that overlap or are adjacent. */
+    private static List<Range> merged(List<Range> ranges) {
+        List<Range> sorted = new ArrayList<>(ranges);
+        sorted.sort(Comparator.comparing(Range::start));
+        List<Range> merged = new ArrayList<>();
+        for (Range range : sorted) {
+            if (!merged.isEmpty() && merged.getLast().touches(range)) {
+                Range previous = merged.removeLast();
+                merged.add(previous.mergedWith(range));
+            } else {
+                merged.add(range);
+            }
+        }
+        return merged;
+    }
+
+    private int rangeCount() {
+        return (high.length + 1) / 2;
+    }
+
+    private Range rangeAt(int index) {
+        int start = 2 * index;
+        int end = start + 1;
+        return new Range(
+                new Boundary(high[start], low[start]),
+                end < high.length ? new Boundary(high[end], low[end]) : Boundary.ZERO);
     }
 
     private static int compare(long high, long low, long otherHigh, long otherLow) {
@@ -159,7 +207,8 @@ public final class AddressSet {
         return first != 0 ? first : Long.compareUnsigned(low, otherLow);
     }
 
-    private AddressSet with(AddressSet other, Rule rule) {
+    /** Visits the boundaries of both sets in ascending order, and keeps those at which the result changes. */
+    private AddressSet combine(AddressSet other, Operation operation) {
         if (ipv6 != other.ipv6) {
             throw new IllegalArgumentException("cannot combine IPv4 and IPv6 address sets");
         }
@@ -168,45 +217,74 @@ public final class AddressSet {
         int count = 0;
         int index = 0;
         int otherIndex = 0;
-        boolean inside = false;
+        boolean wasIncluded = false;
         while (index < high.length || otherIndex < other.high.length) {
-            int order = index == high.length
-                    ? 1
-                    : otherIndex == other.high.length
-                            ? -1
-                            : compare(high[index], low[index], other.high[otherIndex], other.low[otherIndex]);
-            long placeHigh = order <= 0 ? high[index] : other.high[otherIndex];
-            long placeLow = order <= 0 ? low[index] : other.low[otherIndex];
-            index += order <= 0 ? 1 : 0;
-            otherIndex += order >= 0 ? 1 : 0;
-            boolean now = rule.has(index % 2 == 1, otherIndex % 2 == 1);
-            if (now != inside) {
-                newHigh[count] = placeHigh;
-                newLow[count++] = placeLow;
-                inside = now;
+            int order = compareNextBoundaries(index, other, otherIndex);
+            long boundaryHigh = order <= 0 ? high[index] : other.high[otherIndex];
+            long boundaryLow = order <= 0 ? low[index] : other.low[otherIndex];
+            if (order <= 0) {
+                index++;
+            }
+            if (order >= 0) {
+                otherIndex++;
+            }
+            boolean isIncluded = operation.includes(index % 2 == 1, otherIndex % 2 == 1);
+            if (isIncluded != wasIncluded) {
+                newHigh[count] = boundaryHigh;
+                newLow[count] = boundaryLow;
+                count++;
+                wasIncluded = isIncluded;
             }
         }
         return new AddressSet(ipv6, Arrays.copyOf(newHigh, count), Arrays.copyOf(newLow, count));
     }
 
+    /** A set that has no further boundary comes last. */
+    private int compareNextBoundaries(int index, AddressSet other, int otherIndex) {
+        if (index == high.length) {
+            return 1;
+        }
+        if (otherIndex == other.high.length) {
+            return -1;
+        }
+        return compare(high[index], low[index], other.high[otherIndex], other.low[otherIndex]);
+    }
+
     /** Returns the union. */
     public AddressSet or(AddressSet other) {
-        return isEmpty() ? other : other.isEmpty() ? this : with(other, (one, two) -> one || two);
+        if (isEmpty()) {
+            return other;
+        }
+        return other.isEmpty() ? this : combine(other, (inThis, inOther) -> inThis || inOther);
     }
 
     /** Returns the intersection. */
     public AddressSet and(AddressSet other) {
-        return with(other, (one, two) -> one && two);
+        return combine(other, (inThis, inOther) -> inThis && inOther);
     }
 
     /** Returns the difference. */
     public AddressSet minus(AddressSet other) {
-        return other.isEmpty() ? this : with(other, (one, two) -> one && !two);
+        return other.isEmpty() ? this : combine(other, (inThis, inOther) -> inThis && !inOther);
     }
 
-    /** All other addresses if {@code not} is set, otherwise this set. */
-    AddressSet complement(boolean not) {
-        return not ? all(ipv6).minus(this) : this;
+    /** Whether an address is in both sets. */
+    public boolean overlaps(AddressSet other) {
+        return !and(other).isEmpty();
+    }
+
+    /** Whether every address of the other set is in this one. */
+    public boolean covers(AddressSet other) {
+        return other.minus(this).isEmpty();
+    }
+
+    /** Returns all other addresses of the family. */
+    AddressSet complement() {
+        return all(ipv6).minus(this);
+    }
+
+    AddressSet complementIf(boolean negated) {
+        return negated ? complement() : this;
     }
 
     /** This set, or no address if it is of the other family. */
@@ -241,12 +319,13 @@ public final class AddressSet {
     }
 
     public boolean contains(InetAddress address) {
-        long[] wanted = halves(address.getAddress());
+        Boundary wanted = Boundary.of(address);
+        // A binary search for the number of boundaries at or below the address.
         int from = 0;
         int to = high.length;
         while (from < to) {
             int middle = (from + to) >>> 1;
-            if (compare(high[middle], low[middle], wanted[0], wanted[1]) <= 0) {
+            if (compare(high[middle], low[middle], wanted.high(), wanted.low()) <= 0) {
                 from = middle + 1;
             } else {
                 to = middle;
@@ -262,49 +341,31 @@ public final class AddressSet {
 
     /** Returns the fraction of a network that is in the set, from 0 to 1. */
     public double share(Cidr network) {
-        AddressSet there = and(of(ipv6, List.of(network)));
+        AddressSet inNetwork = and(of(ipv6, List.of(network)));
         double size = 0;
-        for (int i = 0; i < there.high.length; i += 2) {
-            boolean endless = i + 1 == there.high.length;
-            // Subtract as integers: a double cannot distinguish the two ends of a small IPv6 network.
-            long upper = endless ? 0 : there.high[i + 1];
-            long lower = endless ? 0 : there.low[i + 1];
-            long borrow = Long.compareUnsigned(lower, there.low[i]) < 0 ? 1 : 0;
-            double length = number(upper - there.high[i] - borrow, lower - there.low[i]);
-            size += length == 0 ? IPV6_SIZE : length;
+        for (int i = 0; i < inNetwork.rangeCount(); i++) {
+            size += inNetwork.rangeAt(i).size();
         }
         return size / Math.pow(2, (ipv6 ? 128.0 : 32.0) - network.prefix());
-    }
-
-    private static final double IPV6_SIZE = Math.pow(2, 128);
-
-    private static double number(long high, long low) {
-        return unsigned(high) * Math.pow(2, 64) + unsigned(low);
-    }
-
-    private static double unsigned(long half) {
-        return half >= 0 ? half : half + Math.pow(2, 64);
     }
 
     /** Returns the smallest list of networks that forms the set, in order, up to a limit. */
     public List<Cidr> networks(int limit) {
         List<Cidr> networks = new ArrayList<>();
-        for (int i = 0; i < high.length && networks.size() < limit; i += 2) {
-            boolean endless = i + 1 == high.length;
-            networks.addAll(Cidr.range(
-                            address(high[i], low[i]),
-                            endless
-                                    ? address(-1L, -1L)
-                                    : address(low[i + 1] == 0 ? high[i + 1] - 1 : high[i + 1], low[i + 1] - 1))
-                    .orElse(List.of()));
+        for (int i = 0; i < rangeCount() && networks.size() < limit; i++) {
+            Range range = rangeAt(i);
+            Cidr.range(text(range.start()), text(range.end().previous())).ifPresent(networks::addAll);
         }
         return List.copyOf(networks.subList(0, Math.min(limit, networks.size())));
     }
 
-    private String address(long upper, long lower) {
+    private String text(Boundary address) {
         byte[] bytes = ipv6
-                ? ByteBuffer.allocate(16).putLong(upper).putLong(lower).array()
-                : ByteBuffer.allocate(4).putInt((int) lower).array();
+                ? ByteBuffer.allocate(16)
+                        .putLong(address.high())
+                        .putLong(address.low())
+                        .array()
+                : ByteBuffer.allocate(4).putInt((int) address.low()).array();
         try {
             return InetAddress.getByAddress(bytes).getHostAddress();
         } catch (UnknownHostException e) {

@@ -76,6 +76,9 @@ public final class BridgedPaths {
     /** A range of this many ports is not a selection of services. */
     private static final int MANY_PORTS = 1000;
 
+    /** Represents the protocols without ports. */
+    private static final PacketKind GRE = PacketKind.of(47);
+
     /** DNS and DHCP. */
     private static final List<Integer> ESSENTIAL_PORTS = List.of(53, 67, 68, 546, 547);
 
@@ -122,12 +125,12 @@ public final class BridgedPaths {
             }
             PacketKind discovery =
                     ipv6 ? PacketKind.NEIGHBOR_SOLICITATION : PacketKind.UDP.to(PacketKind.Delivery.BROADCAST);
-            // GRE represents the protocols without ports.
+
             for (PacketKind packets : List.of(
                     PacketKind.TCP,
                     PacketKind.UDP,
                     PacketKind.ping(ipv6),
-                    PacketKind.of(47),
+                    GRE,
                     discovery,
                     PacketKind.UDP.to(PacketKind.Delivery.MULTICAST))) {
                 BridgedPaths paths = new BridgedPaths(preview, ipv6, packets.onBridge(), found);
@@ -190,7 +193,7 @@ public final class BridgedPaths {
     public static boolean bypassesGuestFirewalls(FirewallPreview preview, Bridge bridge) {
         PacketKind packets = PacketKind.TCP.onBridge();
         Endpoint to = new Endpoint(address("192.0.2.1"), FirewallPreview.CLIENT_PORT);
-        return preview.netfilter(false, packets, List.of(preview.closedToGuests(packets)))
+        return preview.netfilter(/* ipv6= */ false, packets, List.of(preview.closedToGuests(packets)))
                 .evaluate(
                         new ConnectionAttempt(to.address(), to.port(), bridge.name()),
                         new Goal(to, _ -> true),
@@ -202,11 +205,12 @@ public final class BridgedPaths {
     /** Hundreds of firewall bridges can be connected in the same way. */
     private Collection<Bridge> representatives(List<Bridge> bridges) {
         List<RuleCondition.Link> links = netfilter.linkConditions().distinct().toList();
-        Map<List<Object>, Bridge> first = new LinkedHashMap<>();
+        record Connection(String parent, boolean isFirewallBridge, List<RuleCondition.Link> matchingConditions) {}
+        Map<Connection, Bridge> first = new LinkedHashMap<>();
         for (Bridge bridge : bridges) {
             List<RuleCondition.Link> matching =
                     links.stream().filter(link -> link.matches(bridge.name())).toList();
-            first.putIfAbsent(List.of(bridge.parent(), bridge.isFirewallBridge(), matching), bridge);
+            first.putIfAbsent(new Connection(bridge.parent(), bridge.isFirewallBridge(), matching), bridge);
         }
         return first.values();
     }
@@ -226,8 +230,7 @@ public final class BridgedPaths {
         AddressSet targets = isGateway && !bridge.isFirewallBridge() ? hosts.and(attached) : hosts;
         for (AddressSet destinations : classes(targets.minus(natAddresses()))) {
             InetAddress to = destinations.first().orElseThrow();
-            boolean isEssential = bridge.forGuests()
-                    && (destinations.isMajority() || !destinations.and(local).isEmpty());
+            boolean isEssential = bridge.forGuests() && (destinations.isMajority() || destinations.overlaps(local));
             AddressSet sources = hosts.minus(AddressSet.of(Cidr.of(to)));
             tryAllPorts(bridge, to, sources, isEssential ? local : AddressSet.none(ipv6));
         }
@@ -249,13 +252,17 @@ public final class BridgedPaths {
         // The networks of the node's other interfaces are routed. Their traffic crosses only firewall bridges.
         AddressSet routedElsewhere = interfaces.routedThrough(ipv6).entrySet().stream()
                 .filter(route -> !preview.filter().isUplink(route.getKey()))
-                .filter(route -> !(route.getKey() + ".").startsWith(parent + "."))
+                .filter(route -> !isSameOrVlan(route.getKey(), parent))
                 .map(Map.Entry::getValue)
                 .reduce(AddressSet.none(ipv6), AddressSet::or)
                 .minus(attached(parent))
                 .minus(AddressSet.LINK_LOCAL.inFamily(ipv6));
         AddressSet hosts = bridge.forGuests() ? AddressSet.all(ipv6).minus(routedElsewhere) : attached(parent);
         return hosts.minus(own()).minus(AddressSet.of(ipv6, NO_HOSTS));
+    }
+
+    private static boolean isSameOrVlan(String link, String bridge) {
+        return link.equals(bridge) || link.startsWith(bridge + ".");
     }
 
     /** A single address that a NAT rule names is routed to the node, and belongs to no bridged host. */
@@ -306,9 +313,8 @@ public final class BridgedPaths {
                 AddressSet sources = decision.addresses();
                 String rule = decision.about(sources.first().orElseThrow());
                 Harm harm = isDropped ? Harm.DROPPED : translation;
-                boolean isCertain = !sources.minus(result.uncertain()).isEmpty();
-                boolean affectsNeededSource = !needed.isEmpty()
-                        && (sources.isMajority() || !sources.and(needed).isEmpty());
+                boolean isCertain = !result.uncertain().covers(sources);
+                boolean affectsNeededSource = !needed.isEmpty() && (sources.isMajority() || sources.overlaps(needed));
                 boolean affectsNeededTraffic = isDropped ? isEssential(ports) : bridge.inUse();
                 found.add(new Obstacle(
                         bridge, chain(base), rule, harm, isCertain, affectsNeededSource && affectsNeededTraffic));
@@ -417,8 +423,8 @@ public final class BridgedPaths {
         return netfilter
                 .rules()
                 .filter(rule -> rule.texts().getFirst().text().matches(".*(-j CT .*--zone|ct zone).*"))
-                .flatMap(rule -> rule.conditions().stream())
-                .anyMatch(condition -> condition instanceof RuleCondition.Link link && link.matches(bridge.name()));
+                .flatMap(rule -> rule.conditions(RuleCondition.Link.class))
+                .anyMatch(link -> link.matches(bridge.name()));
     }
 
     /** Divides addresses into the classes that the rules treat alike as destinations. */
@@ -427,7 +433,7 @@ public final class BridgedPaths {
         for (AddressSet set : destinationsInRules) {
             if (classes.size() < MAX_DESTINATIONS
                     || set.isMajority()
-                    || !set.and(AddressSet.privateNetworks(ipv6)).isEmpty()) {
+                    || set.overlaps(AddressSet.privateNetworks(ipv6))) {
                 classes = classes.stream()
                         .flatMap(one -> Stream.of(one.minus(set), one.and(set)))
                         .filter(one -> !one.isEmpty())
@@ -455,8 +461,7 @@ public final class BridgedPaths {
     }
 
     private AddressSet own() {
-        return AddressSet.of(
-                ipv6, interfaces.own("", ipv6).stream().map(Cidr::of).toList());
+        return AddressSet.of(ipv6, interfaces.own(ipv6).stream().map(Cidr::of).toList());
     }
 
     private static InetAddress address(String text) {

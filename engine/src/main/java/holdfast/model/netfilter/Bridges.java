@@ -48,17 +48,24 @@ public final class Bridges {
 
     private record PluggedNic(String name, String port, String bridge) {}
 
-    /** Which VLANs may pass a port of a bridge that filters them. */
-    private record Vlans(BitSet allowed, BitSet untagged, Optional<Integer> own) {
+    /**
+     * Which VLANs may pass a port of a bridge that filters them.
+     *
+     * @param pvid the VLAN that untagged incoming frames are assigned to
+     */
+    private record Vlans(BitSet allowed, BitSet untagged, Optional<Integer> pvid) {
 
         /** Maps the tags of incoming frames (0 for untagged) to VLANs. */
         BitSet in(BitSet tags) {
             BitSet inside = (BitSet) allowed.clone();
             inside.and(tags);
-            own.filter(_ -> tags.get(UNTAGGED)).ifPresent(inside::set);
+            if (tags.get(UNTAGGED)) {
+                pvid.ifPresent(inside::set);
+            }
             return inside;
         }
 
+        /** Maps VLANs to the tags of outgoing frames. */
         BitSet out(BitSet inside) {
             BitSet tags = (BitSet) allowed.clone();
             tags.and(inside);
@@ -78,7 +85,7 @@ public final class Bridges {
     /** More than the largest real hosts need; limits the work that a malicious node can cause. */
     private static final long MAX_STEPS = 50_000_000;
 
-    private static final Pattern NIC = Pattern.compile("(?:tap|veth)(\\d{1,9})i\\d+");
+    private static final Pattern NIC = Pattern.compile("(?:tap|veth)(?<vmid>\\d{1,9})i\\d+");
 
     private static final Pattern LINE = Pattern.compile(
             "bridge \\S+ [01]|(?:port|peer) \\S+ \\S+|vlan \\S+ \\d{1,4} \\S+|ovs \\S+|nic " + NIC + " \\S+ \\S+");
@@ -120,9 +127,9 @@ public final class Bridges {
             if (json instanceof Reading.Unknown(var why)) {
                 return new Reading.Unknown<>(why);
             }
-            filter(json.orThrow());
+            parseVlanFilters(json.orThrow());
         }
-        plug(plugged);
+        addNics(plugged);
         return Reading.known(this);
     }
 
@@ -150,11 +157,11 @@ public final class Bridges {
      *
      * @param json the output of {@code bridge -j -compressvlans vlan show}
      */
-    private void filter(String json) {
+    private void parseVlanFilters(String json) {
         for (JsonNode port : JsonTree.parse(json)) {
             BitSet allowed = new BitSet();
             BitSet untagged = new BitSet();
-            Optional<Integer> own = Optional.empty();
+            Optional<Integer> pvid = Optional.empty();
             for (JsonNode vlan : port.path("vlans")) {
                 if (!vlan.path("vlan").isInt()) {
                     throw new IllegalArgumentException("unrecognized VLAN " + vlan);
@@ -164,18 +171,18 @@ public final class Bridges {
                 allowed.set(first, last + 1);
                 for (JsonNode flag : vlan.path("flags")) {
                     switch (flag.asString("")) {
-                        case "PVID" -> own = Optional.of(first);
+                        case "PVID" -> pvid = Optional.of(first);
                         case "Egress Untagged" -> untagged.set(first, last + 1);
                         default -> throw new IllegalArgumentException("unrecognized VLAN flag " + flag);
                     }
                 }
             }
-            filters.put(port.path("ifname").asString(""), new Vlans(allowed, untagged, own));
+            filters.put(port.path("ifname").asString(""), new Vlans(allowed, untagged, pvid));
         }
     }
 
     /** Hundreds of guests can be connected identically, so each path is traced once. */
-    private void plug(List<PluggedNic> plugged) {
+    private void addNics(List<PluggedNic> plugged) {
         Map<List<Object>, Reading<SortedSet<String>>> known = new HashMap<>();
         for (PluggedNic nic : plugged) {
             Matcher name = NIC.matcher(nic.name());
@@ -185,7 +192,7 @@ public final class Bridges {
                 List<Object> trace =
                         List.of(bridge, bridges.containsKey(bridge) ? Optional.ofNullable(filters.get(port)) : port);
                 nics.add(new Nic(
-                        Integer.parseInt(name.group(1)),
+                        Integer.parseInt(name.group("vmid")),
                         nic.name(),
                         known.computeIfAbsent(trace, _ -> reached(nic.name(), port, bridge))));
             }
@@ -217,7 +224,7 @@ public final class Bridges {
         private final Map<String, BitSet> seen = new HashMap<>();
 
         void enter(String port, String bridge, BitSet tags) {
-            if (isTooFar(1 + peers.size() + switched.size())) {
+            if (!spend(1 + peers.size() + switched.size())) {
                 return;
             }
             BitSet before = seen.computeIfAbsent(port, _ -> new BitSet());
@@ -245,12 +252,13 @@ public final class Bridges {
             }
         }
 
-        private boolean isTooFar(int further) {
+        /** Deducts steps from the limit. Returns false if it is exceeded. */
+        private boolean spend(int further) {
             steps += further;
             if (steps > MAX_STEPS) {
                 unknown.add("a network with too many bridges and VLANs");
             }
-            return steps > MAX_STEPS;
+            return steps <= MAX_STEPS;
         }
 
         private Vlans vlans(String port) {
@@ -260,7 +268,7 @@ public final class Bridges {
 
         /** Traces frames that arrive on an interface. A bridge receives those of its ports, whatever their tags. */
         void arrive(String link, BitSet tags) {
-            if (isTooFar(1 + vlans.size())) {
+            if (!spend(1 + vlans.size())) {
                 return;
             }
             for (Vlan vlan : vlans) {

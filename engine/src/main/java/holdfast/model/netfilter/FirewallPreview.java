@@ -46,24 +46,36 @@ public final class FirewallPreview {
 
         /**
          * The arguments of {@code preview.pl}. They refer to the unchanged lines, which can exceed a command line. For
-         * example, a new line X between the second and the third of three lines gives {@code =0-1 +X =2-2}. */
+         * example, a new line X between the second and the third of three lines gives {@code =0-1 +X =2-2}.
+         */
         List<String> arguments() {
-            List<String> old = List.of(before.split("\n", -1));
-            List<String> lines = List.of(after.split("\n", -1));
+            List<String> oldLines = List.of(before.split("\n", -1));
+            List<String> newLines = List.of(after.split("\n", -1));
             List<String> parts = new ArrayList<>();
-            for (int at = 0; at < lines.size(); ) {
-                int first = old.indexOf(lines.get(at));
-                int length = 1;
-                while (first >= 0
-                        && first + length < old.size()
-                        && at + length < lines.size()
-                        && old.get(first + length).equals(lines.get(at + length))) {
-                    length++;
+            int index = 0;
+            while (index < newLines.size()) {
+                int oldIndex = oldLines.indexOf(newLines.get(index));
+                if (oldIndex < 0) {
+                    parts.add("+" + newLines.get(index));
+                    index++;
+                } else {
+                    int unchanged = countEqualLines(
+                            oldLines.subList(oldIndex, oldLines.size()), newLines.subList(index, newLines.size()));
+                    parts.add("=" + oldIndex + "-" + (oldIndex + unchanged - 1));
+                    index += unchanged;
                 }
-                parts.add(first < 0 ? "+" + lines.get(at) : "=" + first + "-" + (first + length - 1));
-                at += length;
             }
             return parts;
+        }
+
+        /** Returns the number of lines at the start of two lists that are the same. */
+        private static int countEqualLines(List<String> some, List<String> others) {
+            int limit = Math.min(some.size(), others.size());
+            int count = 0;
+            while (count < limit && some.get(count).equals(others.get(count))) {
+                count++;
+            }
+            return count;
         }
     }
 
@@ -156,7 +168,8 @@ public final class FirewallPreview {
     }
 
     Netfilter netfilter(boolean ipv6, PacketKind packets, Collection<Ruleset> rulesets) {
-        return Netfilter.of(ipv6, packets, routing(), List.copyOf(rulesets), 0).with(false, budget);
+        return Netfilter.of(ipv6, packets, routing(), List.copyOf(rulesets), /* budget= */ 0)
+                .with(/* outsideLargeSets= */ false, budget);
     }
 
     /** The loaded rules, by the name of their section. */
@@ -167,13 +180,13 @@ public final class FirewallPreview {
     /** The same with the planned chains. */
     Map<String, Ruleset> after(boolean ipv6, PacketKind packets) {
         Map<String, Ruleset> rulesets = before(ipv6, packets);
-        rulesets.put(backEnd(ipv6), combined(ipv6, packets, loaded.text(backEnd(ipv6)), ""));
+        rulesets.put(backEnd(ipv6), combined(ipv6, packets, loaded.text(backEnd(ipv6)), /* lastRule= */ ""));
         return rulesets;
     }
 
     /** The planned chains, without the rules of other programs. */
     Ruleset planned(boolean ipv6, PacketKind packets) {
-        return combined(ipv6, packets, "", "");
+        return combined(ipv6, packets, /* present= */ "", /* lastRule= */ "");
     }
 
     /** The IPv4 rules of the firewall's back end if the guests' own firewalls dropped everything. */
@@ -189,7 +202,7 @@ public final class FirewallPreview {
     }
 
     /** pve-firewall replaces its own chains, and appends the jumps to them after the rules of other programs. */
-    private Ruleset combined(boolean ipv6, PacketKind packets, String present, String more) {
+    private Ruleset combined(boolean ipv6, PacketKind packets, String present, String lastRule) {
         String chains = loaded.text("planned-" + tool(ipv6));
         List<String> save = new ArrayList<>(List.of(OWN_RULE.matcher(present).replaceAll(""), "*filter"));
         if (!present.contains("*filter")) {
@@ -199,7 +212,7 @@ public final class FirewallPreview {
         Stream.of("-A INPUT -j PVEFW-INPUT", "-A FORWARD -j PVEFW-FORWARD")
                 .filter(hook -> !present.contains(hook))
                 .forEach(save::add);
-        save.add(more);
+        save.add(lastRule);
         return IptablesSave.parse(String.join("\n", save), ipv6, packets, setsAfter);
     }
 

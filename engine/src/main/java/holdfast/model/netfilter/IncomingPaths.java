@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -25,13 +26,13 @@ import java.util.stream.Stream;
  * IN ACCEPT -source 10.0.2.0/24 -p udp -dport 5000 -sport 5000
  * </pre>
  *
- * With the input policy DROP, the {@link Loss} has 10.0.1.0/24 in {@code kept}. It has 10.0.2.0/24 in {@code mayEnd},
- * because the result depends on the source port that those clients use. All other addresses are in {@code ends}.
+ * With the input policy DROP, the {@link Loss} has 10.0.1.0/24 as kept. It has 10.0.2.0/24 as possibly blocked, because
+ * the result depends on the source port that those clients use. All other addresses are blocked.
  */
 public final class IncomingPaths {
 
     /** The source ports of DHCP and DHCPv6, by destination port. */
-    private static final Map<Integer, Integer> SOURCE_PORTS = Map.of(67, 68, 68, 67, 546, 547, 547, 546);
+    private static final Map<Integer, Integer> DHCP_SOURCE_PORTS = Map.of(67, 68, 68, 67, 546, 547, 547, 546);
 
     /** No host has a multicast or reserved address. */
     private static final List<Cidr> NO_HOSTS = Stream.of("224.0.0.0/3", "ff00::/8")
@@ -51,13 +52,20 @@ public final class IncomingPaths {
     /**
      * Everything that can make the kernel treat an interface differently from another.
      *
-     * @param redirectTarget the interface's name if a REDIRECT rule may lead to its address; otherwise empty
+     * @param redirectTarget the interface's name, if a REDIRECT rule may lead to its address
      */
     private record LinkTreatment(
             List<RuleCondition.Link> matchingConditions,
             RuleCondition.Fit forwards,
             RuleCondition.Fit routesToLoopback,
-            String redirectTarget) {}
+            Optional<String> redirectTarget) {}
+
+    /** The addresses that may get through with one source port, before and after the change. */
+    private record Senders(AddressSet before, AddressSet after) {
+        AddressSet blocked() {
+            return before.minus(after);
+        }
+    }
 
     private final FirewallPreview preview;
     private final Interfaces interfaces;
@@ -71,16 +79,41 @@ public final class IncomingPaths {
     /** Returns the results for each address of a socket, by port: its own, and those that are redirected to it. */
     public SortedMap<Integer, List<Loss>> toSocket(ListeningSocket socket) {
         SortedMap<Integer, List<Loss>> losses = new TreeMap<>();
+        PacketKind.Delivery delivery =
+                socket.address().map(interfaces::delivery).orElse(PacketKind.Delivery.UNICAST);
+        PacketKind packets = socket.transport().kind().to(delivery);
         for (boolean ipv6 : List.of(false, true)) {
-            PacketKind packets = socket.transport()
-                    .kind()
-                    .to(socket.address().map(interfaces::delivery).orElse(PacketKind.Delivery.UNICAST));
             for (int port : portsOf(socket, packets, ipv6)) {
-                losses.computeIfAbsent(port, _ -> new ArrayList<>())
-                        .addAll(compareAll(packets, ipv6, port, Optional.of(socket)));
+                losses.computeIfAbsent(port, _ -> new ArrayList<>()).addAll(throughPort(socket, packets, ipv6, port));
             }
         }
         return losses;
+    }
+
+    private List<Loss> throughPort(ListeningSocket socket, PacketKind packets, boolean ipv6, int port) {
+        Rules rules = rules(ipv6, packets);
+        Map<String, AddressSet> sourcesByLink = sourcesByLink(rules, ipv6, routesTo(socket, ipv6));
+        boolean isDirect = socket.port() == port && !socket.isLocal();
+        List<InetAddress> addresses = isDirect && socket.address().isPresent()
+                ? List.of(socket.address().get())
+                : destinations(ipv6, rules);
+        List<Loss> losses = new ArrayList<>();
+        for (InetAddress to : addresses) {
+            Endpoint requested = new Endpoint(to, port);
+            Goal arrivesAtSocket = PacketFilter.goal(socket, socket.address().orElse(to), requested);
+            compareOnAllLinks(rules, requested, arrivesAtSocket, sourcesByLink).ifPresent(losses::add);
+        }
+        return losses;
+    }
+
+    /** Returns the routes of the interface that a socket is bound to, or else those of all interfaces. */
+    private Map<String, AddressSet> routesTo(ListeningSocket socket, boolean ipv6) {
+        Map<String, AddressSet> routes = interfaces.routedThrough(ipv6);
+        // A device without routes of its own is a VRF, and its member interfaces are not known.
+        Optional<String> boundLink = socket.link().filter(routes::containsKey);
+        return boundLink
+                .map(link -> Map.of(link, Objects.requireNonNull(routes.get(link))))
+                .orElse(routes);
     }
 
     private Set<Integer> portsOf(ListeningSocket socket, PacketKind packets, boolean ipv6) {
@@ -150,59 +183,51 @@ public final class IncomingPaths {
     }
 
     private static boolean matchesSourcePort(Rule rule, int port) {
-        return rule.conditions().stream()
-                .noneMatch(condition -> condition instanceof RuleCondition.Port tested
-                        && tested.side() == RuleCondition.Side.SOURCE
-                        && !tested.matches(port));
+        return rule.conditions(RuleCondition.Port.class)
+                .filter(condition -> condition.side() == RuleCondition.Side.SOURCE)
+                .allMatch(condition -> condition.matches(port));
     }
 
     /** Returns the results for each address of the node. */
     public List<Loss> toNode(PacketKind packets, boolean ipv6, int port) {
-        return compareAll(packets, ipv6, port, Optional.empty());
-    }
-
-    private List<Loss> compareAll(PacketKind packets, boolean ipv6, int port, Optional<ListeningSocket> socket) {
         Rules rules = rules(ipv6, packets);
-        Map<String, AddressSet> sourcesByLink = sourcesByLink(rules, ipv6, socket);
-        Optional<InetAddress> boundAddress =
-                socket.filter(one -> one.port() == port && !one.isLocal()).flatMap(ListeningSocket::address);
+        Map<String, AddressSet> sourcesByLink = sourcesByLink(rules, ipv6, interfaces.routedThrough(ipv6));
         List<Loss> losses = new ArrayList<>();
-        for (InetAddress to : boundAddress.map(List::of).orElseGet(() -> destinations(ipv6, rules))) {
-            Goal goal = goal(new Endpoint(to, port), socket);
-            AddressSet scope = ipv6 && to.isLinkLocalAddress() ? AddressSet.LINK_LOCAL : AddressSet.all(ipv6);
-            List<Loss> perLink = new ArrayList<>();
-            sourcesByLink.forEach((link, sources) ->
-                    perLink.add(compare(rules, new ConnectionAttempt(to, port, link), goal, sources.and(scope))));
-            perLink.stream().reduce(Loss::or).ifPresent(losses::add);
+        for (InetAddress to : destinations(ipv6, rules)) {
+            Endpoint requested = new Endpoint(to, port);
+            Goal arrivesAtNode = new Goal(requested, packet -> !packet.isForwarded());
+            compareOnAllLinks(rules, requested, arrivesAtNode, sourcesByLink).ifPresent(losses::add);
         }
         return losses;
     }
 
-    /** Returns the hosts that are routed through each interface. Interfaces that the rules treat alike share an entry. */
-    private Map<String, AddressSet> sourcesByLink(Rules rules, boolean ipv6, Optional<ListeningSocket> socket) {
-        Map<String, AddressSet> routes = interfaces.routedThrough(ipv6);
-        // A device without routes of its own is a VRF, and its member interfaces are not known.
-        Optional<String> boundLink = socket.flatMap(ListeningSocket::link).filter(routes::containsKey);
-        Map<String, AddressSet> sources = new TreeMap<>();
-        routes.forEach((link, routed) -> {
-            if (boundLink.orElse(link).equals(link)) {
-                AddressSet hosts = routed.minus(AddressSet.of(ipv6, NO_HOSTS));
-                sources.merge(rules.representatives().getOrDefault(link, link), hosts, AddressSet::or);
-            }
-        });
-        return sources;
+    /** Returns the combined result for one address of the node; empty if there is no interface. */
+    private static Optional<Loss> compareOnAllLinks(
+            Rules rules, Endpoint to, Goal goal, Map<String, AddressSet> sourcesByLink) {
+        boolean ipv6 = rules.before().ipv6();
+        AddressSet scope = ipv6 && to.address().isLinkLocalAddress() ? AddressSet.LINK_LOCAL : AddressSet.all(ipv6);
+        List<Loss> losses = new ArrayList<>();
+        for (Map.Entry<String, AddressSet> link : sourcesByLink.entrySet()) {
+            ConnectionAttempt connection = new ConnectionAttempt(to.address(), to.port(), link.getKey());
+            losses.add(compare(rules, connection, goal, link.getValue().and(scope)));
+        }
+        return losses.stream().reduce(Loss::or);
     }
 
-    /** The packet must arrive at the socket. Without a socket, it must arrive at the node. */
-    private static Goal goal(Endpoint requested, Optional<ListeningSocket> socket) {
-        return socket.map(one -> PacketFilter.goal(one, one.address().orElse(requested.address()), requested))
-                .orElseGet(() -> new Goal(requested, packet -> !packet.isForwarded()));
+    /** Returns the hosts that are routed through each interface. Interfaces that the rules treat alike share an entry. */
+    private static Map<String, AddressSet> sourcesByLink(Rules rules, boolean ipv6, Map<String, AddressSet> routes) {
+        Map<String, AddressSet> sources = new TreeMap<>();
+        routes.forEach((link, routed) -> {
+            AddressSet hosts = routed.minus(AddressSet.of(ipv6, NO_HOSTS));
+            sources.merge(rules.representatives().getOrDefault(link, link), hosts, AddressSet::or);
+        });
+        return sources;
     }
 
     /** The routable addresses, those that NAT rules name, and one link-local address. */
     private List<InetAddress> destinations(boolean ipv6, Rules rules) {
         Stream<InetAddress> routable =
-                PacketFilter.entries(interfaces.own("", ipv6), rules.before().translations());
+                PacketFilter.entries(interfaces.own(ipv6), rules.before().translations());
         Stream<InetAddress> linkLocal = sortedLinks(ipv6).stream()
                 .flatMap(link -> interfaces.addresses(link, ipv6).stream())
                 .filter(InetAddress::isLinkLocalAddress)
@@ -225,25 +250,13 @@ public final class IncomingPaths {
 
     private static Loss compare(Rules rules, ConnectionAttempt connection, Goal goal, AddressSet sources) {
         boolean isUdp = rules.after().packets().protocol() == PacketKind.UDP.protocol();
-        boolean isDhcp = isUdp && SOURCE_PORTS.containsKey(connection.port());
-        int sourcePort = isUdp
-                ? SOURCE_PORTS.getOrDefault(connection.port(), FirewallPreview.CLIENT_PORT)
-                : FirewallPreview.CLIENT_PORT;
-        AddressSet clientsBefore =
-                rules.before().evaluate(connection, goal, sourcePort).possible();
+        boolean isDhcp = isUdp && DHCP_SOURCE_PORTS.containsKey(connection.port());
+        int sourcePort = isDhcp ? dhcpSourcePort(connection) : FirewallPreview.CLIENT_PORT;
+        Reachability before = rules.before().evaluate(connection, goal, sourcePort);
         Reachability after =
                 rules.after().evaluate(connection, goal, sourcePort).of(sources);
-        AddressSet clientsAfter = after.possible();
-
-        // The peers of a UDP service often send from the port that they send to.
-        AddressSet peersBefore = clientsBefore;
-        AddressSet peersAfter = clientsAfter;
-        if (isUdp && !isDhcp) {
-            peersBefore =
-                    rules.before().evaluate(connection, goal, connection.port()).possible();
-            peersAfter =
-                    rules.after().evaluate(connection, goal, connection.port()).possible();
-        }
+        Senders clients = new Senders(before.possible(), after.possible());
+        Senders peers = isUdp && !isDhcp ? udpPeers(rules, connection, goal) : clients;
 
         AddressSet uncertain = after.uncertain();
         if (!uncertain.isEmpty()) {
@@ -251,14 +264,23 @@ public final class IncomingPaths {
             uncertain = uncertain.minus(allowedByNewChains(rules, connection, goal.endpoint(), sourcePort));
         }
 
-        AddressSet hadAccess = clientsBefore.or(peersBefore).and(sources);
-        AddressSet blocked = hadAccess.minus(clientsAfter).minus(peersAfter);
-        AddressSet blockedAsClient = clientsBefore.minus(clientsAfter);
-        AddressSet blockedAsPeer = peersBefore.minus(peersAfter);
-        AddressSet possiblyBlocked =
-                uncertain.or(blockedAsClient).or(blockedAsPeer).and(hadAccess).minus(blocked);
+        AddressSet hadAccess = clients.before().or(peers.before()).and(sources);
+        AddressSet blocked = hadAccess.minus(clients.after()).minus(peers.after());
+        AddressSet inDoubt = uncertain.or(clients.blocked()).or(peers.blocked());
+        AddressSet possiblyBlocked = hadAccess.and(inDoubt).minus(blocked);
         AddressSet kept = hadAccess.minus(blocked).minus(possiblyBlocked);
         return new Loss(connection.to(), kept, blocked, possiblyBlocked, after);
+    }
+
+    private static int dhcpSourcePort(ConnectionAttempt connection) {
+        return Objects.requireNonNull(DHCP_SOURCE_PORTS.get(connection.port()));
+    }
+
+    /** The peers of a UDP service often send from the port that they send to. */
+    private static Senders udpPeers(Rules rules, ConnectionAttempt connection, Goal goal) {
+        return new Senders(
+                rules.before().evaluate(connection, goal, connection.port()).possible(),
+                rules.after().evaluate(connection, goal, connection.port()).possible());
     }
 
     /** The new chains have no NAT rules, so the packet is addressed to the port that it would be redirected to. */
@@ -299,7 +321,7 @@ public final class IncomingPaths {
                             .toList(),
                     preview.routing().forwards(link, ipv6),
                     preview.routing().routesToLoopback(link, ipv6),
-                    hasRedirect && preview.filter().isUplink(link) ? link : "");
+                    hasRedirect && preview.filter().isUplink(link) ? Optional.of(link) : Optional.empty());
             representatives.put(link, firstLinks.computeIfAbsent(treatment, _ -> link));
         }
         return representatives;

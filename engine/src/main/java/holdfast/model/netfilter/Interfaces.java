@@ -32,10 +32,10 @@ record Interfaces(
         List<String> unrecognized) {
 
     private static final Pattern ADDRESS =
-            Pattern.compile("\\d+: (\\S+?)(?:@\\S+)?\\s+inet6?\\s+([0-9a-fA-F.:]+)[/ ].*");
+            Pattern.compile("\\d+: (?<link>\\S+?)(?:@\\S+)?\\s+inet6?\\s+(?<address>[0-9a-fA-F.:]+)[/ ].*");
 
-    private static final Pattern TABLE = Pattern.compile(" table (\\S+)");
-    private static final Pattern LINK = Pattern.compile(" dev (\\S+)");
+    private static final Pattern TABLE = Pattern.compile(" table (?<name>\\S+)");
+    private static final Pattern LINK = Pattern.compile(" dev (?<name>\\S+)");
 
     record Route(Cidr network, String link) {}
 
@@ -59,9 +59,11 @@ record Interfaces(
         List<String> unrecognized = new ArrayList<>();
         for (String text : shown.lines().toList()) {
             Matcher line = ADDRESS.matcher(text);
-            Optional<InetAddress> address = line.matches() ? Cidr.address(line.group(2)) : Optional.empty();
+            Optional<InetAddress> address = line.matches() ? Cidr.address(line.group("address")) : Optional.empty();
             if (address.isPresent()) {
-                addresses.computeIfAbsent(line.group(1), _ -> new ArrayList<>()).add(address.get());
+                addresses
+                        .computeIfAbsent(line.group("link"), _ -> new ArrayList<>())
+                        .add(address.get());
             } else {
                 unrecognized.add("ip addr: " + text);
             }
@@ -76,7 +78,7 @@ record Interfaces(
         if (external.isEmpty()) {
             unrecognized.add("ip addr lists no network address");
         }
-        if (ipv4.isEmpty() && !external.stream().allMatch(Interfaces::isIpv6)) {
+        if (ipv4.isEmpty() && external.stream().anyMatch(address -> !isIpv6(address))) {
             unrecognized.add("ip route lists no route for the node's IPv4 addresses");
         }
         if (ipv6.isEmpty() && external.stream().anyMatch(Interfaces::isIpv6)) {
@@ -88,20 +90,20 @@ record Interfaces(
     /** Policy routing is not evaluated: an address may come in by any interface that one of the tables routes it to. */
     private static Map<String, AddressSet> routedThrough(
             boolean ipv6, String text, List<Route> attached, List<String> unrecognized) {
-        String everything = ipv6 ? "::/0" : "0.0.0.0/0";
         Map<String, List<Route>> tables = new HashMap<>();
         for (String line : text.lines().toList()) {
-            String first = line.strip().split(" ", 2)[0];
+            String destination = line.strip().split(" ", 2)[0];
+            boolean isDefault = destination.equals("default");
             Matcher table = TABLE.matcher(line);
-            List<Route> routes = Cidr.enclosing(first.equals("default") ? everything : first).stream()
-                    .flatMap(network -> LINK.matcher(line).results().map(link -> new Route(network, link.group(1))))
-                    .toList();
+            List<Route> routes = Cidr.enclosing(isDefault ? everything(ipv6) : destination)
+                    .map(network -> routes(network, line))
+                    .orElse(List.of());
             if (routes.isEmpty()) {
                 unrecognized.add("ip route: " + line);
             }
-            tables.computeIfAbsent(table.find() ? table.group(1) : "main", _ -> new ArrayList<>())
+            tables.computeIfAbsent(table.find() ? table.group("name") : "main", _ -> new ArrayList<>())
                     .addAll(routes);
-            if (!line.contains(" via ") && !first.equals("default")) {
+            if (!line.contains(" via ") && !isDefault) {
                 attached.addAll(routes);
             }
         }
@@ -110,6 +112,18 @@ record Interfaces(
             routedByTable(ipv6, table).forEach((link, addresses) -> routed.merge(link, addresses, AddressSet::or));
         }
         return routed;
+    }
+
+    private static String everything(boolean ipv6) {
+        return ipv6 ? "::/0" : "0.0.0.0/0";
+    }
+
+    /** A line has several interfaces if the route has several next hops. */
+    private static List<Route> routes(Cidr network, String line) {
+        return LINK.matcher(line)
+                .results()
+                .map(link -> new Route(network, link.group("name")))
+                .toList();
     }
 
     /** The longest prefix wins. If several routes are for the same network, each of them counts. */
@@ -205,8 +219,17 @@ record Interfaces(
      * interface.
      */
     List<InetAddress> own(String link, boolean wantsIpv6) {
-        return Stream.concat(Stream.of(link), addresses.keySet().stream().sorted())
-                .flatMap(name -> addresses(name, wantsIpv6).stream())
+        return routable(
+                Stream.concat(Stream.of(link), addresses.keySet().stream().sorted()), wantsIpv6);
+    }
+
+    /** Returns all routable addresses of the node. */
+    List<InetAddress> own(boolean wantsIpv6) {
+        return routable(addresses.keySet().stream().sorted(), wantsIpv6);
+    }
+
+    private List<InetAddress> routable(Stream<String> links, boolean wantsIpv6) {
+        return links.flatMap(name -> addresses(name, wantsIpv6).stream())
                 .filter(address -> !address.isLinkLocalAddress() && !address.isLoopbackAddress())
                 .distinct()
                 .toList();

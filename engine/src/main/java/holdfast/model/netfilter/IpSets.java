@@ -2,15 +2,17 @@ package holdfast.model.netfilter;
 
 import holdfast.base.text.Cidr;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The kernel's address sets, as {@code ipset save} prints them.
@@ -23,14 +25,14 @@ record IpSets(Map<String, AddressSet> addresses, Map<String, Double> large) {
     /** No sets. */
     static final IpSets NONE = new IpSets(Map.of(), Map.of());
 
-    private static final Set<String> KINDS = Set.of("hash:net", "hash:ip", "bitmap:ip");
+    private static final Set<String> KINDS = Set.of("hash:net", "hash:ip", "bitmap:ip", "list:set");
 
     /** The options that do not change which addresses match. */
     private static final Pattern OPTIONS = Pattern.compile(
             "(?: (?:family inet6?|(?:hashsize|maxelem|bucketsize|initval|timeout|size|range|netmask|packets|bytes|skbmark|skbprio|skbqueue) \\S++"
                     + "|comment \"[^\"]*+\"|counters|comment|forceadd|skbinfo|nomatch))*+");
 
-    private static final Pattern NETMASK = Pattern.compile(" netmask (\\d+)");
+    private static final Pattern NETMASK = Pattern.compile(" netmask (?<prefix>\\d+)");
 
     IpSets {
         addresses = Map.copyOf(addresses);
@@ -38,23 +40,103 @@ record IpSets(Map<String, AddressSet> addresses, Map<String, Double> large) {
     }
 
     /** An entry, or a {@code nomatch} exception to a wider one. */
-    private record Entry(Cidr network, boolean not) {}
+    private record Entry(Cidr network, boolean isException) {}
 
+    /** A set whose lines are being read. */
     private static final class Draft {
         private final boolean ipv6;
-        private final boolean lists;
+        private final boolean isListOfSets;
 
         /** With the netmask option, each member represents a network of that size. */
-        private final String prefix;
+        private final Optional<String> prefix;
 
         private final List<Entry> entries = new ArrayList<>();
-        private final List<String> members = new ArrayList<>();
+        private final List<String> listedSets = new ArrayList<>();
 
-        Draft(String create) {
-            Matcher netmask = NETMASK.matcher(create);
-            this.ipv6 = create.contains(" family inet6");
-            this.lists = create.contains(" list:set");
-            this.prefix = netmask.find() ? "/" + netmask.group(1) : "";
+        Draft(String createLine) {
+            Matcher netmask = NETMASK.matcher(createLine);
+            this.ipv6 = createLine.contains(" family inet6");
+            this.isListOfSets = createLine.contains(" list:set");
+            this.prefix = netmask.find() ? Optional.of(netmask.group("prefix")) : Optional.empty();
+        }
+
+        /** Adds the member of an {@code add} line. Returns false if it is not recognized. */
+        boolean add(String line) {
+            String[] words = line.replaceAll("\".*\"", "").split(" ");
+            String member = words[2];
+            if (isListOfSets) {
+                listedSets.add(member);
+                return true;
+            }
+            Optional<List<Cidr>> networks = networks(member);
+            boolean isException = Stream.of(words).skip(3).anyMatch("nomatch"::equals);
+            for (Cidr network : networks.orElse(List.of())) {
+                entries.add(new Entry(network, isException));
+            }
+            return networks.isPresent();
+        }
+
+        private Optional<List<Cidr>> networks(String member) {
+            String[] ends = member.split("-", -1);
+            if (ends.length == 2) {
+                return Cidr.range(ends[0], ends[1]);
+            }
+            return Cidr.enclosing(prefix.isPresent() ? member + "/" + prefix.get() : member)
+                    .map(List::of);
+        }
+
+        /** The most specific network that contains an address decides. */
+        AddressSet members() {
+            if (entries.stream().noneMatch(Entry::isException)) {
+                return addressesOf(entries.stream());
+            }
+            Map<Integer, List<Entry>> widestFirst = entries.stream()
+                    .collect(Collectors.groupingBy(
+                            entry -> entry.network().prefix(), TreeMap::new, Collectors.toList()));
+            AddressSet members = AddressSet.none(ipv6);
+            for (List<Entry> sameSize : widestFirst.values()) {
+                AddressSet included = addressesOf(sameSize.stream().filter(entry -> !entry.isException()));
+                AddressSet excluded = addressesOf(sameSize.stream().filter(Entry::isException));
+                members = members.or(included).minus(excluded);
+            }
+            return members;
+        }
+
+        private AddressSet addressesOf(Stream<Entry> some) {
+            return AddressSet.of(ipv6, some.map(Entry::network).toList());
+        }
+
+        /** Returns the members of a list of sets; empty unless it has sets, and all are known and of one family. */
+        Optional<AddressSet> unionOfListedSets(Map<String, AddressSet> known) {
+            List<AddressSet> sets = listedSets.stream()
+                    .flatMap(name -> Stream.ofNullable(known.get(name)))
+                    .toList();
+            long families = sets.stream().map(AddressSet::isIpv6).distinct().count();
+            return sets.size() == listedSets.size() && families == 1
+                    ? sets.stream().reduce(AddressSet::or)
+                    : Optional.empty();
+        }
+    }
+
+    /**
+     * A line of {@code ipset save}.
+     *
+     * @param argument the kind of a new set, a member, or the share of a large set
+     * @param hasKnownOptions whether no option can change which addresses match
+     */
+    private record Line(String text, String command, String set, String argument, boolean hasKnownOptions) {
+        static Optional<Line> parse(String text) {
+            String[] words = text.split(" ", 4);
+            if (words.length < 3 || !Set.of("create", "add", "large").contains(words[0])) {
+                return Optional.empty();
+            }
+            boolean hasKnownOptions =
+                    words.length == 3 || OPTIONS.matcher(" " + words[3]).matches();
+            return Optional.of(new Line(text, words[0], words[1], words[2], hasKnownOptions));
+        }
+
+        boolean createsSet() {
+            return command.equals("create");
         }
     }
 
@@ -66,91 +148,56 @@ record IpSets(Map<String, AddressSet> addresses, Map<String, Double> large) {
         Map<String, Draft> drafts = new HashMap<>();
         Set<String> created = new HashSet<>();
         Map<String, Double> large = new HashMap<>();
-        for (String line : save.lines().map(String::strip).toList()) {
-            String[] words = line.split(" ", 4);
-            if (words.length < 3 || !Set.of("create", "add", "large").contains(words[0])) {
+        for (String text : save.lines().map(String::strip).toList()) {
+            Optional<Line> line = Line.parse(text);
+            if (line.isEmpty()) {
                 return NONE;
             }
             // Each set is created once, before its members.
-            if (words[0].equals("create") != created.add(words[1])) {
+            boolean isFirstLineOfSet = created.add(line.get().set());
+            if (isFirstLineOfSet != line.get().createsSet()) {
                 return NONE;
             }
-            boolean plain = words.length == 3 || OPTIONS.matcher(" " + words[3]).matches();
-            Draft draft = drafts.get(words[1]);
-            if (words[0].equals("create")) {
-                if (plain && (KINDS.contains(words[2]) || words[2].equals("list:set"))) {
-                    drafts.put(words[1], new Draft(line));
-                }
-            } else if (draft != null && words[0].equals("large")) {
-                drafts.remove(words[1]);
-                if (!draft.lists && draft.prefix.isEmpty() && words[2].matches("\\d(\\.\\d+)?(e-\\d+)?")) {
-                    large.put(words[1], Double.parseDouble(words[2]));
-                }
-            } else if (draft != null
-                    && !(plain && add(draft, line.replaceAll("\".*\"", "").split(" ")))) {
-                drafts.remove(words[1]);
-            }
+            read(line.get(), drafts, large);
         }
+        return new IpSets(members(drafts), large);
+    }
+
+    private static void read(Line line, Map<String, Draft> drafts, Map<String, Double> large) {
+        if (line.createsSet()) {
+            if (line.hasKnownOptions() && KINDS.contains(line.argument())) {
+                drafts.put(line.set(), new Draft(line.text()));
+            }
+            return;
+        }
+        Draft draft = drafts.get(line.set());
+        if (draft == null) {
+            return;
+        }
+        if (line.command().equals("large")) {
+            drafts.remove(line.set());
+            boolean hasPlainEntries = !draft.isListOfSets && draft.prefix.isEmpty();
+            if (hasPlainEntries && line.argument().matches("\\d(\\.\\d+)?(e-\\d+)?")) {
+                large.put(line.set(), Double.parseDouble(line.argument()));
+            }
+        } else if (!line.hasKnownOptions() || !draft.add(line.text())) {
+            drafts.remove(line.set());
+        }
+    }
+
+    /** The lists of sets come last, because they refer to the others. */
+    private static Map<String, AddressSet> members(Map<String, Draft> drafts) {
         Map<String, AddressSet> addresses = new HashMap<>();
         drafts.forEach((name, draft) -> {
-            if (!draft.lists) {
-                addresses.put(name, members(draft));
+            if (!draft.isListOfSets) {
+                addresses.put(name, draft.members());
             }
         });
         drafts.forEach((name, draft) -> {
-            if (draft.lists) {
-                listed(draft, addresses).ifPresent(members -> addresses.put(name, members));
+            if (draft.isListOfSets) {
+                draft.unionOfListedSets(addresses).ifPresent(members -> addresses.put(name, members));
             }
         });
-        return new IpSets(addresses, large);
-    }
-
-    private static boolean add(Draft draft, String... words) {
-        if (draft.lists) {
-            draft.members.add(words[2]);
-            return true;
-        }
-        boolean not = List.of(words).subList(3, words.length).contains("nomatch");
-        String[] ends = words[2].split("-", -1);
-        Optional<List<Cidr>> networks = ends.length == 2
-                ? Cidr.range(ends[0], ends[1])
-                : Cidr.enclosing(words[2] + draft.prefix).map(List::of);
-        networks.ifPresent(all -> all.forEach(network -> draft.entries.add(new Entry(network, not))));
-        return networks.isPresent();
-    }
-
-    /** The most specific network that contains an address decides. */
-    private static AddressSet members(Draft draft) {
-        if (draft.entries.stream().noneMatch(Entry::not)) {
-            return AddressSet.of(
-                    draft.ipv6, draft.entries.stream().map(Entry::network).toList());
-        }
-        AddressSet members = AddressSet.none(draft.ipv6);
-        List<Entry> widestFirst = draft.entries.stream()
-                .sorted(Comparator.comparingInt(entry -> entry.network().prefix()))
-                .toList();
-        for (int i = 0; i < widestFirst.size(); ) {
-            int prefix = widestFirst.get(i).network().prefix();
-            List<Cidr> in = new ArrayList<>();
-            List<Cidr> out = new ArrayList<>();
-            for (; i < widestFirst.size() && widestFirst.get(i).network().prefix() == prefix; i++) {
-                (widestFirst.get(i).not() ? out : in).add(widestFirst.get(i).network());
-            }
-            members = members.or(AddressSet.of(draft.ipv6, in)).minus(AddressSet.of(draft.ipv6, out));
-        }
-        return members;
-    }
-
-    /** A set of sets has one family as soon as it has members. */
-    private static Optional<AddressSet> listed(Draft draft, Map<String, AddressSet> addresses) {
-        AddressSet all = null;
-        for (String member : draft.members) {
-            AddressSet one = addresses.get(member);
-            if (one == null || (all != null && all.isIpv6() != one.isIpv6())) {
-                return Optional.empty();
-            }
-            all = all == null ? one : all.or(one);
-        }
-        return Optional.ofNullable(all);
+        return addresses;
     }
 }

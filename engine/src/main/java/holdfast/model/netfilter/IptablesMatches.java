@@ -5,6 +5,7 @@ import static holdfast.model.netfilter.RuleCondition.always;
 import static holdfast.model.netfilter.RuleCondition.usually;
 
 import holdfast.base.text.Cidr;
+import holdfast.model.netfilter.Packet.MarkKind;
 import holdfast.model.netfilter.Packet.Marks;
 import holdfast.model.netfilter.Packet.Tracking;
 import holdfast.model.netfilter.RuleCondition.Ports;
@@ -18,7 +19,6 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Reads the matches of an iptables rule (iptables-extensions(8)). An option can change the meaning of the other options of its
@@ -28,9 +28,9 @@ import java.util.stream.Stream;
  */
 record IptablesMatches(boolean ipv6, PacketKind packets, IpSets sets, Set<String> filled) {
 
-    private static final Pattern RANGE = Pattern.compile("(\\d{1,5})(?:[:-](\\d{1,5}))?");
-    private static final String NUMBER = "(0x\\p{XDigit}{1,8}|0|[1-9]\\d{0,9})";
-    private static final Pattern MARK = Pattern.compile(NUMBER + "(?:/" + NUMBER + ")?");
+    private static final Pattern RANGE = Pattern.compile("(?<first>\\d{1,5})(?:[:-](?<last>\\d{1,5}))?");
+    private static final String NUMBER = "0x\\p{XDigit}{1,8}|0|[1-9]\\d{0,9}";
+    private static final Pattern MARK = Pattern.compile("(?<value>" + NUMBER + ")(?:/(?<mask>" + NUMBER + "))?");
 
     private static final Pattern DIRECTIONS = Pattern.compile("(src|dst)(,(src|dst)){0,5}");
 
@@ -43,8 +43,11 @@ record IptablesMatches(boolean ipv6, PacketKind packets, IpSets sets, Set<String
             + "|connlimit --connlimit-(mask|saddr|daddr)|rpfilter --(loose|validmark|accept-local)"
             + "|recent --(set|rsource|rdest|rttl|reap|seconds|hitcount|name|mask)");
 
-    /** The modules for ports. {@code -p tcp} loads its module implicitly. */
-    private static final Set<String> PORTS = Set.of("", "tcp", "udp", "sctp");
+    /** The module of the options before the first {@code -m}: {@code -p tcp} loads its module implicitly. */
+    private static final String IMPLICIT_MODULE = "";
+
+    /** The modules for ports. */
+    private static final Set<String> PORTS = Set.of(IMPLICIT_MODULE, "tcp", "udp", "sctp");
 
     /** Modules for IPv6 extension headers, which an ordinary packet does not have. */
     private static final Set<String> HEADERS = Set.of("rt", "frag", "hbh", "dst", "ah", "srh");
@@ -69,7 +72,7 @@ record IptablesMatches(boolean ipv6, PacketKind packets, IpSets sets, Set<String
 
     private static final int USUAL_MSS = 1400;
 
-    private record Option(String name, boolean not, List<String> values) {
+    private record Option(String name, boolean negated, List<String> values) {
         String value() {
             return String.join(" ", values);
         }
@@ -83,7 +86,7 @@ record IptablesMatches(boolean ipv6, PacketKind packets, IpSets sets, Set<String
     List<RuleCondition> parse(List<String> words) {
         List<RuleCondition> conditions = new ArrayList<>();
         List<Option> options = new ArrayList<>();
-        String module = "";
+        String module = IMPLICIT_MODULE;
         for (Option option : options(words)) {
             if (BASIC.matcher(option.name()).matches()) {
                 conditions.add(basic(option));
@@ -99,34 +102,46 @@ record IptablesMatches(boolean ipv6, PacketKind packets, IpSets sets, Set<String
         return conditions;
     }
 
+    /** Splits words such as {@code ! -s 10.0.0.1 --dport 22} into options. */
     private static List<Option> options(List<String> words) {
         List<Option> options = new ArrayList<>();
-        for (int start = 0, end; start < words.size(); start = end) {
-            boolean not = words.get(start).equals("!") && start + 1 < words.size();
-            int name = not ? start + 1 : start;
-            end = Math.min(words.size(), name + (words.get(name).equals("--comment") ? 2 : 1));
-            while (end < words.size()
-                    && !words.get(end).startsWith("-")
-                    && !words.get(end).equals("!")) {
-                end++;
-            }
-            options.add(new Option(words.get(name), not, words.subList(name + 1, end)));
+        int start = 0;
+        while (start < words.size()) {
+            boolean negated = words.get(start).equals("!") && start + 1 < words.size();
+            int nameIndex = negated ? start + 1 : start;
+            int end = endOfValues(words, nameIndex);
+            options.add(new Option(words.get(nameIndex), negated, words.subList(nameIndex + 1, end)));
+            start = end;
         }
         return options;
     }
 
+    private static int endOfValues(List<String> words, int nameIndex) {
+        // The text of a comment can look like an option.
+        int end = nameIndex + (words.get(nameIndex).equals("--comment") ? 2 : 1);
+        while (end < words.size() && !startsOption(words.get(end))) {
+            end++;
+        }
+        return Math.min(end, words.size());
+    }
+
+    private static boolean startsOption(String word) {
+        return word.startsWith("-") || word.equals("!");
+    }
+
     private RuleCondition basic(Option option) {
-        boolean not = option.not();
+        boolean negated = option.negated();
         if (option.values().size() != (option.name().equals("-f") ? 0 : 1)) {
             return UNRECOGNIZED;
         }
         return switch (option.name()) {
             case "-s" -> addresses(option, RuleCondition.Sources::new);
             case "-d" -> addresses(option, where -> new RuleCondition.Destinations(where, /* original= */ false));
-            case "-i", "-o" -> new RuleCondition.Link(option.name().equals("-o"), option.values(), not);
+            case "-i", "-o" -> new RuleCondition.Link(option.name().equals("-o"), option.values(), negated);
             case "-p" ->
-                Set.of("all", "0").contains(option.value()) ? always(!not) : packets.isIn(option.values(), not);
-            default -> always(not);
+                Set.of("all", "0").contains(option.value()) ? always(!negated) : packets.isIn(option.values(), negated);
+            // What remains is -f, and the first packet of a connection is not a later fragment.
+            default -> always(negated);
         };
     }
 
@@ -134,12 +149,11 @@ record IptablesMatches(boolean ipv6, PacketKind packets, IpSets sets, Set<String
         if (HEADERS.contains(module)) {
             return List.of(usually(false));
         }
-        if (options.contains(new Option("--physdev-is-bridged", packets.bridged(), List.of()))
-                || module.equals("helper")) {
-            // A helper matches related connections only.
+        // A helper matches related connections only.
+        if (module.equals("helper") || options.contains(physdevOption(!packets.bridged()))) {
             return List.of(always(false));
         }
-        if (options.equals(List.of(new Option("--physdev-is-bridged", !packets.bridged(), List.of())))) {
+        if (options.equals(List.of(physdevOption(packets.bridged())))) {
             return List.of();
         }
         // The source of a bridged packet need not be routed to that bridge.
@@ -148,8 +162,7 @@ record IptablesMatches(boolean ipv6, PacketKind packets, IpSets sets, Set<String
         }
         List<RuleCondition> conditions = new ArrayList<>();
         for (Option option : options) {
-            if (option.values().size() > 1
-                    || !PARAMETER.matcher(module + " " + option.name()).matches()) {
+            if (!isParameter(module, option)) {
                 conditions.add(condition(module, option));
             }
             if (option.name().startsWith("--ctorig")) {
@@ -160,8 +173,18 @@ record IptablesMatches(boolean ipv6, PacketKind packets, IpSets sets, Set<String
         return lacksOptions || conditions.contains(UNRECOGNIZED) ? List.of(UNRECOGNIZED) : conditions;
     }
 
+    /** Returns the option that matches the bridged packets, or the one that matches all others. */
+    private static Option physdevOption(boolean matchesBridged) {
+        return new Option("--physdev-is-bridged", !matchesBridged, List.of());
+    }
+
+    private static boolean isParameter(String module, Option option) {
+        return option.values().size() <= 1
+                && PARAMETER.matcher(module + " " + option.name()).matches();
+    }
+
     private RuleCondition condition(String module, Option option) {
-        boolean not = option.not();
+        boolean negated = option.negated();
         String value = option.value();
         return switch ((PORTS.contains(module) ? "port" : module) + " " + option.name()) {
             case "port --dport", "multiport --dports" -> ports(Side.DESTINATION, option);
@@ -173,32 +196,33 @@ record IptablesMatches(boolean ipv6, PacketKind packets, IpSets sets, Set<String
             case "iprange --dst-range" ->
                 addresses(option, where -> new RuleCondition.Destinations(where, /* original= */ false));
             case "conntrack --ctstate", "state --state" -> state(option);
-            case "conntrack --ctproto" -> packets.isIn(option.values(), not);
+            case "conntrack --ctproto" -> packets.isIn(option.values(), negated);
             case "conntrack --ctdir" ->
                 switch (value) {
                     case "ORIGINAL" -> RuleCondition.TRACKED;
                     case "REPLY" -> always(false);
                     default -> UNRECOGNIZED;
                 };
-            case "port --syn" -> always(!not);
+            case "port --syn" -> always(!negated);
             case "port --tcp-flags" -> flags(option);
-            case "port --tcp-option" -> usually(value.matches("[12348]") != not);
+            case "port --tcp-option" -> usually(value.matches("[12348]") != negated);
             case "tcpmss --mss" ->
-                range(value).map(mss -> usually(mss.has(USUAL_MSS) != not)).orElse(UNRECOGNIZED);
+                range(value).map(mss -> usually(mss.has(USUAL_MSS) != negated)).orElse(UNRECOGNIZED);
             case "set --match-set" -> set(option);
-            case "mark --mark", "connmark --mark" -> mark(option, module.equals("connmark"));
+            case "mark --mark" -> mark(option, MarkKind.PACKET);
+            case "connmark --mark" -> mark(option, MarkKind.CONNECTION);
             case "addrtype --src-type", "addrtype --dst-type" -> addressType(option);
             case "pkttype --pkt-type" ->
                 value.matches("(uni|broad|multi)cast")
-                        ? always(value.equals(packets.delivery().word()) != not)
+                        ? always(value.equals(packets.delivery().word()) != negated)
                         : UNRECOGNIZED;
-            case "icmp --icmp-type", "icmp6 --icmpv6-type" -> packets.hasIcmpType(option.values(), not);
-            case "hl --hl-eq" -> packets.hasHopLimit(option.values(), not);
+            case "icmp --icmp-type", "icmp6 --icmpv6-type" -> packets.hasIcmpType(option.values(), negated);
+            case "hl --hl-eq" -> packets.hasHopLimit(option.values(), negated);
             // Clients are only considered on the interface that their address is routed to.
             case "rpfilter --invert" -> always(false);
-            case "limit --limit", "hashlimit --hashlimit-upto", "connlimit --connlimit-upto" -> usually(!not);
-            case "hashlimit --hashlimit-above", "connlimit --connlimit-above" -> usually(not);
-            case "recent --rcheck", "recent --update", "recent --remove" -> usually(not);
+            case "limit --limit", "hashlimit --hashlimit-upto", "connlimit --connlimit-upto" -> usually(!negated);
+            case "hashlimit --hashlimit-above", "connlimit --connlimit-above" -> usually(negated);
+            case "recent --rcheck", "recent --update", "recent --remove" -> usually(negated);
             default -> UNRECOGNIZED;
         };
     }
@@ -206,15 +230,15 @@ record IptablesMatches(boolean ipv6, PacketKind packets, IpSets sets, Set<String
     /** An address, a network or a range. */
     Optional<AddressSet> addresses(String text) {
         String[] ends = text.split("-", -1);
-        return (ends.length == 2
-                        ? Cidr.range(ends[0], ends[1])
-                        : Cidr.enclosing(text).map(List::of))
-                .map(networks -> AddressSet.of(ipv6, networks));
+        Optional<List<Cidr>> networks = ends.length == 2
+                ? Cidr.range(ends[0], ends[1])
+                : Cidr.enclosing(text).map(List::of);
+        return networks.map(known -> AddressSet.of(ipv6, known));
     }
 
     private RuleCondition addresses(Option option, Function<AddressSet, RuleCondition> condition) {
         return addresses(option.value())
-                .map(set -> condition.apply(set.complement(option.not())))
+                .map(set -> condition.apply(set.complementIf(option.negated())))
                 .orElse(UNRECOGNIZED);
     }
 
@@ -224,38 +248,41 @@ record IptablesMatches(boolean ipv6, PacketKind packets, IpSets sets, Set<String
             return UNRECOGNIZED;
         }
         String name = option.values().getFirst();
-        boolean source = option.values().get(1).startsWith("src");
+        boolean testsSource = option.values().get(1).startsWith("src");
         AddressSet members = sets.addresses().get(name);
         if (members == null) {
             Double share = sets.large().get(name);
-            return share != null && source
-                    ? new RuleCondition.LargeSet(name, share, option.not())
+            return share != null && testsSource
+                    ? new RuleCondition.LargeSet(name, share, option.negated())
                     : RuleCondition.UNDECIDED;
         }
-        AddressSet matching = members.inFamily(ipv6).complement(option.not());
-        RuleCondition now = source
+        AddressSet matching = members.inFamily(ipv6).complementIf(option.negated());
+        RuleCondition present = testsSource
                 ? new RuleCondition.Sources(matching)
                 : new RuleCondition.Destinations(matching, /* original= */ false);
-        return filled.contains(name) ? new RuleCondition.Adjustable(now, !option.not()) : now;
+        return filled.contains(name) ? new RuleCondition.Adjustable(present, !option.negated()) : present;
     }
 
     static Optional<Ports> range(String text) {
         Matcher range = RANGE.matcher(text);
-        return range.matches()
-                ? Optional.of(new Ports(
-                        Integer.parseInt(range.group(1)),
-                        Integer.parseInt(range.group(range.group(2) == null ? 1 : 2))))
-                : Optional.empty();
+        if (!range.matches()) {
+            return Optional.empty();
+        }
+        int first = Integer.parseInt(range.group("first"));
+        int last = range.group("last") == null ? first : Integer.parseInt(range.group("last"));
+        return Optional.of(new Ports(first, last));
     }
 
     private static RuleCondition ports(Side side, Option option) {
-        List<Optional<Ports>> ranges = Stream.of(option.value().split(",", -1))
-                .map(IptablesMatches::range)
-                .toList();
-        return ranges.contains(Optional.<Ports>empty())
-                ? UNRECOGNIZED
-                : new RuleCondition.Port(
-                        side, ranges.stream().flatMap(Optional::stream).toList(), option.not());
+        List<Ports> ranges = new ArrayList<>();
+        for (String text : option.value().split(",", -1)) {
+            Optional<Ports> range = range(text);
+            if (range.isEmpty()) {
+                return UNRECOGNIZED;
+            }
+            ranges.add(range.get());
+        }
+        return new RuleCondition.Port(side, ranges, option.negated());
     }
 
     private static RuleCondition state(Option option) {
@@ -267,7 +294,7 @@ record IptablesMatches(boolean ipv6, PacketKind packets, IpSets sets, Set<String
             }
             named.addAll(states);
         }
-        return RuleCondition.State.of(state -> named.contains(state) != option.not());
+        return RuleCondition.State.of(state -> named.contains(state) != option.negated());
     }
 
     private RuleCondition addressType(Option option) {
@@ -276,11 +303,13 @@ record IptablesMatches(boolean ipv6, PacketKind packets, IpSets sets, Set<String
             return UNRECOGNIZED;
         }
         if (option.name().equals("--dst-type") && packets.delivery() != PacketKind.Delivery.UNICAST) {
-            return always(types.contains(packets.delivery().name()) != option.not());
+            return always(types.contains(packets.delivery().name()) != option.negated());
         }
-        boolean remote = types.contains("UNICAST") != option.not();
-        boolean local = types.contains("LOCAL") != option.not();
-        return option.name().equals("--src-type") || local == remote ? always(remote) : new RuleCondition.Local(remote);
+        boolean matchesRemote = types.contains("UNICAST") != option.negated();
+        boolean matchesLocal = types.contains("LOCAL") != option.negated();
+        return option.name().equals("--src-type") || matchesLocal == matchesRemote
+                ? always(matchesRemote)
+                : new RuleCondition.Local(matchesRemote);
     }
 
     /** The first packet of a connection has only SYN set. */
@@ -290,8 +319,10 @@ record IptablesMatches(boolean ipv6, PacketKind packets, IpSets sets, Set<String
         if (lists.size() != 2 || !lists.stream().allMatch(FLAGS::containsAll)) {
             return UNRECOGNIZED;
         }
-        Set<String> present = lists.get(0).contains("SYN") ? Set.of("SYN") : Set.of();
-        return always(Set.copyOf(lists.get(1)).equals(present) != option.not());
+        List<String> examined = lists.get(0);
+        Set<String> required = Set.copyOf(lists.get(1));
+        Set<String> actual = examined.contains("SYN") ? Set.of("SYN") : Set.of();
+        return always(required.equals(actual) != option.negated());
     }
 
     private static List<String> flagNames(String text) {
@@ -302,13 +333,13 @@ record IptablesMatches(boolean ipv6, PacketKind packets, IpSets sets, Set<String
         };
     }
 
-    private static RuleCondition mark(Option option, boolean connection) {
+    private static RuleCondition mark(Option option, MarkKind kind) {
         Matcher mark = MARK.matcher(option.value());
-        return mark.matches()
-                ? new RuleCondition.Marked(
-                        Marks.bits(Long.decode(mark.group(1)), connection),
-                        Marks.bits(mark.group(2) == null ? Marks.PACKET : Long.decode(mark.group(2)), connection),
-                        option.not())
-                : UNRECOGNIZED;
+        if (!mark.matches()) {
+            return UNRECOGNIZED;
+        }
+        long value = Long.decode(mark.group("value"));
+        long mask = mark.group("mask") == null ? Marks.ALL_BITS : Long.decode(mark.group("mask"));
+        return new RuleCondition.Marked(kind.bits(value), kind.bits(mask), option.negated());
     }
 }

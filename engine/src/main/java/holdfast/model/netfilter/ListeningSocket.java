@@ -26,9 +26,9 @@ public record ListeningSocket(
         int port,
         String program) {
 
-    private static final Pattern LINE = Pattern.compile(
-            "(tcp|udp)\\s+(?:LISTEN|UNCONN)\\s+\\d+\\s+\\d+\\s+(\\S+?)(?:%([^\\s:\\]]+))?\\]?:(\\d{1,5})\\s.*");
-    private static final Pattern PROGRAM = Pattern.compile("users:\\(\\(\"([^\" ]*)");
+    private static final Pattern LINE = Pattern.compile("(?<transport>tcp|udp)\\s+(?:LISTEN|UNCONN)\\s+\\d+\\s+\\d+\\s+"
+            + "(?<address>\\S+?)(?:%(?<link>[^\\s:\\]]+))?\\]?:(?<port>\\d{1,5})\\s.*");
+    private static final Pattern PROGRAM = Pattern.compile("users:\\(\\(\"(?<name>[^\" ]*)");
 
     /** These hold a published container port open while destination NAT sends its connections to the container. */
     private static final Set<String> PUBLISHERS = Set.of("docker-proxy", "dockerd", "conmon");
@@ -52,23 +52,24 @@ public record ListeningSocket(
     }
 
     private static Optional<ListeningSocket> of(Matcher line) {
-        String where = line.group(2).replaceAll("[\\[\\]]", "");
-        Optional<InetAddress> address = Cidr.address(where);
-        if (address.isEmpty() && !where.equals("*")) {
+        String written = line.group("address").replaceAll("[\\[\\]]", "");
+        Optional<InetAddress> address = Cidr.address(written);
+        boolean isDualStack = written.equals("*");
+        if (address.isEmpty() && !isDualStack) {
             return Optional.empty();
         }
-        boolean any = address.isEmpty() || address.get().isAnyLocalAddress();
+        boolean isWildcard = address.isEmpty() || address.get().isAnyLocalAddress();
         // An IPv4-mapped address takes IPv4 connections.
-        boolean six = address.filter(one -> one.getAddress().length == 16).isPresent();
+        boolean isIpv6 = address.filter(one -> one.getAddress().length == 16).isPresent();
         Matcher program = PROGRAM.matcher(line.group());
         return Optional.of(new ListeningSocket(
-                line.group(1).equals("tcp") ? Transport.TCP : Transport.UDP,
-                any ? Optional.empty() : address,
-                !six,
-                six || where.equals("*"),
-                Optional.ofNullable(line.group(3)),
-                Integer.parseInt(line.group(4)),
-                program.find() ? program.group(1) : ""));
+                line.group("transport").equals("tcp") ? Transport.TCP : Transport.UDP,
+                isWildcard ? Optional.empty() : address,
+                !isIpv6,
+                isIpv6 || isDualStack,
+                Optional.ofNullable(line.group("link")),
+                Integer.parseInt(line.group("port")),
+                program.find() ? program.group("name") : ""));
     }
 
     public boolean acceptsFamily(boolean wantsIpv6) {

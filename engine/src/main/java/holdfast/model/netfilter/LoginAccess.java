@@ -18,7 +18,8 @@ record LoginAccess(Optional<List<Cidr>> networks, List<String> ports) {
 
     /** The complete octets or groups before the first wildcard. */
     private static final Pattern WILDCARD = Pattern.compile(
-            "(?:((?:\\d{1,3}\\.){1,3})[\\d.]*|((?:\\p{XDigit}{1,4}:){1,7})[\\p{XDigit}:]*)[*?][\\p{XDigit}.:*?]*");
+            "(?:(?<octets>(?:\\d{1,3}\\.){1,3})[\\d.]*|(?<groups>(?:\\p{XDigit}{1,4}:){1,7})[\\p{XDigit}:]*)"
+                    + "[*?][\\p{XDigit}.:*?]*");
 
     /**
      * Parses the sshd settings.
@@ -30,12 +31,13 @@ record LoginAccess(Optional<List<Cidr>> networks, List<String> ports) {
                 .map(address -> address.substring(address.lastIndexOf(':') + 1))
                 .toList();
         // With reverse DNS, a wildcard also matches host names, which the client controls.
-        boolean wildcards = values(settings, "usedns").toList().equals(List.of("no"));
+        boolean wildcardsAreAddresses = values(settings, "usedns").toList().equals(List.of("no"));
         List<Cidr> networks = new ArrayList<>();
         for (String entry : values(settings, "allowusers").toList()) {
             String hosts = entry.contains("@") ? entry.substring(entry.lastIndexOf('@') + 1) : "*";
             for (String host : hosts.split(",", -1)) {
-                Optional<Cidr> from = Cidr.enclosing(host).or(() -> wildcards ? enclosing(host) : Optional.empty());
+                Optional<Cidr> from =
+                        Cidr.enclosing(host).or(() -> wildcardsAreAddresses ? enclosing(host) : Optional.empty());
                 if (from.isEmpty() && !host.startsWith("!")) {
                     return new LoginAccess(Optional.empty(), ports);
                 }
@@ -57,18 +59,24 @@ record LoginAccess(Optional<List<Cidr>> networks, List<String> ports) {
         if (!start.matches()) {
             return Optional.empty();
         }
-        if (start.group(1) == null) {
-            return Cidr.enclosing(start.group(2) + ":/" + 16 * start.group(2).split(":").length);
+        String octets = start.group("octets");
+        if (octets == null) {
+            String groups = start.group("groups");
+            return Cidr.enclosing(groups + ":/" + 16 * groups.split(":").length);
         }
-        int octets = start.group(1).split("\\.").length;
-        return Cidr.enclosing(start.group(1) + "0.".repeat(3 - octets) + "0/" + 8 * octets);
+        int count = octets.split("\\.").length;
+        return Cidr.enclosing(octets + "0.".repeat(3 - count) + "0/" + 8 * count);
     }
 
     Reachability restrict(ListeningSocket socket, Reachability reachability) {
-        return networks.filter(_ -> socket.program().equals("sshd")
-                        && (ports.isEmpty() || ports.contains(Integer.toString(socket.port()))))
-                .map(known -> AddressSet.of(reachability.allowed().isIpv6(), known))
-                .map(allowed -> reachability.refusing(allowed, allowed, "sshd's AllowUsers"))
-                .orElse(reachability);
+        if (networks.isEmpty() || !appliesTo(socket)) {
+            return reachability;
+        }
+        AddressSet allowed = AddressSet.of(reachability.allowed().isIpv6(), networks.get());
+        return reachability.refusing(allowed, allowed, "sshd's AllowUsers");
+    }
+
+    private boolean appliesTo(ListeningSocket socket) {
+        return socket.program().equals("sshd") && (ports.isEmpty() || ports.contains(Integer.toString(socket.port())));
     }
 }

@@ -9,9 +9,9 @@ final class Matching {
     /**
      * The result of a match.
      *
-     * @param who the source addresses that {@code fit} applies to; all others do not match
+     * @param addresses the source addresses that {@code fit} applies to; all others do not match
      */
-    record Match(Fit fit, AddressSet who) {}
+    record Match(Fit fit, AddressSet addresses) {}
 
     private final Netfilter netfilter;
     private final ConnectionAttempt connection;
@@ -19,7 +19,7 @@ final class Matching {
     private final boolean adjusting;
     private int lastSourcePort = RuleCondition.Ports.ALL.to();
     private int lastPort = RuleCondition.Ports.ALL.to();
-    private boolean adjustable;
+    private boolean metAdjustable;
 
     /** Creates a matcher for an ordinary client. */
     Matching(Netfilter netfilter, ConnectionAttempt connection, int sourcePort) {
@@ -50,43 +50,42 @@ final class Matching {
 
     /** Whether a condition was tested that the client can influence. */
     boolean metAdjustable() {
-        return adjustable;
+        return metAdjustable;
     }
 
     Match match(Rule rule, Packet packet, AddressSet all) {
-        AddressSet who = all;
+        AddressSet addresses = all;
         Fit fit = Fit.YES;
         for (RuleCondition written : rule.conditions()) {
             RuleCondition condition = written instanceof RuleCondition.Adjustable some ? adjusted(some, rule) : written;
             if (condition instanceof RuleCondition.Sources(AddressSet sources)) {
-                who = who.and(sources);
+                addresses = addresses.and(sources);
             } else {
-                Fit one = fit(condition, packet);
-                fit = one.compareTo(fit) < 0 ? one : fit;
+                fit = fit.and(fit(condition, packet));
             }
-            if (fit == Fit.NO || who.isEmpty()) {
+            if (fit == Fit.NO || addresses.isEmpty()) {
                 return new Match(Fit.NO, all);
             }
         }
-        return new Match(fit, who);
+        return new Match(fit, addresses);
     }
 
     private RuleCondition adjusted(RuleCondition.Adjustable condition, Rule rule) {
         // Matching a drop rule more often does not help a client.
         boolean helps = !(condition.widens() && rule.action() instanceof Action.Drop);
-        adjustable |= helps;
+        metAdjustable |= helps;
         return helps && adjusting ? RuleCondition.UNDECIDED : condition.usual();
     }
 
     private Fit fit(RuleCondition condition, Packet packet) {
         return switch (condition) {
             case RuleCondition.Always(Fit fit) -> fit;
-            case RuleCondition.LargeSet set -> netfilter.outsideLargeSets() ? Fit.of(set.not()) : Fit.PERHAPS;
+            case RuleCondition.LargeSet set -> netfilter.outsideLargeSets() ? Fit.of(set.negated()) : Fit.PERHAPS;
             case RuleCondition.Destinations(AddressSet where, boolean original) ->
                 Fit.of(where.contains(original ? connection.to() : packet.to().address()));
-            case RuleCondition.Local(boolean not) ->
-                Fit.of(netfilter.routing().interfaces().isOwn(packet.to().address()) != not);
-            case RuleCondition.Port port -> Fit.of(port.matches(port(port, packet)));
+            case RuleCondition.Local(boolean negated) ->
+                Fit.of(netfilter.routing().interfaces().isOwn(packet.to().address()) != negated);
+            case RuleCondition.Port port -> Fit.of(port.matches(testPort(port, packet)));
             case RuleCondition.Link link ->
                 Fit.of(link.matches(link.outgoing() ? packet.exit() : connection.arrival()));
             case RuleCondition.Marked marked -> packet.marks().fit(marked);
@@ -95,7 +94,8 @@ final class Matching {
         };
     }
 
-    private int port(RuleCondition.Port condition, Packet packet) {
+    /** Returns the port that a condition tests, and narrows the range of ports that have the same results. */
+    private int testPort(RuleCondition.Port condition, Packet packet) {
         if (condition.side() == Side.SOURCE) {
             lastSourcePort = Math.min(lastSourcePort, condition.sameUpTo(sourcePort));
             return sourcePort;

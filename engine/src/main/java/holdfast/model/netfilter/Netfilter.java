@@ -88,7 +88,7 @@ record Netfilter(
                 List.copyOf(translations),
                 Map.copyOf(large),
                 equivalents(routing.interfaces(), destinations),
-                false,
+                /* outsideLargeSets= */ false,
                 new AtomicInteger(budget));
     }
 
@@ -110,16 +110,17 @@ record Netfilter(
         Set<InetAddress> seen = new HashSet<>();
         List<InetAddress> distinct = new ArrayList<>();
         for (InetAddress address : addresses) {
-            if ((distinct.isEmpty() && !translations.isEmpty())
-                    || seen.add(equivalents.getOrDefault(address, address))) {
+            boolean isKeptApart = distinct.isEmpty() && !translations.isEmpty();
+            if (isKeptApart || seen.add(equivalents.getOrDefault(address, address))) {
                 distinct.add(address);
             }
         }
         return distinct;
     }
 
-    Netfilter with(boolean outside, AtomicInteger left) {
-        return new Netfilter(ipv6, packets, routing, baseChains, translations, largeSets, equivalents, outside, left);
+    Netfilter with(boolean outsideLargeSets, AtomicInteger budget) {
+        return new Netfilter(
+                ipv6, packets, routing, baseChains, translations, largeSets, equivalents, outsideLargeSets, budget);
     }
 
     /** The same with only these base chains. */
@@ -132,10 +133,9 @@ record Netfilter(
     Stream<RuleCondition.Link> linkConditions() {
         return Stream.concat(
                 baseChains.stream()
-                        .map(base -> new RuleCondition.Link(false, base.hook().links(), false)),
-                rules().flatMap(rule -> rule.conditions().stream())
-                        .filter(RuleCondition.Link.class::isInstance)
-                        .map(RuleCondition.Link.class::cast));
+                        .map(base -> new RuleCondition.Link(
+                                /* outgoing= */ false, base.hook().links(), /* negated= */ false)),
+                rules().flatMap(rule -> rule.conditions(RuleCondition.Link.class)));
     }
 
     /** All rules that a packet can reach. */
@@ -152,6 +152,7 @@ record Netfilter(
         return new RuleTraversal(this, connection, goal, new Matching(this, connection, sourcePort)).evaluate();
     }
 
+    /** Deducts tested rules from the budget. Returns false if it is exhausted. */
     boolean spend(int rules) {
         return !isExhausted() && budget.addAndGet(-rules) >= 0;
     }

@@ -4,6 +4,7 @@ import static holdfast.model.netfilter.RuleCondition.UNRECOGNIZED;
 import static holdfast.model.netfilter.RuleCondition.always;
 
 import holdfast.base.text.Cidr;
+import holdfast.model.netfilter.Packet.MarkKind;
 import holdfast.model.netfilter.Packet.Marks;
 import holdfast.model.netfilter.Packet.Tracking;
 import holdfast.model.netfilter.RuleCondition.Ports;
@@ -13,10 +14,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.LongPredicate;
 import tools.jackson.databind.JsonNode;
 
-/** Reads the matches of nftables rules in one table. */
+/**
+ * Reads the matches of nftables rules in one table. A match has a field on its left, an operator, and values on its right.
+ * For example, {@code tcp dport != { 22, 8006 }} becomes a negated {@link RuleCondition.Port} with two ports.
+ */
 record NftMatches(boolean ipv6, PacketKind packets, NftTable table) {
 
     private static final long SYN = 2;
@@ -27,50 +30,89 @@ record NftMatches(boolean ipv6, PacketKind packets, NftTable table) {
     private static final Map<String, Long> STATES =
             Map.of("invalid", 1L, "established", 2L, "related", 4L, "new", 8L, "untracked", 64L);
 
+    private static final String ADDRESS_TYPES = "local|(uni|broad|any|multi)cast|blackhole|unreachable|prohibit";
+
     private static final long DNAT = 32;
 
     private static final Map<String, Long> STATUSES = Map.of(
             "expected", 1L, "seen-reply", 2L, "assured", 4L, "confirmed", 8L, "snat", 16L, "dnat", DNAT, "dying", 512L);
+
+    /** The protocol that each type of the statement {@code reject} implies. */
+    private static final Map<String, String> REJECT_PROTOCOLS =
+            Map.of("icmp", "ip", "icmpv6", "ip6", "tcp reset", "tcp");
+
+    /**
+     * A test of a field that consists of bits.
+     *
+     * @param mask the bits that are tested
+     * @param operator {@code ==} and {@code !=} compare all of these bits, and {@code in} and {@code !} test for any one
+     */
+    private record BitTest(long mask, String operator, List<Long> values) {
+        boolean testsAnyBit() {
+            return operator.equals("in") || operator.equals("!");
+        }
+
+        boolean isNegated() {
+            return operator.startsWith("!");
+        }
+
+        boolean matches(long actual) {
+            long tested = actual & mask;
+            boolean isFound =
+                    testsAnyBit() ? values.stream().anyMatch(bits -> (tested & bits) != 0) : values.contains(tested);
+            return isFound != isNegated();
+        }
+    }
 
     /** The name of a packet's field as nft writes it, such as {@code tcp dport}; empty for other expressions. */
     static String field(JsonNode expression) {
         String kind = NftRuleset.kind(expression);
         JsonNode body = expression.path(kind);
         return switch (kind) {
-            case "payload" ->
-                body.has("protocol")
-                        ? body.path("protocol").asString("") + " "
-                                + body.path("field").asString("")
-                        : "raw";
-            case "meta", "ct" ->
-                kind + " " + (body.has("dir") ? body.path("dir").asString("") + " " : "")
-                        + body.path("key").asString("");
+            case "payload" -> body.has("protocol") ? text(body, "protocol") + " " + text(body, "field") : "raw";
+            case "meta", "ct" -> {
+                String direction = body.has("dir") ? text(body, "dir") + " " : "";
+                yield kind + " " + direction + text(body, "key");
+            }
             case "fib" ->
-                "fib " + String.join(" . ", NftRuleset.words(body.path("flags"))) + " "
-                        + body.path("result").asString("");
+                "fib " + String.join(" . ", NftRuleset.words(body.path("flags"))) + " " + text(body, "result");
             case "exthdr", "tcp option" -> kind;
             default -> "";
         };
     }
 
+    private static String text(JsonNode object, String key) {
+        return object.path(key).asString("");
+    }
+
     /** nft does not list the family and protocol tests that a statement implies. */
     boolean isForOtherProtocol(String kind, JsonNode body) {
+        String otherFamily = ipv6 ? "ip" : "ip6";
+        return impliedProtocols(kind, body).stream()
+                .anyMatch(protocol ->
+                        protocol.equals(otherFamily) || protocol.equals("arp") || packets.isOtherProtocol(protocol));
+    }
+
+    private static List<String> impliedProtocols(String kind, JsonNode body) {
         List<String> implied = new ArrayList<>();
-        implied.add(body.path("family").asString(""));
+        implied.add(text(body, "family"));
         if (kind.equals("reject")) {
-            implied.add(Map.of("icmp", "ip", "icmpv6", "ip6", "tcp reset", "tcp")
-                    .getOrDefault(body.path("type").asString(""), ""));
+            implied.add(REJECT_PROTOCOLS.getOrDefault(text(body, "type"), ""));
         }
-        body.findValues("payload")
-                .forEach(one -> implied.add(one.path("protocol").asString("")));
-        body.findValues("ct")
-                .forEach(one -> implied.add(one.path("key").asString("").split(" ", -1)[0]));
-        body.findValues("exthdr").forEach(_ -> implied.add("ip6"));
-        body.findValues("tcp option").forEach(_ -> implied.add("tcp"));
-        return implied.stream()
-                .anyMatch(protocol -> protocol.equals(ipv6 ? "ip" : "ip6")
-                        || protocol.equals("arp")
-                        || packets.isOtherProtocol(protocol));
+        for (JsonNode payload : body.findValues("payload")) {
+            implied.add(text(payload, "protocol"));
+        }
+        for (JsonNode conntrack : body.findValues("ct")) {
+            // A key such as "ip saddr" starts with its family.
+            implied.add(text(conntrack, "key").split(" ", -1)[0]);
+        }
+        if (!body.findValues("exthdr").isEmpty()) {
+            implied.add("ip6");
+        }
+        if (!body.findValues("tcp option").isEmpty()) {
+            implied.add("tcp");
+        }
+        return implied;
     }
 
     static boolean isCatchAll(JsonNode element) {
@@ -85,34 +127,45 @@ record NftMatches(boolean ipv6, PacketKind packets, NftTable table) {
         if (!key.has("concat")) {
             return compare(key, "==", element);
         }
-        if (key.path("concat").size() != element.path("concat").size()) {
+        JsonNode fields = key.path("concat");
+        JsonNode values = element.path("concat");
+        if (fields.size() != values.size()) {
             return List.of(UNRECOGNIZED);
         }
         List<RuleCondition> conditions = new ArrayList<>();
-        for (int i = 0; i < key.path("concat").size(); i++) {
-            conditions.addAll(compare(
-                    key.path("concat").path(i), "==", element.path("concat").path(i)));
+        for (int i = 0; i < fields.size(); i++) {
+            conditions.addAll(compare(fields.path(i), "==", values.path(i)));
         }
         return conditions;
     }
 
+    /** Returns the conditions of a match. Its field may have a mask, as in {@code meta mark & 0xff}. */
     List<RuleCondition> compare(JsonNode left, String operator, JsonNode right) {
-        boolean masked = left.path("&").size() == 2;
-        String field = field(masked ? left.path("&").path(0) : left);
-        boolean not = operator.equals("!=");
+        JsonNode fieldAndMask = left.path("&");
+        boolean hasMask = fieldAndMask.size() == 2;
+        String field = field(hasMask ? fieldAndMask.path(0) : left);
+        boolean negated = operator.equals("!=");
+
+        // The probe replaces the elements of a large set with its share of the address space.
         JsonNode share = table.object(right.asString("")).path("share");
-        if (NftTable.isReference(right) && share.isNumber() && field.matches("ip6? saddr") && !masked) {
-            return List.of(new RuleCondition.LargeSet(table.name() + " " + right.asString(""), share.asDouble(1), not));
+        boolean isLargeSet = NftTable.isReference(right) && share.isNumber();
+        if (isLargeSet && field.matches("ip6? saddr") && !hasMask) {
+            return List.of(
+                    new RuleCondition.LargeSet(table.name() + " " + right.asString(""), share.asDouble(1), negated));
         }
-        RuleCondition condition = table.elements(right)
-                .map(values -> masked
-                        ? bitwise(field, Optional.of(left.path("&").path(1)), operator, values)
-                        : condition(field, operator, values))
-                .orElse(UNRECOGNIZED);
-        RuleCondition now = table.isUpdated(right) ? new RuleCondition.Adjustable(condition, !not) : condition;
-        return field.startsWith("ct ") && !field.equals("ct state")
-                ? List.of(RuleCondition.TRACKED, now)
-                : List.of(now);
+
+        Optional<List<JsonNode>> values = table.elements(right);
+        RuleCondition present;
+        if (values.isEmpty()) {
+            present = UNRECOGNIZED;
+        } else if (hasMask) {
+            present = bitwise(field, Optional.of(fieldAndMask.path(1)), operator, values.get());
+        } else {
+            present = condition(field, operator, values.get());
+        }
+        RuleCondition condition = table.isUpdated(right) ? new RuleCondition.Adjustable(present, !negated) : present;
+        boolean needsTracking = field.startsWith("ct ") && !field.equals("ct state");
+        return needsTracking ? List.of(RuleCondition.TRACKED, condition) : List.of(condition);
     }
 
     private RuleCondition condition(String field, String operator, List<JsonNode> values) {
@@ -125,39 +178,45 @@ record NftMatches(boolean ipv6, PacketKind packets, NftTable table) {
         if (!operator.matches("==|!=|in")) {
             return UNRECOGNIZED;
         }
-        boolean not = operator.equals("!=");
+        boolean negated = operator.equals("!=");
         List<String> words = values.stream()
                 .flatMap(value -> NftRuleset.words(value).stream())
                 .toList();
         return switch (field) {
             case "ip saddr", "ip6 saddr", "ct original ip saddr", "ct original ip6 saddr" ->
-                addresses(values, not, RuleCondition.Sources::new);
+                addresses(values, negated, RuleCondition.Sources::new);
             case "ip daddr", "ip6 daddr", "ct original ip daddr", "ct original ip6 daddr" ->
-                addresses(values, not, where -> new RuleCondition.Destinations(where, field.startsWith("ct")));
-            case "ip protocol", "ip6 nexthdr", "meta l4proto", "ct protocol" -> packets.isIn(words, not);
-            case "meta nfproto" -> oneOf(words, ipv6 ? "ipv6" : "ipv4", "ipv[46]", not);
-            case "meta protocol", "ether type" -> oneOf(words, ipv6 ? "ip6" : "ip", "ip6?|arp|vlan|8021(q|ad)", not);
-            case "meta pkttype" ->
-                oneOf(
-                        words,
-                        packets.delivery().word().replace("unicast", "host|unicast"),
-                        "host|(uni|broad|multi)cast|other",
-                        not);
-            case "icmp type", "icmpv6 type" -> packets.hasIcmpType(words, not);
-            case "ip6 hoplimit" -> packets.hasHopLimit(words, not);
-            case "ct direction" -> oneOf(words, "original", "original|reply", not);
+                addresses(values, negated, where -> new RuleCondition.Destinations(where, field.startsWith("ct")));
+            case "ip protocol", "ip6 nexthdr", "meta l4proto", "ct protocol" -> packets.isIn(words, negated);
+            case "meta nfproto" -> oneOf(words, ipv6 ? "ipv6" : "ipv4", "ipv[46]", negated);
+            case "meta protocol", "ether type" ->
+                oneOf(words, ipv6 ? "ip6" : "ip", "ip6?|arp|vlan|8021(q|ad)", negated);
+            case "meta pkttype" -> oneOf(words, packetType(), "host|(uni|broad|multi)cast|other", negated);
+            case "icmp type", "icmpv6 type" -> packets.hasIcmpType(words, negated);
+            case "ip6 hoplimit" -> packets.hasHopLimit(words, negated);
+            case "ct direction" -> oneOf(words, "original", "original|reply", negated);
             case "meta iifname", "meta iif", "meta oifname", "meta oif" ->
-                words.contains("?") ? UNRECOGNIZED : new RuleCondition.Link(field.startsWith("meta o"), words, not);
-            case "fib saddr type", "fib daddr type" -> addressType(words, field.contains("daddr"), not);
+                words.contains(NftRuleset.NOT_A_WORD)
+                        ? UNRECOGNIZED
+                        : new RuleCondition.Link(field.startsWith("meta o"), words, negated);
+            case "fib saddr type" -> sourceType(words, negated);
+            case "fib daddr type" -> destinationType(words, negated);
             // Clients are only considered on the interface that their address is routed to.
             case "fib saddr . iif oif", "fib saddr . mark . iif oif", "fib saddr oif", "fib saddr . iif check" ->
-                packets.bridged() ? RuleCondition.UNDECIDED : oneOf(words, "true", "true|false|0", not);
+                packets.bridged() ? RuleCondition.UNDECIDED : oneOf(words, "true", "true|false|0", negated);
             // Only a related connection has a helper to match.
             case "ct helper" -> always(false);
-            case "exthdr" -> RuleCondition.usually(words.equals(List.of("false")) && !not);
+            case "exthdr" -> RuleCondition.usually(words.equals(List.of("false")) && !negated);
             case "ether saddr", "meta iifgroup", "meta ipsec" -> RuleCondition.UNDECIDED;
             default -> UNRECOGNIZED;
         };
+    }
+
+    /** nft has two names for the type of a unicast packet. */
+    private String packetType() {
+        return packets.delivery() == PacketKind.Delivery.UNICAST
+                ? "host|unicast"
+                : packets.delivery().word();
     }
 
     private static Side side(String portField) {
@@ -176,66 +235,76 @@ record NftMatches(boolean ipv6, PacketKind packets, NftTable table) {
         return STATES.getOrDefault(name, 0L);
     }
 
-    /** A field that has the same value for every new connection. */
-    private static RuleCondition oneOf(List<String> words, String actual, String known, boolean not) {
-        return words.stream().allMatch(word -> word.matches(known))
-                ? always(words.stream().anyMatch(word -> word.matches(actual)) != not)
-                : UNRECOGNIZED;
-    }
-
-    private RuleCondition addressType(List<String> types, boolean destination, boolean not) {
-        if (!types.stream()
-                .allMatch(type -> type.matches("local|(uni|broad|any|multi)cast|blackhole|unreachable|prohibit"))) {
+    /**
+     * Tests a field that has the same value for every new connection.
+     *
+     * @param actual a regular expression for the names of that value
+     * @param valid a regular expression for all values that are recognized
+     */
+    private static RuleCondition oneOf(List<String> words, String actual, String valid, boolean negated) {
+        if (!words.stream().allMatch(word -> word.matches(valid))) {
             return UNRECOGNIZED;
         }
-        if (destination && packets.delivery() != PacketKind.Delivery.UNICAST) {
-            return always(types.contains(packets.delivery().word()) != not);
+        boolean isListed = words.stream().anyMatch(word -> word.matches(actual));
+        return always(isListed != negated);
+    }
+
+    /** A client's address is always a unicast address of another host. */
+    private static RuleCondition sourceType(List<String> types, boolean negated) {
+        return oneOf(types, "unicast", ADDRESS_TYPES, negated);
+    }
+
+    private RuleCondition destinationType(List<String> types, boolean negated) {
+        if (!types.stream().allMatch(type -> type.matches(ADDRESS_TYPES))) {
+            return UNRECOGNIZED;
         }
-        boolean remote = types.contains("unicast") != not;
-        boolean local = types.contains("local") != not;
-        return !destination || local == remote ? always(remote) : new RuleCondition.Local(remote);
+        if (packets.delivery() != PacketKind.Delivery.UNICAST) {
+            return always(types.contains(packets.delivery().word()) != negated);
+        }
+        boolean matchesRemote = types.contains("unicast") != negated;
+        boolean matchesLocal = types.contains("local") != negated;
+        return matchesLocal == matchesRemote ? always(matchesRemote) : new RuleCondition.Local(matchesRemote);
     }
 
     private static RuleCondition bitwise(
             String field, Optional<JsonNode> mask, String operator, List<JsonNode> values) {
-        Map<String, Long> names = switch (field) {
+        Map<String, Long> names = bitNames(field);
+        Optional<Long> maskBits = mask.isPresent() ? bits(mask.get(), names) : Optional.of(Marks.ALL_BITS);
+        List<Long> valueBits =
+                values.stream().flatMap(value -> bits(value, names).stream()).toList();
+        if (maskBits.isEmpty() || valueBits.size() != values.size() || !operator.matches("==|!=|in|!")) {
+            return UNRECOGNIZED;
+        }
+        BitTest test = new BitTest(maskBits.get(), operator, valueBits);
+        return switch (field) {
+            // The first packet of a connection has only SYN set.
+            case "tcp flags" -> always(test.matches(SYN));
+            case "ct state" -> RuleCondition.State.of(state -> test.matches(stateBit(state)));
+            // The status has internal bits as well, so a comparison of all bits cannot be evaluated.
+            case "ct status" ->
+                test.testsAnyBit() || mask.isPresent()
+                        ? RuleCondition.State.of(state -> test.matches(state == Tracking.TRANSLATED ? DNAT : 0))
+                        : UNRECOGNIZED;
+            case "meta mark" -> marked(MarkKind.PACKET, test);
+            case "ct mark" -> marked(MarkKind.CONNECTION, test);
+            default -> UNRECOGNIZED;
+        };
+    }
+
+    private static Map<String, Long> bitNames(String field) {
+        return switch (field) {
             case "tcp flags" -> TCP_FLAGS;
             case "ct state" -> STATES;
             case "ct status" -> STATUSES;
             default -> Map.of();
         };
-        Optional<Long> tested = mask.isPresent() ? bits(mask.get(), names) : Optional.of(Marks.PACKET);
-        List<Long> wanted =
-                values.stream().flatMap(value -> bits(value, names).stream()).toList();
-        if (tested.isEmpty() || wanted.size() != values.size() || !operator.matches("==|!=|in|!")) {
-            return UNRECOGNIZED;
-        }
-        // The operators "in" and "!" test whether any of the bits is set.
-        boolean any = operator.matches("in|!");
-        boolean not = operator.startsWith("!");
-        long testedBits = tested.get();
-        LongPredicate hasAnyBit = actual -> wanted.stream().anyMatch(bits -> (actual & testedBits & bits) != 0);
-        LongPredicate hasValue = actual -> wanted.contains(actual & testedBits);
-        LongPredicate test = any ? hasAnyBit : hasValue;
-        LongPredicate matches = not ? test.negate() : test;
-        return switch (field) {
-            // The first packet of a connection has only SYN set.
-            case "tcp flags" -> always(matches.test(SYN));
-            case "ct state" -> RuleCondition.State.of(state -> matches.test(stateBit(state)));
-            // The status has internal bits as well, so a comparison of all bits cannot be evaluated.
-            case "ct status" ->
-                any || mask.isPresent()
-                        ? RuleCondition.State.of(state -> matches.test(state == Tracking.TRANSLATED ? DNAT : 0))
-                        : UNRECOGNIZED;
-            case "meta mark", "ct mark" ->
-                wanted.size() == 1 && !any ? marked(field, wanted.getFirst(), testedBits, not) : UNRECOGNIZED;
-            default -> UNRECOGNIZED;
-        };
     }
 
-    private static RuleCondition marked(String field, long value, long mask, boolean not) {
-        boolean isOfConnection = field.equals("ct mark");
-        return new RuleCondition.Marked(Marks.bits(value, isOfConnection), Marks.bits(mask, isOfConnection), not);
+    private static RuleCondition marked(MarkKind kind, BitTest test) {
+        if (test.values().size() != 1 || test.testsAnyBit()) {
+            return UNRECOGNIZED;
+        }
+        return new RuleCondition.Marked(kind.bits(test.values().getFirst()), kind.bits(test.mask()), test.isNegated());
     }
 
     /** A number, a name, or several of them as a list or joined by a bar. */
@@ -246,16 +315,24 @@ record NftMatches(boolean ipv6, PacketKind packets, NftTable table) {
                     : Optional.ofNullable(names.get(node.asString("")));
         }
         JsonNode parts = node.has("|") ? node.path("|") : node;
-        Optional<Long> all = parts.isArray() ? Optional.of(0L) : Optional.empty();
-        for (JsonNode part : parts) {
-            all = all.flatMap(some -> bits(part, names).map(more -> some | more));
+        if (!parts.isArray()) {
+            return Optional.empty();
         }
-        return all;
+        long all = 0;
+        for (JsonNode part : parts) {
+            Optional<Long> bits = bits(part, names);
+            if (bits.isEmpty()) {
+                return Optional.empty();
+            }
+            all |= bits.get();
+        }
+        return Optional.of(all);
     }
 
-    private RuleCondition addresses(List<JsonNode> values, boolean not, Function<AddressSet, RuleCondition> condition) {
+    private RuleCondition addresses(
+            List<JsonNode> values, boolean negated, Function<AddressSet, RuleCondition> condition) {
         return addresses(values)
-                .map(set -> condition.apply(set.complement(not)))
+                .map(set -> condition.apply(set.complementIf(negated)))
                 .orElse(UNRECOGNIZED);
     }
 
@@ -283,17 +360,24 @@ record NftMatches(boolean ipv6, PacketKind packets, NftTable table) {
     private static RuleCondition ports(Side side, String operator, List<JsonNode> values) {
         List<Ports> ports =
                 values.stream().flatMap(value -> range(value).stream()).toList();
-        if (ports.size() != values.size() || !operator.matches(ports.size() == 1 ? "[=!]=|in|[<>]=?" : "[=!]=|in")) {
+        if (ports.size() != values.size()) {
             return UNRECOGNIZED;
         }
+        if (operator.matches("==|!=|in")) {
+            return new RuleCondition.Port(side, ports, operator.equals("!="));
+        }
+        if (ports.size() != 1) {
+            return UNRECOGNIZED;
+        }
+        int limit = ports.getFirst().from();
+        List<Ports> below = List.of(new Ports(0, limit - 1));
+        List<Ports> upTo = List.of(new Ports(0, limit));
         return switch (operator) {
-            case "<", ">=" ->
-                new RuleCondition.Port(
-                        side, List.of(new Ports(0, ports.getFirst().from() - 1)), operator.equals(">="));
-            case "<=", ">" ->
-                new RuleCondition.Port(
-                        side, List.of(new Ports(0, ports.getFirst().from())), operator.equals(">"));
-            default -> new RuleCondition.Port(side, ports, operator.equals("!="));
+            case "<" -> new RuleCondition.Port(side, below, /* negated= */ false);
+            case ">=" -> new RuleCondition.Port(side, below, /* negated= */ true);
+            case "<=" -> new RuleCondition.Port(side, upTo, /* negated= */ false);
+            case ">" -> new RuleCondition.Port(side, upTo, /* negated= */ true);
+            default -> UNRECOGNIZED;
         };
     }
 }

@@ -31,26 +31,30 @@ final class NftRuleset {
     /** Represents the chains that run on bridges and their ports, before the interface that has the address. */
     private static final String EARLIER = "bridge and netdev tables";
 
+    /** What {@link #words} returns for an element that is an object or a list. */
+    static final String NOT_A_WORD = "?";
+
     private final boolean ipv6;
-    private final Set<String> listed;
+    private final Set<String> iptablesTables;
     private final Map<String, NftTable> tables = new HashMap<>();
     private final Map<String, List<Rule>> chains = new HashMap<>();
+    private final List<JsonNode> rules = new ArrayList<>();
     private final List<Ruleset.Hook> hooks = new ArrayList<>();
     private final List<String> unrecognized = new ArrayList<>();
 
-    private NftRuleset(boolean ipv6, Set<String> listed) {
+    private NftRuleset(boolean ipv6, Set<String> iptablesTables) {
         this.ipv6 = ipv6;
-        this.listed = listed;
+        this.iptablesTables = iptablesTables;
     }
 
     /**
      * Parses a rule set.
      *
-     * @param listed the tables of the family {@code ip} or {@code ip6} that are skipped because iptables-save lists
+     * @param iptablesTables the tables of the family {@code ip} or {@code ip6} that are skipped because iptables-save lists
      *     them
      */
-    static Ruleset parse(String json, boolean ipv6, PacketKind packets, Set<String> listed) {
-        return new NftRuleset(ipv6, listed).read(JsonTree.parse(json).path("nftables"), packets);
+    static Ruleset parse(String json, boolean ipv6, PacketKind packets, Set<String> iptablesTables) {
+        return new NftRuleset(ipv6, iptablesTables).read(JsonTree.parse(json).path("nftables"), packets);
     }
 
     /** The only key of an object such as {@code {"accept": null}}. */
@@ -62,33 +66,8 @@ final class NftRuleset {
         if (!all.isArray()) {
             unrecognized.add("nft printed no ruleset");
         }
-        List<JsonNode> rules = new ArrayList<>();
-        for (JsonNode one : all) {
-            String kind = kind(one);
-            JsonNode object = one.path(kind);
-            String family = object.path("family").asString("");
-            String table = object.path(kind.equals("table") ? "name" : "table").asString("");
-            if (!KINDS.contains(kind)
-                    || !FAMILIES.contains(family)
-                    || (kind.equals("table") && !NftKeys.areKnown(kind, object))) {
-                if (!kind.equals("metainfo")) {
-                    unrecognized.add("nft: " + one);
-                }
-                continue;
-            }
-            if (family.matches("bridge|netdev") && NftStatements.setsPacketMark(object.path("expr"))) {
-                chains.put(EARLIER, List.of(new Rule(EARLIER, List.of(), Action.Mark.UNKNOWN)));
-            }
-            if (family.matches("inet|netdev") || (family.equals(ipv6 ? "ip6" : "ip") && !listed.contains(table))) {
-                switch (kind) {
-                    case "rule" -> rules.add(object);
-                    case "chain" -> chain(table(object), object);
-                    default ->
-                        tables.computeIfAbsent(family + " " + table, NftTable::new)
-                                .add(kind, object);
-                }
-            }
-        }
+        all.forEach(this::readEntry);
+        // A rule can refer to a set that a later rule updates.
         rules.forEach(rule -> table(rule).noteUpdatedSets(rule.path("expr")));
         rules.forEach(rule -> addRule(rule, packets));
         if (chains.containsKey(EARLIER)) {
@@ -102,6 +81,41 @@ final class NftRuleset {
                     /* sure= */ true));
         }
         return new Ruleset(ipv6, hooks, chains, unrecognized);
+    }
+
+    /** Reads one entry of the list, such as {@code {"chain": {…}}}. */
+    private void readEntry(JsonNode entry) {
+        String kind = kind(entry);
+        if (kind.equals("metainfo")) {
+            return;
+        }
+        JsonNode object = entry.path(kind);
+        String family = object.path("family").asString("");
+        String table = object.path(kind.equals("table") ? "name" : "table").asString("");
+        if (!FAMILIES.contains(family) || !isRecognized(kind, object)) {
+            unrecognized.add("nft: " + entry);
+            return;
+        }
+        if (family.matches("bridge|netdev") && NftStatements.setsPacketMark(object.path("expr"))) {
+            chains.put(EARLIER, List.of(new Rule(EARLIER, List.of(), Action.Mark.UNKNOWN)));
+        }
+        if (isEvaluated(family, table)) {
+            switch (kind) {
+                case "rule" -> rules.add(object);
+                case "chain" -> addChain(table(object), object);
+                default ->
+                    tables.computeIfAbsent(family + " " + table, NftTable::new).add(kind, object);
+            }
+        }
+    }
+
+    private static boolean isRecognized(String kind, JsonNode object) {
+        return kind.equals("table") ? NftKeys.areKnown(kind, object) : KINDS.contains(kind);
+    }
+
+    private boolean isEvaluated(String family, String table) {
+        boolean isOwnFamily = family.equals(ipv6 ? "ip6" : "ip");
+        return family.matches("inet|netdev") || (isOwnFamily && !iptablesTables.contains(table));
     }
 
     private void addRule(JsonNode rule, PacketKind packets) {
@@ -120,13 +134,14 @@ final class NftRuleset {
                 object.path("family").asString("") + " " + object.path("table").asString(""), NftTable::new);
     }
 
-    private void chain(NftTable table, JsonNode chain) {
+    private void addChain(NftTable table, JsonNode chain) {
         String name = table.name() + " " + chain.path("name").asString("");
         chains.put(name, new ArrayList<>());
         String hook = chain.path("hook").asString("");
         String type = chain.path("type").asString("filter");
         Set<String> flags = new HashSet<>(words(table.flags()));
-        if (!(chain.has("hook") || chain.has("policy")) || hook.matches("output|egress") || flags.contains("dormant")) {
+        boolean isBaseChain = chain.has("hook") || chain.has("policy");
+        if (!isBaseChain || hook.matches("output|egress") || flags.contains("dormant")) {
             return;
         }
         Stage stage = STAGES.get(hook);
@@ -146,13 +161,13 @@ final class NftRuleset {
                 name, stage, chain.path("prio").asInt(0), type.equals("nat"), policy, words(chain.path("dev")), sure));
     }
 
-    /** nft prints a list with one element as that element. */
+    /** Returns the words of a list. nft prints a list with one element as that element. */
     static List<String> words(JsonNode node) {
         if (node.isMissingNode()) {
             return List.of();
         }
         Stream<JsonNode> elements = node.isArray() ? node.valueStream() : Stream.of(node);
-        return elements.map(word -> word.isValueNode() ? word.asString("") : "?")
+        return elements.map(word -> word.isValueNode() ? word.asString("") : NOT_A_WORD)
                 .toList();
     }
 }

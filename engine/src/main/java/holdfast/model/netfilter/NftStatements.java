@@ -3,6 +3,7 @@ package holdfast.model.netfilter;
 import static holdfast.model.netfilter.RuleCondition.UNRECOGNIZED;
 
 import holdfast.base.text.Cidr;
+import holdfast.model.netfilter.Packet.MarkKind;
 import holdfast.model.netfilter.Packet.Marks;
 import holdfast.model.netfilter.RuleCondition.Ports;
 import java.net.InetAddress;
@@ -24,6 +25,7 @@ final class NftStatements {
 
     private static final Set<String> LIMITS = Set.of("limit", "quota", "ct count");
 
+    /** The keys of a set whose implied protocol is known, in their JSON form. */
     private static final Pattern KEY =
             Pattern.compile("\\{\"(?:meta\"|ct\"|payload\":\\{\"protocol\":\"(?:ip6?|tcp|udp|th|ether)\")");
 
@@ -59,6 +61,10 @@ final class NftStatements {
                 : from(0);
     }
 
+    /**
+     * Reads the statements from this index on. The first action ends the conditions, and contains the statements after
+     * it.
+     */
     private Rule from(int start) {
         List<RuleCondition> conditions = new ArrayList<>();
         for (int i = start; i < statements.size(); i++) {
@@ -71,26 +77,12 @@ final class NftStatements {
                 return new Rule(text, conditions, new Action.Unknown());
             }
             if (kind.equals("match") && body.path("left").has("concat")) {
-                return new Rule(text, conditions, concatenation(body, only(from(i + 1))));
+                return new Rule(text, conditions, concatenation(body, asAction(from(i + 1))));
             }
-            if (kind.equals("match")) {
-                conditions.addAll(
-                        matches.compare(body.path("left"), body.path("op").asString(""), body.path("right")));
-            } else if (LIMITS.contains(kind)) {
-                conditions.add(limit(kind, body));
-            } else if (kind.matches("set|map|meter")) {
-                conditions.addAll(limits(body.path("stmt")));
-                // The key implies a protocol.
-                JsonNode key = body.path(kind.equals("meter") ? "key" : "elem");
-                if (!KEY.matcher(key.toString()).find()) {
-                    conditions.add(UNRECOGNIZED);
-                }
-            } else if (kind.equals("xt") && body.path("type").asString("").equals("match")) {
-                if (!body.path("name").asString("").equals("comment")) {
-                    conditions.add(UNRECOGNIZED);
-                }
+            if (isCondition(kind, body)) {
+                conditions.addAll(conditions(kind, body));
             } else if (kind.equals("tproxy")) {
-                return new Rule(text, conditions, divert(body, only(from(i + 1))));
+                return new Rule(text, conditions, divert(body, asAction(from(i + 1))));
             } else if (!HARMLESS.contains(kind)) {
                 return new Rule(text, conditions, followedBy(action(kind, body), from(i + 1)));
             }
@@ -98,16 +90,41 @@ final class NftStatements {
         return unconditional(new Action.Nothing());
     }
 
+    private static boolean isCondition(String kind, JsonNode body) {
+        boolean isIptablesMatch =
+                kind.equals("xt") && body.path("type").asString("").equals("match");
+        return isIptablesMatch || LIMITS.contains(kind) || kind.matches("match|set|map|meter");
+    }
+
+    private List<RuleCondition> conditions(String kind, JsonNode body) {
+        return switch (kind) {
+            case "match" -> matches.compare(body.path("left"), body.path("op").asString(""), body.path("right"));
+            case "set", "map" -> setUpdate(body.path("elem"), body.path("stmt"));
+            case "meter" -> setUpdate(body.path("key"), body.path("stmt"));
+            case "xt" -> body.path("name").asString("").equals("comment") ? List.of() : List.of(UNRECOGNIZED);
+            default -> List.of(limit(kind, body));
+        };
+    }
+
+    /** Adding an element to a set matches only within the element's limits, and its key implies a protocol. */
+    private List<RuleCondition> setUpdate(JsonNode key, JsonNode attached) {
+        List<RuleCondition> conditions = new ArrayList<>(limits(attached));
+        if (!KEY.matcher(key.toString()).find()) {
+            conditions.add(UNRECOGNIZED);
+        }
+        return conditions;
+    }
+
     private Action followedBy(Action action, Rule rest) {
         if (rest.action() instanceof Action.Nothing) {
             return action;
         }
         // After a map, the rule only continues for some of its entries.
-        Rule then = action instanceof Action.Block ? new Rule(text, List.of(UNRECOGNIZED), only(rest)) : rest;
+        Rule then = action instanceof Action.Block ? new Rule(text, List.of(UNRECOGNIZED), asAction(rest)) : rest;
         return new Action.Block(List.of(unconditional(action), then), /* firstMatch= */ false);
     }
 
-    private static Action only(Rule rule) {
+    private static Action asAction(Rule rule) {
         return new Action.Block(List.of(rule), /* firstMatch= */ false);
     }
 
@@ -154,13 +171,18 @@ final class NftStatements {
         if (pairs.isEmpty() || !pairs.get().stream().allMatch(pair -> pair.isArray() && pair.size() == 2)) {
             return Optional.empty();
         }
-        Function<JsonNode, JsonNode> key = pair -> NftTable.value(pair.path(0));
-        List<Rule> rules = pairs.get().stream()
-                .sorted(Comparator.comparing(pair -> NftMatches.isCatchAll(key.apply(pair))))
-                .map(pair ->
-                        new Rule(text, matches.element(map.path("key"), key.apply(pair)), action.apply(pair.path(1))))
+        List<JsonNode> catchAllLast = pairs.get().stream()
+                .sorted(Comparator.comparing(pair -> NftMatches.isCatchAll(keyOf(pair))))
                 .toList();
+        List<Rule> rules = new ArrayList<>();
+        for (JsonNode pair : catchAllLast) {
+            rules.add(new Rule(text, matches.element(map.path("key"), keyOf(pair)), action.apply(pair.path(1))));
+        }
         return Optional.of(new Action.Block(Rule.mergeAdjacent(rules), /* firstMatch= */ true));
+    }
+
+    private static JsonNode keyOf(JsonNode pair) {
+        return NftTable.value(pair.path(0));
     }
 
     /** A match on several fields at once, as one rule for each element of the set. */
@@ -168,17 +190,19 @@ final class NftStatements {
         String operator = match.path("op").asString("");
         Optional<List<JsonNode>> elements = matches.table().elements(match.path("right"));
         if (elements.isEmpty() || !operator.matches("==|!=")) {
-            return only(new Rule(text, List.of(UNRECOGNIZED), rest));
+            return asAction(new Rule(text, List.of(UNRECOGNIZED), rest));
         }
-        boolean not = operator.equals("!=");
-        Action member = not ? new Action.Nothing() : rest;
+        boolean negated = operator.equals("!=");
+        Action ifInSet = negated ? new Action.Nothing() : rest;
+        Action otherwise = negated ? rest : new Action.Nothing();
         List<Rule> rules = new ArrayList<>();
-        elements.get()
-                .forEach(element -> rules.add(new Rule(text, matches.element(match.path("left"), element), member)));
-        if (matches.table().isUpdated(match.path("right"))) {
-            rules.add(new Rule(text, List.of(RuleCondition.usually(false)), member));
+        for (JsonNode element : elements.get()) {
+            rules.add(new Rule(text, matches.element(match.path("left"), element), ifInSet));
         }
-        rules.add(unconditional(not ? rest : new Action.Nothing()));
+        if (matches.table().isUpdated(match.path("right"))) {
+            rules.add(new Rule(text, List.of(RuleCondition.usually(false)), ifInSet));
+        }
+        rules.add(unconditional(otherwise));
         return new Action.Block(rules, /* firstMatch= */ true);
     }
 
@@ -204,25 +228,29 @@ final class NftStatements {
     private static Action mangle(JsonNode mangle) {
         String field = NftMatches.field(mangle.path("key"));
         if (field.matches("(meta|ct) mark")) {
-            boolean connection = field.equals("ct mark");
-            return mark(mangle.path("value"), connection)
-                    .orElse(new Action.Mark(0, 0, 0, Marks.bits(Marks.PACKET, connection)));
+            MarkKind kind = markKind(field);
+            return mark(mangle.path("value"), kind).orElse(Action.Mark.forgetting(kind.bits(Marks.ALL_BITS)));
         }
         boolean harmless = field.matches(
                 "meta (nftrace|priority|secmark)|ct (zone|event|label|helper|secmark)|ip6? (dscp|ecn|ttl|hoplimit|flowlabel)|tcp option");
         return harmless ? new Action.Nothing() : new Action.Unknown();
     }
 
-    /** A number, a mark, or a mark combined with numbers. */
-    private static Optional<Action.Mark> mark(JsonNode value, boolean connection) {
-        long all = Marks.bits(Marks.PACKET, connection);
+    private static MarkKind markKind(String field) {
+        return field.equals("ct mark") ? MarkKind.CONNECTION : MarkKind.PACKET;
+    }
+
+    /** Reads the new value of a mark: a number, a mark, or a mark combined with numbers. */
+    private static Optional<Action.Mark> mark(JsonNode value, MarkKind kind) {
+        long all = kind.bits(Marks.ALL_BITS);
         if (value.isIntegralNumber()) {
-            return Optional.of(new Action.Mark(all, Marks.bits(value.asLong(0), connection), 0, 0));
+            return Optional.of(Action.Mark.setting(all, kind.bits(value.asLong(0))));
         }
         String field = NftMatches.field(value);
         if (field.matches("(meta|ct) mark")) {
-            long copy = field.equals("ct mark") == connection ? 0 : all;
-            return Optional.of(new Action.Mark(copy, 0, copy, 0));
+            // Assigning a mark to itself changes no bit.
+            long copied = markKind(field) == kind ? 0 : all;
+            return Optional.of(Action.Mark.copying(copied, copied));
         }
         String operator = NftRuleset.kind(value);
         JsonNode operands = value.path(operator);
@@ -231,12 +259,23 @@ final class NftStatements {
                 || !operands.path(1).isIntegralNumber()) {
             return Optional.empty();
         }
-        long bits = Marks.bits(operands.path(1).asLong(0), connection);
-        long reset = operator.equals("&") ? all & ~bits : operator.equals("|") ? bits : 0;
-        long flip = operator.equals("&") ? 0 : bits;
-        return mark(operands.path(0), connection)
-                .map(inner -> new Action.Mark(
-                        inner.clear() | reset, (inner.flip() & ~reset) ^ flip, inner.copy() & ~reset, 0));
+        long bits = kind.bits(operands.path(1).asLong(0));
+        Action.Mark operation = switch (operator) {
+            case "&" -> Action.Mark.setting(all & ~bits, 0);
+            case "|" -> Action.Mark.setting(bits, bits);
+            default -> Action.Mark.setting(0, bits);
+        };
+        return mark(operands.path(0), kind).map(first -> combined(first, operation));
+    }
+
+    /** Returns the effect of a change to a mark that is followed by one which only clears and inverts bits. */
+    private static Action.Mark combined(Action.Mark first, Action.Mark second) {
+        long kept = ~second.clear();
+        return new Action.Mark(
+                first.clear() | second.clear(),
+                (first.flip() & kept) ^ second.flip(),
+                first.copy() & kept,
+                /* forget= */ 0);
     }
 
     /** A map that is not known may have no entry for the packet, so its effect is unknown. */
@@ -260,14 +299,17 @@ final class NftStatements {
     private Action target(JsonNode address, JsonNode port, boolean redirect) {
         Optional<AddressSet> addresses = matches.addresses(List.of(address));
         Optional<Ports> ports = NftMatches.range(port);
-        return addresses.isEmpty() == address.isMissingNode() && ports.isEmpty() == port.isMissingNode()
-                ? new Action.Translate(addresses, ports, redirect)
-                : new Action.Unknown();
+        // Each part must be either omitted or recognized.
+        boolean isAddressValid = addresses.isEmpty() == address.isMissingNode();
+        boolean isPortValid = ports.isEmpty() == port.isMissingNode();
+        return isAddressValid && isPortValid ? new Action.Translate(addresses, ports, redirect) : new Action.Unknown();
     }
 
     private static Action divert(JsonNode tproxy, Action rest) {
         Optional<InetAddress> address = Cidr.address(tproxy.path("addr").asString(""));
-        if (address.isPresent() != tproxy.has("addr") || tproxy.path("port").isInt() != tproxy.has("port")) {
+        boolean isAddressValid = address.isPresent() == tproxy.has("addr");
+        boolean isPortValid = tproxy.path("port").isInt() == tproxy.has("port");
+        if (!isAddressValid || !isPortValid) {
             return new Action.Unknown();
         }
         return new Action.Divert(

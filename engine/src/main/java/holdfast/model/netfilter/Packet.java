@@ -37,6 +37,17 @@ record Packet(
         TRANSLATED
     }
 
+    /** The two marks that rules can set and test. */
+    enum MarkKind {
+        PACKET,
+        CONNECTION;
+
+        /** Moves the bits of this mark to their place in {@link Marks}. */
+        long bits(long written) {
+            return (written & Marks.ALL_BITS) << (this == CONNECTION ? 32 : 0);
+        }
+    }
+
     /**
      * The packet mark in the lower 32 bits and the connection mark in the upper 32 bits.
      *
@@ -44,23 +55,20 @@ record Packet(
      */
     record Marks(long value, long unknown) {
 
-        static final long PACKET = 0xffffffffL;
-
-        /** Moves the bits of one mark to their place. */
-        static long bits(long bits, boolean connection) {
-            return (bits & PACKET) << (connection ? 32 : 0);
-        }
+        /** All bits of one mark, as a rule writes them. */
+        static final long ALL_BITS = 0xffffffffL;
 
         Marks after(Action.Mark mark) {
-            long open = (unknown & ~mark.clear()) | (Long.rotateLeft(unknown, 32) & mark.copy()) | mark.forget();
+            // A rotation by 32 bits swaps the packet mark and the connection mark.
+            long unknownBits = (unknown & ~mark.clear()) | (Long.rotateLeft(unknown, 32) & mark.copy()) | mark.forget();
             long bits = (value & ~mark.clear()) ^ mark.flip() ^ (Long.rotateLeft(value, 32) & mark.copy());
-            return new Marks(bits & ~open, open);
+            return new Marks(bits & ~unknownBits, unknownBits);
         }
 
         Fit fit(RuleCondition.Marked wanted) {
-            long open = unknown & wanted.mask();
-            boolean equal = (value & wanted.mask()) == (wanted.value() & ~open);
-            return equal && open != 0 ? Fit.PERHAPS : Fit.of(equal != wanted.not());
+            long unknownBits = unknown & wanted.mask();
+            boolean equal = (value & wanted.mask()) == (wanted.value() & ~unknownBits);
+            return equal && unknownBits != 0 ? Fit.PERHAPS : Fit.of(equal != wanted.negated());
         }
     }
 

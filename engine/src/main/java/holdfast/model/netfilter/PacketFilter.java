@@ -81,12 +81,13 @@ public final class PacketFilter {
     public Optional<RefusedClient> refusal(ListeningSocket socket, Cidr network) {
         if (proxies.isStale(socket)) {
             return Optional.of(new RefusedClient(
-                    "an earlier version of /etc/default/pveproxy", false, ProxyAccess.reload("load the present file")));
+                    "an earlier version of /etc/default/pveproxy",
+                    /* isCertain= */ false,
+                    ProxyAccess.reload("load the present file")));
         }
         AddressSet clients = RefusedClient.hosts(network);
-        Reachability served = logins.restrict(
-                socket,
-                proxies.restrict(socket, new Reachability(clients, AddressSet.none(network.isIpv6()), List.of())));
+        Reachability arriving = new Reachability(clients, AddressSet.none(network.isIpv6()), List.of());
+        Reachability served = logins.restrict(socket, proxies.restrict(socket, arriving));
         AddressSet refused = clients.minus(served.possible());
         Advice advice = admissionAdvice(socket, network);
         return served.rule(refused)
@@ -129,8 +130,8 @@ public final class PacketFilter {
 
     /** Whether a default route leads through an interface. */
     public boolean isUplink(String link) {
-        return routedThrough(link, false).isMajority()
-                || routedThrough(link, true).isMajority();
+        return routedThrough(link, /* ipv6= */ false).isMajority()
+                || routedThrough(link, /* ipv6= */ true).isMajority();
     }
 
     /** Whether the node has an address in an internal network on this interface. */
@@ -193,31 +194,36 @@ public final class PacketFilter {
         return routedThrough(link, ipv6).first().filter(address -> !interfaces.isOwn(address));
     }
 
+    /**
+     * Returns the addresses that reach a socket through one interface, by destination port.
+     *
+     * @param onlyPort empty for the socket's own port and all ports that are redirected to it
+     */
     private SortedMap<Integer, Reachability> fromLink(
-            ListeningSocket socket, boolean ipv6, String link, Optional<Integer> port) {
+            ListeningSocket socket, boolean ipv6, String link, Optional<Integer> onlyPort) {
         Netfilter netfilter = netfilter(ipv6, socket.transport());
         if (!socket.acceptsFamily(ipv6) || isBoundToOtherLink(socket, link)) {
             return new TreeMap<>();
         }
         List<InetAddress> own = interfaces.own(link, ipv6);
         // Without a routable address, a neighbor can still use the link-local one.
-        List<InetAddress> bound =
-                socket.address().map(List::of).orElse(own.isEmpty() ? interfaces.addresses(link, ipv6) : own);
+        List<InetAddress> usable = own.isEmpty() ? interfaces.addresses(link, ipv6) : own;
+        List<InetAddress> bound = socket.address().map(List::of).orElse(usable);
+        if (bound.isEmpty()) {
+            return new TreeMap<>();
+        }
         List<Netfilter.Translation> translations =
                 netfilter.translationsTo(addresses -> leadsToSocket(addresses, socket, bound));
         Stream<InetAddress> direct = socket.isLocal() ? Stream.empty() : bound.stream();
-        List<InetAddress> targets = Stream.concat(
-                        direct, translations.isEmpty() ? Stream.empty() : entries(own, translations))
-                .distinct()
-                .toList();
-        boolean redirected = translations.stream().anyMatch(nat -> nat.leadsTo(socket.port()));
-        SortedMap<Integer, Reachability> results = evaluate(
-                netfilter,
-                link,
-                bound.isEmpty() ? List.of() : targets,
-                port.or(() -> redirected ? Optional.empty() : Optional.of(socket.port())),
-                (to, requested) ->
-                        goal(socket, bound.contains(to) ? to : bound.getFirst(), new Endpoint(to, requested)));
+        Stream<InetAddress> throughNat = translations.isEmpty() ? Stream.empty() : entries(own, translations);
+        List<InetAddress> targets = Stream.concat(direct, throughNat).distinct().toList();
+
+        // Without a redirect to the socket's port, a search through all other ports would find nothing.
+        boolean isRedirected = translations.stream().anyMatch(nat -> nat.leadsTo(socket.port()));
+        Optional<Integer> port = onlyPort.isPresent() || isRedirected ? onlyPort : Optional.of(socket.port());
+        BiFunction<InetAddress, Integer, Goal> goals = (to, requested) ->
+                goal(socket, bound.contains(to) ? to : bound.getFirst(), new Endpoint(to, requested));
+        SortedMap<Integer, Reachability> results = evaluate(netfilter, link, targets, port, goals);
         results.replaceAll((_, reachability) -> logins.restrict(socket, proxies.restrict(socket, reachability)));
         return results;
     }

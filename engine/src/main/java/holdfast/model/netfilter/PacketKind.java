@@ -80,30 +80,30 @@ public record PacketKind(int protocol, int icmpType, Delivery delivery, boolean 
     }
 
     /** Whether it is one of these protocols, or is not; a name that is not recognized could mean any protocol. */
-    RuleCondition isIn(List<String> protocols, boolean not) {
+    RuleCondition isIn(List<String> protocols, boolean negated) {
         if (protocols.contains(Integer.toString(protocol))
                 || protocols.stream().anyMatch(name -> PROTOCOLS.getOrDefault(name, -1) == protocol)) {
-            return RuleCondition.always(!not);
+            return RuleCondition.always(!negated);
         }
         return protocols.stream().allMatch(name -> PROTOCOLS.containsKey(name) || name.matches("[1-9]\\d{0,2}"))
-                ? RuleCondition.always(not)
+                ? RuleCondition.always(negated)
                 : RuleCondition.UNRECOGNIZED;
     }
 
-    RuleCondition hasIcmpType(List<String> types, boolean not) {
+    RuleCondition hasIcmpType(List<String> types, boolean negated) {
         if (icmpType < 0) {
             return RuleCondition.always(false);
         }
         String own = "any|" + icmpType + "(/0)?|" + ICMP_TYPES.get(icmpType);
-        return types.contains("?")
+        return types.contains(NftRuleset.NOT_A_WORD)
                 ? RuleCondition.UNRECOGNIZED
-                : RuleCondition.always(types.stream().anyMatch(type -> type.matches(own)) != not);
+                : RuleCondition.always(types.stream().anyMatch(type -> type.matches(own)) != negated);
     }
 
     /** Only neighbor discovery and multicast listener discovery have a fixed hop limit. */
-    RuleCondition hasHopLimit(List<String> limits, boolean not) {
-        return isUntracked() && !limits.contains("?")
-                ? RuleCondition.always(limits.contains(icmpType == 130 ? "1" : "255") != not)
+    RuleCondition hasHopLimit(List<String> limits, boolean negated) {
+        return isUntracked() && !limits.contains(NftRuleset.NOT_A_WORD)
+                ? RuleCondition.always(limits.contains(icmpType == 130 ? "1" : "255") != negated)
                 : RuleCondition.UNRECOGNIZED;
     }
 }

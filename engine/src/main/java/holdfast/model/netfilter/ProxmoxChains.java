@@ -49,7 +49,7 @@ public record ProxmoxChains(
     private static final String MARKED = "-A PVEFW-HOST-IN -m mark --mark 0x80000000/0x80000000 -j RETURN";
 
     /** Chains nested deeper than this are not followed. */
-    private static final int DEPTH = 16;
+    private static final int MAX_DEPTH = 16;
 
     public ProxmoxChains {
         bypass = List.copyOf(bypass);
@@ -125,9 +125,9 @@ public record ProxmoxChains(
     /**
      * A search for accepting rules.
      *
-     * @param suspicious whether an unrecognized condition or target is assumed to accept everything
+     * @param assumesWorst whether an unrecognized condition or target is assumed to accept everything
      */
-    private record Search(Ruleset ruleset, boolean suspicious) {
+    private record Search(Ruleset ruleset, boolean assumesWorst) {
 
         Stream<String> bypass(Predicate<RuleCondition.Ports> relevant) {
             return Stream.concat(bypass("filter INPUT", 0, relevant), bypass(HOOK, 0, relevant));
@@ -137,9 +137,9 @@ public record ProxmoxChains(
         private Stream<String> bypass(String chain, int depth, Predicate<RuleCondition.Ports> relevant) {
             List<String> found = new ArrayList<>();
             for (Rule rule : rules(ruleset, chain)) {
-                if (depth > DEPTH || Set.of(HOOK, HOST).contains(target(rule))) {
+                if (depth > MAX_DEPTH || Set.of(HOOK, HOST).contains(target(rule))) {
                     // A conditional jump lets all other packets bypass the firewall.
-                    if (depth == 0 && suspicious && !rule.conditions().isEmpty()) {
+                    if (depth == 0 && assumesWorst && !rule.conditions().isEmpty()) {
                         found.add(rule.texts().getFirst().text());
                     }
                     break;
@@ -148,7 +148,9 @@ public record ProxmoxChains(
                 if (text.isEmpty()) {
                     continue;
                 }
-                if (accepts(rule) || (suspicious && depth == 0 && rule.action() instanceof Action.Return)) {
+                // A return from the first chain skips the jump into the firewall.
+                boolean skipsFirewall = depth == 0 && rule.action() instanceof Action.Return;
+                if (accepts(rule) || (assumesWorst && skipsFirewall)) {
                     found.add(text.get());
                 } else if (endsChain(rule)) {
                     break;
@@ -187,14 +189,16 @@ public record ProxmoxChains(
         }
 
         private boolean accepts(Rule rule) {
-            return rule.action() instanceof Action.Accept || (suspicious && ruleset.isUnknown(rule.action()));
+            return rule.action() instanceof Action.Accept || (assumesWorst && ruleset.isUnknown(rule.action()));
         }
 
         /** Returns the rule's text if it matches new connections from most addresses, on all ports or on a relevant one. */
         private Optional<String> matchingAnyAddress(Rule rule, Predicate<RuleCondition.Ports> relevant) {
-            boolean matches = rule.conditions().stream().allMatch(condition -> matches(condition, relevant));
+            if (!rule.conditions().stream().allMatch(condition -> matches(condition, relevant))) {
+                return Optional.empty();
+            }
             return rule.texts().stream()
-                    .filter(text -> matches && text.who().stream().allMatch(AddressSet::isMajority))
+                    .filter(text -> text.addresses().stream().allMatch(AddressSet::isMajority))
                     .map(text -> text.text().strip())
                     .findFirst();
         }
@@ -203,16 +207,17 @@ public record ProxmoxChains(
             return switch (condition) {
                 case RuleCondition.Always(var fit) -> fit == RuleCondition.Fit.YES;
                 case RuleCondition.Sources(var sources) -> sources.isMajority();
-                case RuleCondition.LargeSet set -> set.not() && set.share() < 0.5;
+                case RuleCondition.LargeSet set -> set.negated() && set.share() < 0.5;
                 case RuleCondition.State(var states) -> states.contains(Packet.Tracking.NEW);
-                case RuleCondition.Local(var not) -> !not;
+                case RuleCondition.Local(var negated) -> !negated;
                 case RuleCondition.Adjustable(var usual, var _) -> matches(usual, relevant);
                 // A client chooses its source port, but not port 0.
-                case RuleCondition.Port(var side, var ports, var not)
-                when side == RuleCondition.Side.SOURCE -> not || ports.stream().anyMatch(range -> range.to() > 0);
-                case RuleCondition.Port(var _, var ports, var not) ->
-                    !not && ports.stream().anyMatch(relevant);
-                case RuleCondition.Unrecognized() -> suspicious;
+                case RuleCondition.Port(var side, var ports, var negated)
+                when side == RuleCondition.Side.SOURCE ->
+                    negated || ports.stream().anyMatch(range -> range.to() > 0);
+                case RuleCondition.Port(var _, var ports, var negated) ->
+                    !negated && ports.stream().anyMatch(relevant);
+                case RuleCondition.Unrecognized() -> assumesWorst;
                 default -> false;
             };
         }
@@ -220,20 +225,21 @@ public record ProxmoxChains(
 
     /** Whether a rule that matches any address leaves no connection for the rules after it. */
     private static boolean endsChain(Rule rule) {
-        return rule.conditions().stream()
-                        .noneMatch(condition -> condition instanceof RuleCondition.Port
-                                || condition instanceof RuleCondition.Adjustable
-                                || condition instanceof RuleCondition.Unrecognized)
-                && (rule.action() instanceof Action.Drop
-                        || rule.action() instanceof Action.Return
-                        || REJECTS.contains(target(rule)));
+        boolean matchesOnlySome = rule.conditions().stream()
+                .anyMatch(condition -> condition instanceof RuleCondition.Port
+                        || condition instanceof RuleCondition.Adjustable
+                        || condition instanceof RuleCondition.Unrecognized);
+        boolean leavesChain = rule.action() instanceof Action.Drop
+                || rule.action() instanceof Action.Return
+                || REJECTS.contains(target(rule));
+        return leavesChain && !matchesOnlySome;
     }
 
     private static Optional<InputPolicy> nftPolicy(Rule last) {
         return switch (last.action()) {
             case Action.Accept() -> Optional.of(InputPolicy.ACCEPT);
             case Action.Drop() -> Optional.of(InputPolicy.DROP);
-            default -> Optional.of(InputPolicy.REJECT).filter(_ -> REJECTS.contains(target(last)));
+            default -> REJECTS.contains(target(last)) ? Optional.of(InputPolicy.REJECT) : Optional.empty();
         };
     }
 
@@ -271,6 +277,7 @@ public record ProxmoxChains(
         return rules.subList(0, Math.max(0, rules.size() - 1));
     }
 
+    /** Returns the chain that a rule leads to; for another action, the empty name, which no chain has. */
     private static String target(Rule rule) {
         return switch (rule.action()) {
             case Action.Jump(var chain) -> chain;
@@ -290,7 +297,7 @@ public record ProxmoxChains(
     /** Returns the rules that a search finds among those that are understood. */
     private static List<String> certain(List<Ruleset> rulesets, Function<Search, Stream<String>> search) {
         return rulesets.stream()
-                .map(ruleset -> new Search(ruleset, /* suspicious= */ false))
+                .map(ruleset -> new Search(ruleset, /* assumesWorst= */ false))
                 .flatMap(search)
                 .distinct()
                 .toList();
@@ -299,7 +306,7 @@ public record ProxmoxChains(
     /** Returns the first rule that a search finds if unrecognized input accepts everything. */
     private static Optional<String> firstPossible(List<Ruleset> rulesets, Function<Search, Stream<String>> search) {
         return rulesets.stream()
-                .map(ruleset -> new Search(ruleset, /* suspicious= */ true))
+                .map(ruleset -> new Search(ruleset, /* assumesWorst= */ true))
                 .flatMap(search)
                 .findFirst();
     }

@@ -27,8 +27,8 @@ public record ProxyAccess(Networks allowed, Networks denied, String policy, bool
 
     private static final Advice STALE_LIST = reload("/etc/default/pveproxy, which has changed since it was loaded");
 
-    private static final Pattern LINE =
-            Pattern.compile("\\s*(?:export\\s+)?(ALLOW_FROM|DENY_FROM|POLICY)=([\"']?)([^\"'#]*?)\\2(?:\\s+#.*|\\s*)");
+    private static final Pattern LINE = Pattern.compile("\\s*(?:export\\s+)?(?<name>ALLOW_FROM|DENY_FROM|POLICY)="
+            + "(?<quote>[\"']?)(?<value>[^\"'#]*?)\\k<quote>(?:\\s+#.*|\\s*)");
 
     /**
      * A list of networks.
@@ -52,8 +52,12 @@ public record ProxyAccess(Networks allowed, Networks denied, String policy, bool
             return new Networks(List.copyOf(networks), complete);
         }
 
-        AddressSet addresses(boolean ipv6, boolean upperBound) {
-            return upperBound && !complete ? AddressSet.all(ipv6) : AddressSet.of(ipv6, known);
+        AddressSet certainMembers(boolean ipv6) {
+            return AddressSet.of(ipv6, known);
+        }
+
+        AddressSet possibleMembers(boolean ipv6) {
+            return complete ? certainMembers(ipv6) : AddressSet.all(ipv6);
         }
     }
 
@@ -61,7 +65,7 @@ public record ProxyAccess(Networks allowed, Networks denied, String policy, bool
     public static boolean isRestrictive(List<String> settings) {
         return Stream.of(false, true)
                 .anyMatch(ipv6 ->
-                        !of(settings).certainlyAdmitted(ipv6).complement(true).isEmpty());
+                        !of(settings).certainlyAdmitted(ipv6).complement().isEmpty());
     }
 
     public static boolean deniesAll(List<String> settings) {
@@ -71,9 +75,7 @@ public record ProxyAccess(Networks allowed, Networks denied, String policy, bool
 
     /** Whether these lines of the file admit every address of a network. */
     public static boolean admits(List<String> settings, Cidr network) {
-        return AddressSet.of(network)
-                .minus(of(settings).certainlyAdmitted(network.isIpv6()))
-                .isEmpty();
+        return of(settings).certainlyAdmitted(network.isIpv6()).covers(AddressSet.of(network));
     }
 
     private static ProxyAccess of(List<String> settings) {
@@ -89,7 +91,7 @@ public record ProxyAccess(Networks allowed, Networks denied, String policy, bool
         for (String text : lines.lines().toList()) {
             Matcher line = LINE.matcher(text);
             if (line.matches()) {
-                values.put(line.group(1), line.group(3));
+                values.put(line.group("name"), line.group("value"));
             } else {
                 literal = false;
             }
@@ -136,20 +138,22 @@ public record ProxyAccess(Networks allowed, Networks denied, String policy, bool
     }
 
     private AddressSet certainlyAdmitted(boolean ipv6) {
-        return admitted(ipv6, /* upperBound= */ false);
+        if (!literal) {
+            return AddressSet.none(ipv6);
+        }
+        boolean allowsByDefault = policy.isEmpty() || policy.equals("allow");
+        return admitted(allowed.certainMembers(ipv6), denied.possibleMembers(ipv6), allowsByDefault);
     }
 
     private AddressSet possiblyAdmitted(boolean ipv6) {
-        return admitted(ipv6, /* upperBound= */ true);
+        if (!literal) {
+            return AddressSet.all(ipv6);
+        }
+        boolean mayAllowByDefault = !policy.equals("deny");
+        return admitted(allowed.possibleMembers(ipv6), denied.certainMembers(ipv6), mayAllowByDefault);
     }
 
-    private AddressSet admitted(boolean ipv6, boolean upperBound) {
-        if (!literal) {
-            return AddressSet.none(ipv6).complement(upperBound);
-        }
-        AddressSet allow = allowed.addresses(ipv6, upperBound);
-        AddressSet deny = denied.addresses(ipv6, !upperBound);
-        boolean open = policy.matches("|allow") || (upperBound && !policy.equals("deny"));
-        return open ? deny.minus(allow).complement(true) : allow.minus(deny);
+    private static AddressSet admitted(AddressSet allow, AddressSet deny, boolean allowsByDefault) {
+        return allowsByDefault ? deny.minus(allow).complement() : allow.minus(deny);
     }
 }

@@ -43,7 +43,7 @@ public record Reachability(AddressSet allowed, AddressSet uncertain, List<Decisi
 
         String about(InetAddress sender) {
             return rules.stream()
-                    .filter(rule -> rule.who().stream().allMatch(set -> set.contains(sender)))
+                    .filter(rule -> rule.addresses().stream().allMatch(set -> set.contains(sender)))
                     .findFirst()
                     .orElse(rules.getFirst())
                     .text();
@@ -67,18 +67,17 @@ public record Reachability(AddressSet allowed, AddressSet uncertain, List<Decisi
     public Reachability or(Reachability other) {
         AddressSet sure = allowed.or(other.allowed);
         // An address that is allowed on one route is not explained by the rules of another.
-        List<Decision> both =
-                new ArrayList<>(without(other.allowed.minus(allowed).or(other.uncertain.minus(possible()))));
+        AddressSet explainedByOther = other.allowed.minus(allowed).or(other.uncertain.minus(possible()));
+        List<Decision> both = new ArrayList<>(decisionsWithout(explainedByOther));
         if (both.size() < MAX_DECISIONS) {
-            both.addAll(other.without(allowed.or(uncertain.minus(other.allowed))));
+            AddressSet explainedByThis = allowed.or(uncertain.minus(other.allowed));
+            both.addAll(other.decisionsWithout(explainedByThis));
         }
         return new Reachability(sure, uncertain.or(other.uncertain).minus(sure), both);
     }
 
-    private List<Decision> without(AddressSet callers) {
-        return callers.isEmpty()
-                ? decisions
-                : of(AddressSet.all(callers.isIpv6()).minus(callers)).decisions;
+    private List<Decision> decisionsWithout(AddressSet callers) {
+        return callers.isEmpty() ? decisions : of(callers.complement()).decisions;
     }
 
     /**
@@ -91,7 +90,7 @@ public record Reachability(AddressSet allowed, AddressSet uncertain, List<Decisi
         List<Rule.Text> text = List.of(new Rule.Text("the service's access list, " + list, List.of()));
         List<Decision> all = new ArrayList<>(decisions);
         all.add(new Decision(text, perhaps.minus(served), Effect.PERHAPS));
-        all.add(new Decision(text, perhaps.complement(true), Effect.DROPPED));
+        all.add(new Decision(text, perhaps.complement(), Effect.DROPPED));
         AddressSet sure = allowed.and(served);
         return new Reachability(sure, possible().and(perhaps).minus(sure), all);
     }
@@ -110,32 +109,41 @@ public record Reachability(AddressSet allowed, AddressSet uncertain, List<Decisi
 
     /** Returns the deciding rule for an address; empty if no rule applies and it is allowed. */
     public Optional<String> rule(InetAddress sender) {
-        Optional<String> by = Optional.empty();
-        Optional<String> possibleDrop = Optional.empty();
+        List<Decision> relevant = decisions.stream()
+                .filter(decision -> decision.addresses().contains(sender))
+                .toList();
+        return droppingDecision(relevant).or(() -> admittingDecision(relevant)).map(decision -> decision.about(sender));
+    }
+
+    /** After a rule with an unknown effect, a drop may not match. The last one then drops what all others let through. */
+    private static Optional<Decision> droppingDecision(List<Decision> decisions) {
+        Optional<Decision> lastDrop = Optional.empty();
         boolean isInDoubt = false;
         for (Decision decision : decisions) {
-            if (!decision.addresses().contains(sender)) {
-                continue;
-            }
             if (decision.effect() == Effect.PERHAPS) {
                 isInDoubt = true;
-                continue;
-            }
-            if (decision.effect() == Effect.DROPPED) {
+            } else if (decision.effect() == Effect.DROPPED) {
+                lastDrop = Optional.of(decision);
                 if (!isInDoubt) {
-                    return Optional.of(decision.about(sender));
+                    break;
                 }
-                // This rule may not match. The last one drops what all earlier rules have let through.
-                possibleDrop = Optional.of(decision.about(sender));
-                continue;
-            }
-            // A chain's accepting policy is the absence of a rule.
-            String text = decision.rules().getFirst().text();
-            if (!text.startsWith(Ruleset.POLICY) && !(by.isPresent() && ProxmoxChains.followsGroup(text))) {
-                by = Optional.of(decision.about(sender));
             }
         }
-        return possibleDrop.isPresent() ? possibleDrop : by;
+        return lastDrop;
+    }
+
+    /** Returns the last rule that lets a packet pass which no rule drops. A chain's policy is the absence of a rule. */
+    private static Optional<Decision> admittingDecision(List<Decision> decisions) {
+        Optional<Decision> last = Optional.empty();
+        for (Decision decision : decisions) {
+            String text = decision.rules().getFirst().text();
+            boolean isCertainRule = decision.effect() != Effect.PERHAPS && !text.startsWith(Ruleset.POLICY);
+            boolean repeatsGroupDecision = last.isPresent() && ProxmoxChains.followsGroup(text);
+            if (isCertainRule && !repeatsGroupDecision) {
+                last = Optional.of(decision);
+            }
+        }
+        return last;
     }
 
     /** The first rule whose effect on this address is not known. */

@@ -2,6 +2,7 @@ package holdfast.model.netfilter;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A rule, or several adjacent rules that differ only in their source addresses.
@@ -14,9 +15,9 @@ record Rule(List<Text> texts, List<RuleCondition> conditions, Action action) {
     /**
      * The text of one rule.
      *
-     * @param who its source addresses; empty for all that meet the conditions
+     * @param addresses its source addresses; empty for all that meet the conditions
      */
-    record Text(String text, List<AddressSet> who) {}
+    record Text(String text, List<AddressSet> addresses) {}
 
     Rule {
         texts = List.copyOf(texts);
@@ -31,16 +32,16 @@ record Rule(List<Text> texts, List<RuleCondition> conditions, Action action) {
      * Merges adjacent rules that differ only in their source address: block lists can have a hundred thousand entries.
      */
     static List<Rule> mergeAdjacent(List<Rule> rules) {
-        List<Rule> fewer = new ArrayList<>();
+        List<Rule> merged = new ArrayList<>();
         for (int start = 0; start < rules.size(); ) {
             int end = start + 1;
             while (end < rules.size() && rules.get(start).canMergeWith(rules.get(end))) {
                 end++;
             }
-            fewer.add(end == start + 1 ? rules.get(start) : merged(rules.subList(start, end)));
+            merged.add(end == start + 1 ? rules.get(start) : merged(rules.subList(start, end)));
             start = end;
         }
-        return fewer;
+        return merged;
     }
 
     private static Rule merged(List<Rule> rules) {
@@ -50,20 +51,23 @@ record Rule(List<Text> texts, List<RuleCondition> conditions, Action action) {
             all.add(rule.sources().getFirst());
             texts.add(new Text(rule.texts.getFirst().text(), rule.sources()));
         }
-        List<RuleCondition> conditions = new ArrayList<>(rules.getFirst().others());
+        List<RuleCondition> conditions = new ArrayList<>(rules.getFirst().otherConditions());
         conditions.add(new RuleCondition.Sources(AddressSet.union(all)));
         return new Rule(texts, conditions, rules.getFirst().action);
     }
 
+    /** Returns the conditions of one type. */
+    <T extends RuleCondition> Stream<T> conditions(Class<T> type) {
+        return conditions.stream().filter(type::isInstance).map(type::cast);
+    }
+
     List<AddressSet> sources() {
-        return conditions.stream()
-                .flatMap(condition -> condition instanceof RuleCondition.Sources(AddressSet who)
-                        ? List.of(who).stream()
-                        : List.<AddressSet>of().stream())
+        return conditions(RuleCondition.Sources.class)
+                .map(RuleCondition.Sources::addresses)
                 .toList();
     }
 
-    private List<RuleCondition> others() {
+    private List<RuleCondition> otherConditions() {
         return conditions.stream()
                 .filter(condition -> !(condition instanceof RuleCondition.Sources))
                 .toList();
@@ -71,10 +75,12 @@ record Rule(List<Text> texts, List<RuleCondition> conditions, Action action) {
 
     /** Whether two rules can be merged. Jumps cannot, because they return to the next rule. */
     private boolean canMergeWith(Rule other) {
-        return (action instanceof Action.Accept || action instanceof Action.Drop || action instanceof Action.Return)
-                && action.equals(other.action)
-                && sources().size() == 1
-                && other.sources().size() == 1
-                && others().equals(other.others());
+        boolean isVerdict =
+                action instanceof Action.Accept || action instanceof Action.Drop || action instanceof Action.Return;
+        if (!isVerdict || !action.equals(other.action)) {
+            return false;
+        }
+        boolean haveOneSourceEach = sources().size() == 1 && other.sources().size() == 1;
+        return haveOneSourceEach && otherConditions().equals(other.otherConditions());
     }
 }

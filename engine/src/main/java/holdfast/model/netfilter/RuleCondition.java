@@ -6,7 +6,10 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** One condition of a rule, as it applies to the first packet of a connection. */
+/**
+ * One condition of a rule, as it applies to the first packet of a connection. A negated condition, such as
+ * {@code ! --dport 22}, is met if its test fails, which the code writes as {@code result != negated}.
+ */
 sealed interface RuleCondition {
 
     RuleCondition UNRECOGNIZED = new Unrecognized();
@@ -34,6 +37,11 @@ sealed interface RuleCondition {
         static Fit of(boolean fits) {
             return fits ? YES : NO;
         }
+
+        /** Returns the weaker of the two. */
+        Fit and(Fit other) {
+            return other.compareTo(this) < 0 ? other : this;
+        }
     }
 
     /** The source address. */
@@ -44,7 +52,7 @@ sealed interface RuleCondition {
      *
      * @param share an upper bound for the part of the address space that the set holds
      */
-    record LargeSet(String name, double share, boolean not) implements RuleCondition {}
+    record LargeSet(String name, double share, boolean negated) implements RuleCondition {}
 
     /**
      * The destination address.
@@ -54,7 +62,7 @@ sealed interface RuleCondition {
     record Destinations(AddressSet where, boolean original) implements RuleCondition {}
 
     /** The destination is an address of the node. */
-    record Local(boolean not) implements RuleCondition {}
+    record Local(boolean negated) implements RuleCondition {}
 
     /** A range of ports, including both ends. */
     record Ports(int from, int to) {
@@ -73,13 +81,13 @@ sealed interface RuleCondition {
         ORIGINAL
     }
 
-    record Port(Side side, List<Ports> ports, boolean not) implements RuleCondition {
+    record Port(Side side, List<Ports> ports, boolean negated) implements RuleCondition {
         public Port {
             ports = List.copyOf(ports);
         }
 
         boolean matches(int port) {
-            return ports.stream().anyMatch(range -> range.has(port)) != not;
+            return ports.stream().anyMatch(range -> range.has(port)) != negated;
         }
 
         /** The end of the run of ports from this one upwards that all have the same result. */
@@ -93,13 +101,13 @@ sealed interface RuleCondition {
     }
 
     /** The incoming or outgoing interface. A plus or an asterisk at the end of a name matches any suffix. */
-    record Link(boolean outgoing, List<String> names, boolean not) implements RuleCondition {
+    record Link(boolean outgoing, List<String> names, boolean negated) implements RuleCondition {
         public Link {
             names = List.copyOf(names);
         }
 
         boolean matches(String link) {
-            return names.stream().anyMatch(name -> matchesName(name, link)) != not;
+            return names.stream().anyMatch(name -> matchesName(name, link)) != negated;
         }
 
         private static boolean matchesName(String name, String link) {
@@ -109,7 +117,7 @@ sealed interface RuleCondition {
     }
 
     /** The packet mark or the connection mark, in the layout of {@link Packet.Marks}. */
-    record Marked(long value, long mask, boolean not) implements RuleCondition {}
+    record Marked(long value, long mask, boolean negated) implements RuleCondition {}
 
     /** The connection tracking state is one of these. */
     record State(Set<Packet.Tracking> states) implements RuleCondition {

@@ -56,7 +56,7 @@ record RuleSections(Sections sections) {
                 List<Ruleset> rulesets =
                         List.copyOf(rulesets(ipv6, transport.kind(), sets).values());
                 rulesets.forEach(rules -> unrecognized.addAll(rules.unrecognized()));
-                netfilters.add(Netfilter.of(ipv6, transport.kind(), routing, rulesets, 0));
+                netfilters.add(Netfilter.of(ipv6, transport.kind(), routing, rulesets, /* budget= */ 0));
             }
         }
         return new PacketFilter(
@@ -65,7 +65,7 @@ record RuleSections(Sections sections) {
                 ProxyAccess.parse(text("proxies"), text("proxy-states")),
                 LoginAccess.parse(text("logins")),
                 unrecognized.stream().distinct().toList(),
-                false);
+                /* outsideLargeSets= */ false);
     }
 
     /** Returns the enabled settings, such as {@code forwarding vmbr1}; empty if they were not read or not recognized. */

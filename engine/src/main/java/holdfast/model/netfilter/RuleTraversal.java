@@ -30,9 +30,9 @@ import java.util.stream.Stream;
 final class RuleTraversal {
 
     /** The kernel allows 16 nested jumps; blocks count as well. */
-    private static final int DEPTH = 96;
+    private static final int MAX_DEPTH = 96;
 
-    private static final int DECISIONS = 10_000;
+    private static final int MAX_DECISIONS = 10_000;
 
     private static final Set<String> VERDICTS = Set.of("accept", "drop", "reject", "jump do-reject");
 
@@ -40,7 +40,7 @@ final class RuleTraversal {
     private static final int MATCH_COST = 5;
 
     /** The priority of connection tracking in the prerouting hook. */
-    private static final int CONNTRACK = -200;
+    private static final int CONNTRACK_PRIORITY = -200;
 
     /**
      * The chain that is running.
@@ -81,11 +81,13 @@ final class RuleTraversal {
                 netfilter.packets().isUntracked() ? first.tracked(Tracking.UNTRACKED) : first, AddressSet.all(ipv6));
         PacketGroups local = new PacketGroups();
         PacketGroups forwarded = new PacketGroups();
-        tracked(stage(Stage.PREROUTING, stage(Stage.INGRESS, arriving)))
-                .forEach((packet, addresses) -> route(packet, addresses, local, forwarded));
-        PacketGroups through = stage(Stage.INPUT, local);
-        through.add(stage(Stage.POSTROUTING, stage(Stage.FORWARD, forwarded)));
-        through.forEach((packet, addresses) -> {
+        PacketGroups afterIngress = runStage(Stage.INGRESS, arriving);
+        PacketGroups beforeRouting = tracked(runStage(Stage.PREROUTING, afterIngress));
+        beforeRouting.forEach((packet, addresses) -> route(packet, addresses, local, forwarded));
+        PacketGroups passed = runStage(Stage.INPUT, local);
+        PacketGroups afterForward = runStage(Stage.FORWARD, forwarded);
+        passed.add(runStage(Stage.POSTROUTING, afterForward));
+        passed.forEach((packet, addresses) -> {
             if (goal.source().test(packet)) {
                 reached = reached.or(addresses);
             } else {
@@ -142,35 +144,39 @@ final class RuleTraversal {
         return tracked;
     }
 
-    private PacketGroups stage(Stage stage, PacketGroups arriving) {
+    /** Returns the packets that all base chains of a stage accept. */
+    private PacketGroups runStage(Stage stage, PacketGroups arriving) {
         PacketGroups packets = arriving;
         for (Netfilter.BaseChain base : netfilter.baseChains()) {
             Hook hook = base.hook();
             if (hook.stage() == stage && (hook.links().isEmpty() || hook.links().contains(connection.arrival()))) {
-                packets = hook(
-                        base.rules(),
-                        hook,
-                        stage == Stage.PREROUTING && hook.position() >= CONNTRACK ? tracked(packets) : packets);
+                boolean followsConntrack = stage == Stage.PREROUTING && hook.position() >= CONNTRACK_PRIORITY;
+                packets = runBaseChain(base.rules(), hook, followsConntrack ? tracked(packets) : packets);
             }
         }
         return packets;
     }
 
-    private PacketGroups hook(Ruleset rules, Hook hook, PacketGroups packets) {
+    /** Returns the packets that a base chain accepts. */
+    private PacketGroups runBaseChain(Ruleset rules, Hook hook, PacketGroups packets) {
         PacketGroups accepted = new PacketGroups();
         PacketGroups entering = new PacketGroups();
         packets.forEach((packet, addresses) -> {
-            (skipsNat(hook, packet) ? accepted : entering).add(packet, addresses);
+            if (skipsNat(hook, packet)) {
+                accepted.add(packet, addresses);
+            } else {
+                entering.add(packet, addresses);
+            }
             if (!hook.sure()) {
                 addDecision(text("whether the chain " + hook.chain() + " is active"), addresses, Effect.PERHAPS);
                 accepted.add(packet, addresses);
             }
         });
-        Frame frame = new Frame(rules, hook.stage(), accepted, new PacketGroups(), 0);
+        Frame frame = new Frame(rules, hook.stage(), accepted, new PacketGroups(), /* depth= */ 0);
         List<Rule.Text> policy = text(Ruleset.POLICY + hook.chain());
-        chain(hook.chain(), entering, frame)
-                .forEach((packet, addresses) ->
-                        apply(policy, hook.policy(), packet, addresses, frame, new PacketGroups()));
+        PacketGroups undecided = runChain(hook.chain(), entering, frame);
+        undecided.forEach(
+                (packet, addresses) -> apply(policy, hook.policy(), packet, addresses, frame, new PacketGroups()));
         return accepted;
     }
 
@@ -183,12 +189,18 @@ final class RuleTraversal {
     }
 
     /** Returns the packets that reach the end of the chain or return from it. */
-    private PacketGroups chain(String name, PacketGroups arriving, Frame caller) {
+    private PacketGroups runChain(String name, PacketGroups arriving, Frame caller) {
         PacketGroups returned = new PacketGroups();
         returned.add(run(caller.rules().chain(name), name, /* firstMatch= */ false, arriving, caller.nested(returned)));
         return returned;
     }
 
+    /**
+     * Returns the packets that leave a list of rules without a verdict.
+     *
+     * @param chain the name of the chain, for messages; empty for the rules of a block
+     * @param firstMatch whether a packet leaves after the first rule that it matches
+     */
     private PacketGroups run(List<Rule> rules, String chain, boolean firstMatch, PacketGroups arriving, Frame frame) {
         PacketGroups done = new PacketGroups();
         PacketGroups remaining = arriving;
@@ -196,9 +208,8 @@ final class RuleTraversal {
             if (remaining.isEmpty() || !netfilter.spend(remaining.size())) {
                 break;
             }
-            if ((!firstMatch && rule.action() instanceof Action.Nothing)
-                    || !remaining.anyMatch(
-                            (packet, all) -> matching.match(rule, packet, all).fit() != Fit.NO)) {
+            boolean hasEffect = firstMatch || !(rule.action() instanceof Action.Nothing);
+            if (!hasEffect || !mayMatch(rule, remaining)) {
                 continue;
             }
             netfilter.spend(MATCH_COST);
@@ -206,17 +217,28 @@ final class RuleTraversal {
             remaining.forEach((packet, all) -> {
                 Matching.Match match = matching.match(rule, packet, all);
                 if (match.fit() == Fit.PERHAPS) {
-                    addDecision(rule.texts(), match.who(), Effect.PERHAPS);
+                    addDecision(rule.texts(), match.addresses(), Effect.PERHAPS);
                 }
-                next.add(packet, match.fit() == Fit.YES ? all.minus(match.who()) : all);
+                next.add(packet, match.fit() == Fit.YES ? all.minus(match.addresses()) : all);
                 if (match.fit() != Fit.NO) {
-                    apply(located(rule, chain), rule.action(), packet, match.who(), frame, firstMatch ? done : next);
+                    apply(
+                            located(rule, chain),
+                            rule.action(),
+                            packet,
+                            match.addresses(),
+                            frame,
+                            firstMatch ? done : next);
                 }
             });
             remaining = next;
         }
         done.add(remaining);
         return done;
+    }
+
+    private boolean mayMatch(Rule rule, PacketGroups packets) {
+        return packets.anyMatch(
+                (packet, addresses) -> matching.match(rule, packet, addresses).fit() != Fit.NO);
     }
 
     /**
@@ -231,7 +253,7 @@ final class RuleTraversal {
             AddressSet addresses,
             Frame frame,
             PacketGroups onward) {
-        Action known = frame.depth() > DEPTH || frame.rules().isUnknown(action) ? new Action.Unknown() : action;
+        Action known = frame.depth() > MAX_DEPTH || frame.rules().isUnknown(action) ? new Action.Unknown() : action;
         switch (known) {
             case Action.Accept() -> {
                 addDecision(rule, addresses, Effect.ACCEPTED);
@@ -250,27 +272,29 @@ final class RuleTraversal {
             case Action.Mark mark -> onward.add(packet.marked(mark), addresses);
             case Action.Untrack() -> onward.add(packet.tracked(Tracking.UNTRACKED), addresses);
             case Action.Translate translate ->
-                translated(rule, translate, packet, addresses)
+                translate(rule, translate, packet, addresses)
                         .forEach(one -> frame.accepted().add(one, addresses));
             case Action.Divert divert -> divert(rule, divert, packet, addresses, frame, onward);
             case Action.Masquerade masquerade -> masquerade(rule, masquerade, packet, addresses, frame);
             case Action.Nothing() -> onward.add(packet, addresses);
-            case Action.Unknown() -> unknown(rule, packet, addresses, frame, onward);
+            case Action.Unknown() -> applyUnknown(rule, packet, addresses, frame, onward);
         }
     }
 
     private PacketGroups enter(List<Rule.Text> rule, String chain, Packet packet, AddressSet addresses, Frame frame) {
         ProxmoxChains.meaning(chain).ifPresent(effect -> addDecision(rule, addresses, effect));
-        return chain(chain, PacketGroups.of(packet, addresses), frame);
+        return runChain(chain, PacketGroups.of(packet, addresses), frame);
     }
 
-    private void unknown(List<Rule.Text> rule, Packet packet, AddressSet addresses, Frame frame, PacketGroups onward) {
+    /** Follows every outcome that an unrecognized action can have. */
+    private void applyUnknown(
+            List<Rule.Text> rule, Packet packet, AddressSet addresses, Frame frame, PacketGroups onward) {
         addDecision(rule, addresses, Effect.PERHAPS);
         drop(rule, addresses);
         Packet marked = packet.marked(Action.Mark.UNKNOWN);
         List<Packet> outcomes = new ArrayList<>(List.of(marked, marked.tracked(Tracking.UNTRACKED)));
         if (frame.stage().compareTo(Stage.PREROUTING) <= 0) {
-            outcomes.addAll(translated(rule, Action.Translate.unknown(ipv6), marked, addresses));
+            outcomes.addAll(translate(rule, Action.Translate.unknown(ipv6), marked, addresses));
         } else if (frame.stage() == Stage.POSTROUTING) {
             interfaces.addresses(packet.exit(), ipv6).forEach(address -> outcomes.add(marked.from(address)));
         }
@@ -280,16 +304,18 @@ final class RuleTraversal {
     }
 
     /** The kernel picks one address or port of a range: the goal's if it is in the range, or another. */
-    private List<Packet> translated(List<Rule.Text> rule, Action.Translate nat, Packet packet, AddressSet addresses) {
+    private List<Packet> translate(List<Rule.Text> rule, Action.Translate nat, Packet packet, AddressSet addresses) {
         addDecision(rule, addresses, Effect.TRANSLATED);
         Optional<InetAddress> address = translatedAddress(nat, packet);
         int port = nat.ports()
                 .map(range ->
                         range.has(goal.endpoint().port()) ? goal.endpoint().port() : range.from())
                 .orElse(packet.to().port());
-        if (address.isEmpty()
-                || nat.addresses().filter(range -> !range.isSingle()).isPresent()
-                || nat.ports().filter(range -> range.from() != range.to()).isPresent()) {
+        boolean hasAddressRange =
+                nat.addresses().filter(range -> !range.isSingle()).isPresent();
+        boolean hasPortRange =
+                nat.ports().filter(range -> range.from() != range.to()).isPresent();
+        if (address.isEmpty() || hasAddressRange || hasPortRange) {
             addDecision(rule, addresses, Effect.PERHAPS);
             missed = missed.or(addresses);
         }
@@ -363,7 +389,7 @@ final class RuleTraversal {
     }
 
     private void addDecision(List<Rule.Text> rule, AddressSet addresses, Effect effect) {
-        if (!addresses.isEmpty() && decisions.size() < DECISIONS) {
+        if (!addresses.isEmpty() && decisions.size() < MAX_DECISIONS) {
             decisions.add(new Reachability.Decision(rule, addresses, effect));
         }
     }

@@ -36,13 +36,19 @@ record Ruleset(boolean ipv6, List<Hook> hooks, Map<String, List<Rule>> chains, L
      * @param sure false if it is not known whether the chain is active for a packet
      */
     record Hook(String chain, Stage stage, int priority, boolean nat, Action policy, List<String> links, boolean sure) {
+        private static final int DESTINATION_NAT_PRIORITY = -100;
+        private static final int SOURCE_NAT_PRIORITY = 100;
+
         Hook {
             links = List.copyOf(links);
         }
 
         /** The kernel runs all NAT chains of a hook at one fixed priority. */
         int position() {
-            return !nat ? priority : stage == Stage.PREROUTING ? -100 : 100;
+            if (!nat) {
+                return priority;
+            }
+            return stage == Stage.PREROUTING ? DESTINATION_NAT_PRIORITY : SOURCE_NAT_PRIORITY;
         }
     }
 
@@ -51,9 +57,9 @@ record Ruleset(boolean ipv6, List<Hook> hooks, Map<String, List<Rule>> chains, L
 
     Ruleset {
         hooks = List.copyOf(hooks);
-        Map<String, List<Rule>> fewer = new HashMap<>();
-        chains.forEach((name, rules) -> fewer.put(name, Rule.mergeAdjacent(rules)));
-        chains = Map.copyOf(fewer);
+        Map<String, List<Rule>> merged = new HashMap<>();
+        chains.forEach((name, rules) -> merged.put(name, Rule.mergeAdjacent(rules)));
+        chains = Map.copyOf(merged);
         unrecognized = List.copyOf(unrecognized);
     }
 

@@ -37,10 +37,16 @@ public record TcpWrappers(List<String> rules, List<String> programs) {
         boolean allows() {
             return option.equals("-") ? file.equals("hosts.allow") : option.equals("allow");
         }
+
+        /** With {@code aclexec}, the exit status of a command decides. */
+        boolean mayAllow() {
+            return allows() || option.equals("aclexec");
+        }
     }
 
-    private static final Pattern PREFIX = Pattern.compile("((?:\\d{1,3}\\.){1,3})\\*?");
-    private static final Pattern MASK = Pattern.compile("([\\d.]+)/(\\d+\\.[\\d.]+)");
+    private static final Pattern EXCEPT = Pattern.compile("(?<![^ ,])except(?![^ ,])");
+    private static final Pattern PREFIX = Pattern.compile("(?<octets>(?:\\d{1,3}\\.){1,3})\\*?");
+    private static final Pattern MASK = Pattern.compile("(?<address>[\\d.]+)/(?<mask>\\d+\\.[\\d.]+)");
 
     /** The addresses that a pattern certainly matches, and those that it may match. */
     private record Match(AddressSet sure, AddressSet possible) {
@@ -50,6 +56,18 @@ public record TcpWrappers(List<String> rules, List<String> programs) {
 
         static Match unknown(boolean ipv6) {
             return new Match(AddressSet.none(ipv6), AddressSet.all(ipv6));
+        }
+
+        Match and(Match other) {
+            return new Match(sure.and(other.sure), possible.and(other.possible));
+        }
+
+        Match or(Match other) {
+            return new Match(sure.or(other.sure), possible.or(other.possible));
+        }
+
+        Match except(Match other) {
+            return new Match(sure.minus(other.possible), possible.minus(other.sure));
         }
     }
 
@@ -73,10 +91,10 @@ public record TcpWrappers(List<String> rules, List<String> programs) {
                 : network.shortest();
         Advice advice = Advice.of("if that client needs access, make this the first line of /etc/hosts.allow: %s: %s"
                 .formatted(daemon, pattern));
-        // The clients that certainly reach the next rule or are refused, and those that no rule has certainly decided
-        // on.
-        AddressSet unadmitted = RefusedClient.hosts(network);
-        AddressSet undecided = unadmitted;
+        // The clients that no earlier rule can have admitted. A refusal of one of them is certain.
+        AddressSet neverAdmitted = RefusedClient.hosts(network);
+        // The clients that may reach the next rule. A refusal of one of them is possible.
+        AddressSet undecided = neverAdmitted;
         Optional<RefusedClient> possibleRefusal = Optional.empty();
         for (String line : rules) {
             Optional<Rule> parsed = RowFormat.tabs(Rule.class).parse(line);
@@ -87,21 +105,18 @@ public record TcpWrappers(List<String> rules, List<String> programs) {
             Rule rule = parsed.get();
             Match daemons = list(rule.daemons(), ipv6, word -> daemon(word, daemon, ipv6));
             Match clients = list(rule.clients(), ipv6, word -> client(word, ipv6));
-            AddressSet sure = daemons.sure.and(clients.sure);
-            AddressSet possible = daemons.possible.and(clients.possible);
+            Match match = daemons.and(clients);
             String where = "line %s of /etc/%s".formatted(rule.line(), rule.file());
-            boolean runsCommand = rule.option().equals("aclexec");
-            boolean allows = rule.allows();
-            if (allows || runsCommand) {
-                unadmitted = unadmitted.minus(possible);
-            } else if (!unadmitted.and(sure).isEmpty()) {
+            if (rule.mayAllow()) {
+                neverAdmitted = neverAdmitted.minus(match.possible());
+            } else if (neverAdmitted.overlaps(match.sure())) {
                 return Optional.of(new RefusedClient(where, /* isCertain= */ true, advice));
             }
-            if (!allows && possibleRefusal.isEmpty() && !undecided.and(possible).isEmpty()) {
+            if (possibleRefusal.isEmpty() && !rule.allows() && undecided.overlaps(match.possible())) {
                 possibleRefusal = Optional.of(new RefusedClient(
                         where + ", because a rule depends on more than addresses", /* isCertain= */ false, advice));
             }
-            undecided = undecided.minus(sure);
+            undecided = undecided.minus(match.sure());
         }
         return possibleRefusal;
     }
@@ -109,15 +124,13 @@ public record TcpWrappers(List<String> rules, List<String> programs) {
     /** {@code a EXCEPT b EXCEPT c} means {@code a EXCEPT (b EXCEPT c)}. */
     private static Match list(String text, boolean ipv6, Function<String, Match> pattern) {
         Match result = Match.of(AddressSet.none(ipv6));
-        for (String part : List.of(text.toLowerCase(Locale.ROOT).split("(?<![^ ,])except(?![^ ,])", -1))
-                .reversed()) {
-            Match any = Stream.of(part.split("[ ,]+"))
+        List<String> parts = List.of(EXCEPT.split(text.toLowerCase(Locale.ROOT), -1));
+        for (String part : parts.reversed()) {
+            Match listed = Stream.of(part.split("[ ,]+"))
                     .filter(word -> !word.isEmpty())
                     .map(pattern)
-                    .reduce(
-                            Match.of(AddressSet.none(ipv6)),
-                            (one, other) -> new Match(one.sure.or(other.sure), one.possible.or(other.possible)));
-            result = new Match(any.sure.minus(result.possible), any.possible.minus(result.sure));
+                    .reduce(Match.of(AddressSet.none(ipv6)), Match::or);
+            result = listed.except(result);
         }
         return result;
     }
@@ -127,11 +140,9 @@ public record TcpWrappers(List<String> rules, List<String> programs) {
         if (word.equals("all") || word.equals(name)) {
             return Match.of(AddressSet.all(ipv6));
         }
-        return word.matches("(?!known$)[a-z][\\w.-]*\\w(@.*)?")
-                        && !word.startsWith(name + "@")
-                        && !word.startsWith("all@")
-                ? Match.of(AddressSet.none(ipv6))
-                : Match.unknown(ipv6);
+        boolean isDaemonName = word.matches("(?!known$)[a-z][\\w.-]*\\w(@.*)?");
+        boolean dependsOnAddress = word.startsWith(name + "@") || word.startsWith("all@");
+        return isDaemonName && !dependsOnAddress ? Match.of(AddressSet.none(ipv6)) : Match.unknown(ipv6);
     }
 
     private static Match client(String word, boolean ipv6) {
@@ -154,14 +165,14 @@ public record TcpWrappers(List<String> rules, List<String> programs) {
                     .filter(Cidr::isIpv6)
                     .map(List::of);
         } else if (prefix.matches()) {
-            int octets = prefix.group(1).split("\\.").length;
-            return Cidr.parse(prefix.group(1) + "0.".repeat(3 - octets) + "0/" + 8 * octets)
+            int octets = prefix.group("octets").split("\\.").length;
+            return Cidr.parse(prefix.group("octets") + "0.".repeat(3 - octets) + "0/" + 8 * octets)
                     .map(List::of);
         } else if (mask.matches()) {
             // libwrap treats the mask of a single host as invalid.
-            return mask.group(2).equals("255.255.255.255")
+            return mask.group("mask").equals("255.255.255.255")
                     ? Optional.of(List.of())
-                    : prefixOf(mask.group(2)).flatMap(bits -> networks(mask.group(1) + "/" + bits));
+                    : prefixOf(mask.group("mask")).flatMap(bits -> networks(mask.group("address") + "/" + bits));
         }
         // A network with host bits matches no address.
         return Cidr.enclosing(word)

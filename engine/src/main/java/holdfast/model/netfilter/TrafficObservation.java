@@ -42,7 +42,7 @@ public record TrafficObservation(
 
     private static final Pattern SECTION = Pattern.compile("(?<state>counting|counted) (?<run>[\\w-]{1,64})");
 
-    private static final Pattern FULL = Pattern.compile("full ((?:tcp|udp|ping) \\d{1,5}|udp|closed|all)");
+    private static final Pattern FULL = Pattern.compile("full (?<table>(?:tcp|udp|ping) \\d{1,5}|udp|closed|all)");
     static final String TIME = "\\d{1,11}";
 
     private record PeriodRow(
@@ -95,10 +95,14 @@ public record TrafficObservation(
         for (String line : text.lines().skip(1).toList()) {
             Matcher limit = FULL.matcher(line);
             if (limit.matches()) {
-                full.add(limit.group(1));
-            } else if (!flow(line).map(flows::add).orElse(false)) {
+                full.add(limit.group("table"));
+                continue;
+            }
+            Optional<Flow> flow = flow(line);
+            if (flow.isEmpty()) {
                 return Reading.unknown("a line of the counts is not recognized");
             }
+            flows.add(flow.get());
         }
         return Reading.known(new TrafficObservation(
                 period.start(), period.last(), period.end(), running, period.missed(), full, flows));
