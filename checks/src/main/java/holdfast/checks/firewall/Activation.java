@@ -13,7 +13,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The steps that make edits of the firewall's files take effect. */
@@ -64,7 +63,8 @@ record Activation(Enabled.Facts facts, RequiredAccess access) {
         refuseInvalidLines(edits);
         List<Change> changes = new ArrayList<>(edits);
         List<Change> starts = serviceStarts();
-        boolean needsReload = starts.isEmpty() && facts.isClusterEnabled() && !facts.isHostDisabled() && !loaded();
+        // The services run and the files enable the firewall, but the kernel lacks its rules.
+        boolean needsReload = starts.isEmpty() && facts.isEnabledForNode() && !isLoaded();
         if (!changes.isEmpty()) {
             changes.add(COMPILES);
             if (!facts.usesNftables() && !needsReload) {
@@ -80,11 +80,8 @@ record Activation(Enabled.Facts facts, RequiredAccess access) {
                     "find out why the rules are not loaded: journalctl -u %s -n 50".formatted(unit));
         }
         changes.add(LOADED);
-        boolean hooked = facts.ipv4().matches(ProxmoxChains::hooked);
-        if (!facts.usesNftables()
-                && !hooked
-                && !needsReload
-                && !traffic.settings().isEmpty()) {
+        boolean loadsIptablesRules = !facts.usesNftables() && !facts.ipv4().matches(ProxmoxChains::hooked);
+        if (loadsIptablesRules && !needsReload && !traffic.settings().isEmpty()) {
             // Added first so that it is undone last, after the daemon has stopped.
             changes.addFirst(KernelSettings.restored(
                     traffic,
@@ -107,8 +104,9 @@ record Activation(Enabled.Facts facts, RequiredAccess access) {
         if (clusterEdits.isEmpty()) {
             return steps;
         }
-        boolean keepsMembers =
-                facts.isClusterEnabled() && loaded() && clusterEdits.stream().allMatch(Activation::onlyChangesClients);
+        boolean keepsMembers = facts.isClusterEnabled()
+                && isLoaded()
+                && clusterEdits.stream().allMatch(Activation::onlyChangesClients);
         return steps.needing(keepsMembers ? Remedy.Need.EVERY_ONLINE_MEMBER : Remedy.Need.EVERY_MEMBER);
     }
 
@@ -138,7 +136,7 @@ record Activation(Enabled.Facts facts, RequiredAccess access) {
                     "keep this session open, and make sure that the IP set 'management' has the admin networks, the members and your own address: the correction activates all pending edits",
                     "correct the files in /etc/pve/firewall or the node's host.fw; if the error names no cause, look for a rule with a deleted security group, and for protection_synflood",
                     "verify that a new login works, and that the error no longer repeats: "
-                            + (facts.proxmoxFirewall().equals("active") ? "" : "systemctl start proxmox-firewall; ")
+                            + (facts.isProxmoxFirewallActive() ? "" : "systemctl start proxmox-firewall; ")
                             + "journalctl -u proxmox-firewall -f");
         }
     }
@@ -169,12 +167,15 @@ record Activation(Enabled.Facts facts, RequiredAccess access) {
 
     /** If the rules break quorum, the files in /etc/pve cannot be restored. The rules must then be unloaded instead. */
     private void addRescue(List<Change> changes) {
-        String active = Stream.of(
-                        facts.pveFirewall().equals("active") ? "pve-firewall.service" : "",
-                        facts.proxmoxFirewall().equals("active") ? "proxmox-firewall.service" : "")
-                .filter(unit -> !unit.isEmpty())
-                .collect(Collectors.joining(" "));
-        if (!changes.isEmpty() && !active.isEmpty()) {
+        List<String> units = new ArrayList<>();
+        if (facts.isPveFirewallActive()) {
+            units.add("pve-firewall.service");
+        }
+        if (facts.isProxmoxFirewallActive()) {
+            units.add("proxmox-firewall.service");
+        }
+        if (!changes.isEmpty() && !units.isEmpty()) {
+            String active = String.join(" ", units);
             changes.add(new Change.Rescue(
                     "timeout 30 systemctl stop " + active + UNHOOK,
                     "systemctl start " + active,
@@ -184,10 +185,10 @@ record Activation(Enabled.Facts facts, RequiredAccess access) {
 
     private List<Change> serviceStarts() throws FirewallRefusal {
         List<Change> starts = new ArrayList<>();
-        if (!facts.pveFirewall().equals("active")) {
+        if (!facts.isPveFirewallActive()) {
             starts.add(start("pve-firewall"));
         }
-        if (facts.usesNftables() && !facts.proxmoxFirewall().equals("active")) {
+        if (facts.usesNftables() && !facts.isProxmoxFirewallActive()) {
             starts.add(start("proxmox-firewall"));
         }
         return starts;
@@ -206,7 +207,7 @@ record Activation(Enabled.Facts facts, RequiredAccess access) {
             command = "systemctl unmask%s %s && ".formatted(runtime, unit) + command;
             undo = "systemctl disable --now %1$s; systemctl mask%2$s %1$s".formatted(unit, runtime);
         }
-        if (unit.equals("proxmox-firewall") && loaded()) {
+        if (unit.equals("proxmox-firewall") && isLoaded()) {
             // The daemon had died and left its rules, which a regular stop would remove. It first loads the restored
             // files.
             undo = "sleep 8; systemctl kill -s KILL %s; %s".formatted(unit, undo);
@@ -215,7 +216,7 @@ record Activation(Enabled.Facts facts, RequiredAccess access) {
         return new Change.Run(command, purpose, undo, List.of(), Duration.ofSeconds(60)).declaring(Effect.unit(unit));
     }
 
-    boolean loaded() {
+    boolean isLoaded() {
         if (facts.usesNftables()) {
             return facts.nftables().matches(ProxmoxChains::hostChain);
         }

@@ -66,13 +66,19 @@ public final class AdminNetworks implements Check.OfNode<AdminNetworks.Facts> {
     @Override
     public Verdict evaluate(Facts facts, Policy policy) {
         Verdict verdict = evaluateFirewall(facts, policy, Phase.SCAN);
-        if (!(verdict instanceof Verdict.Pass || verdict instanceof Verdict.Fail)) {
+        boolean isEvaluated = verdict instanceof Verdict.Pass || verdict instanceof Verdict.Fail;
+        if (!isEvaluated) {
             return verdict;
         }
         RequiredAccess access = RequiredAccess.of(facts.firewall(), policy).orThrow();
-        return ServiceLists.evaluate(access, facts.filter().orThrow(), facts.wrappers())
-                .map(lists -> verdict instanceof Verdict.Fail ? FaultId.withFurther(verdict, lists) : lists)
-                .orElse(verdict);
+        Optional<Verdict> refusedByService =
+                ServiceLists.evaluate(access, facts.filter().orThrow(), facts.wrappers());
+        if (refusedByService.isEmpty()) {
+            return verdict;
+        }
+        return verdict instanceof Verdict.Fail
+                ? FaultId.withFurther(verdict, refusedByService.get())
+                : refusedByService.get();
     }
 
     @Override
@@ -105,54 +111,54 @@ public final class AdminNetworks implements Check.OfNode<AdminNetworks.Facts> {
         boolean listsClients = !policy.get(PolicyKeys.FIREWALL_ADMIN_NETWORKS).isEmpty()
                 || !policy.loginExceptions().sources().isEmpty()
                 || !policy.get(PolicyKeys.FIREWALL_PRIVATE_SERVICES).isEmpty();
-        boolean hasNoClusterNetwork =
-                firewall.environment().matches(known -> known.clusterNetworks().isEmpty());
-        return listsClients || lacksMarkedLines(firewall, policy) || !hasNoClusterNetwork;
+        boolean mayHaveClusterNetwork = firewall.environment()
+                .map(known -> !known.clusterNetworks().isEmpty())
+                .orElse(true);
+        return listsClients || lacksMarkedLines(firewall, policy) || mayHaveClusterNetwork;
     }
 
     /** A new member needs its lines even if the policy lists nothing. */
     private static boolean lacksMarkedLines(Enabled.Facts firewall, Policy policy) {
-        return RequiredAccess.of(firewall, policy).matches(access -> {
-            try {
-                return !missingLines(firewall, access).isEmpty();
-            } catch (FirewallRefusal _) {
-                return true;
-            }
-        });
+        if (!(RequiredAccess.of(firewall, policy) instanceof Reading.Known(var access))) {
+            return false;
+        }
+        try {
+            return !missingLines(firewall, access).isEmpty();
+        } catch (FirewallRefusal _) {
+            // The evaluation then reports why the lines could not be compared.
+            return true;
+        }
     }
 
     private static List<BlockedClient> missingLines(Enabled.Facts firewall, RequiredAccess access)
             throws FirewallRefusal {
-        if (!firewall.isClusterEnabled() || firewall.isHostDisabled()) {
+        if (!firewall.isEnabledForNode()) {
             return List.of();
         }
-        return new MissingLines(access, access.reach(firewall.configured())).faults();
+        return new MissingLines(access, access.reach(firewall.inputPolicy())).faults();
     }
 
     private static Verdict evaluate(Enabled.Facts firewall, PacketFilter filter, RequiredAccess access, Phase phase) {
-        List<Integer> ports = access.environment().sshPorts();
-        if (ports.isEmpty()) {
+        List<Integer> sshPorts = access.environment().sshPorts();
+        if (sshPorts.isEmpty()) {
             return unknown("no listening SSH server was found");
         }
-        Admission admission = new Admission(firewall, access.reach(firewall.configured()), filter, ports);
-        List<BlockedClient> faults = blockedClients(admission, access, firewall.members());
-        if (faults.isEmpty()) {
-            try {
-                // The fix of another fault adds these too, so they do not change its fingerprint.
-                faults = missingLines(firewall, access);
-            } catch (FirewallRefusal refusal) {
-                return unknown(
-                        "holdfast's lines in the firewall could not be compared: %s",
-                        refusal.refused().why());
+        Admission admission = new Admission(firewall, access.reach(firewall.inputPolicy()), filter, sshPorts);
+        List<BlockedClient> blocked = blockedClients(admission, access, firewall.members());
+        try {
+            // The fix for a blocked client adds the missing lines too, so they do not change its fingerprint.
+            List<BlockedClient> faults = blocked.isEmpty() ? missingLines(firewall, access) : blocked;
+            if (!faults.isEmpty()) {
+                return failure(faults).remedy(EnableFirewall.remedy(firewall, access.policy()));
             }
-        }
-        if (!faults.isEmpty()) {
-            return failure(faults).remedy(EnableFirewall.remedy(firewall, access.policy()));
+        } catch (FirewallRefusal refusal) {
+            return unknown(
+                    "holdfast's lines in the firewall could not be compared: %s",
+                    refusal.refused().why());
         }
         Optional<String> unreadMembers = firewall.members().unread();
-        if (phase == Phase.SCAN
-                && unreadMembers.isPresent()
-                && clusterNetworks(access).stream().anyMatch(admission::blocksPartOf)) {
+        boolean lacksMemberAddresses = phase == Phase.SCAN && unreadMembers.isPresent();
+        if (lacksMemberAddresses && clusterNetworks(access).stream().anyMatch(admission::blocksSshFromPartOf)) {
             return unknown(
                     "the firewall allows only a part of %s, and the addresses of %s there could not be read: scan all members while they are reachable",
                     Cidr.list(clusterNetworks(access)), unreadMembers.get());
@@ -164,12 +170,14 @@ public final class AdminNetworks implements Check.OfNode<AdminNetworks.Facts> {
             Admission admission, RequiredAccess access, MemberAddresses members) {
         List<BlockedClient> faults = new ArrayList<>();
         for (Cidr network : access.adminNetworks()) {
-            if (admission.blocksPartOf(network)) {
+            if (admission.blocksSshFromPartOf(network)) {
                 faults.add(new BlockedClient.AdminNetwork(network));
             }
         }
         for (Opening opening : access.openings()) {
-            if (access.isSsh(opening) ? admission.blocksPartOf(opening.source()) : admission.blocks(opening)) {
+            boolean isBlocked =
+                    access.isSsh(opening) ? admission.blocksSshFromPartOf(opening.source()) : admission.blocks(opening);
+            if (isBlocked) {
                 faults.add(new BlockedClient.ApprovedService(opening));
             }
         }
@@ -177,8 +185,8 @@ public final class AdminNetworks implements Check.OfNode<AdminNetworks.Facts> {
                 members.without(access.ownAddress().stream().toList());
         for (Cidr network : clusterNetworks(access)) {
             boolean blocksKnownMember =
-                    otherMembers.within(List.of(network)).stream().anyMatch(admission::blocksPartOf);
-            if (blocksKnownMember || (members.unread().isPresent() && admission.blocksAllOf(network))) {
+                    otherMembers.within(List.of(network)).stream().anyMatch(admission::blocksSshFromPartOf);
+            if (blocksKnownMember || (members.unread().isPresent() && admission.blocksSshFromAllOf(network))) {
                 faults.add(new BlockedClient.ClusterNetwork(network));
             }
         }
@@ -210,51 +218,49 @@ public final class AdminNetworks implements Check.OfNode<AdminNetworks.Facts> {
                 .evidence("networks", names, "/etc/pve/firewall/cluster.fw; iptables-save; nft list ruleset");
     }
 
-    /** Determines which clients both the firewall's files and the kernel block. The ports are those of sshd. */
-    private record Admission(Enabled.Facts firewall, ReachModel configured, PacketFilter filter, List<Integer> ports) {
+    /**
+     * Determines which clients both the firewall's files and the kernel block. The kernel alone would also report an
+     * address that fail2ban has banned, and the files alone a rule for one interface.
+     */
+    private record Admission(Enabled.Facts firewall, ReachModel files, PacketFilter kernel, List<Integer> sshPorts) {
 
-        boolean blocksPartOf(Cidr network) {
-            return !blocked(network).isEmpty();
+        boolean blocksSshFromPartOf(Cidr network) {
+            return !blockedFromSsh(network).isEmpty();
+        }
+
+        boolean blocksSshFromAllOf(Cidr network) {
+            return blockedFromSsh(network).equals(AddressSet.of(network));
         }
 
         /** Without a listening socket, only the files can be evaluated. */
         boolean blocks(Opening opening) {
-            boolean isEnabled = firewall.isClusterEnabled() && !firewall.isHostDisabled();
-            return isEnabled
-                    && !(configured.decide(opening) instanceof ReachModel.Decision.Allowed)
-                    && !isAllowedInKernel(opening);
+            if (!firewall.isEnabledForNode() || files.allows(opening)) {
+                return false;
+            }
+            return !isAllowedInKernel(opening);
         }
 
         private boolean isAllowedInKernel(Opening opening) {
             Cidr source = opening.source();
-            return filter.sockets().stream()
+            return kernel.sockets().stream()
                     .filter(socket ->
                             opening.equals(new Opening(socket.transport().word(), socket.port(), source)))
-                    .flatMap(socket -> filter.callers(socket, source.isIpv6()).stream())
-                    .anyMatch(callers ->
-                            AddressSet.of(source).minus(callers.allowed()).isEmpty());
+                    .flatMap(socket -> kernel.callers(socket, source.isIpv6()).stream())
+                    .anyMatch(callers -> callers.allowed().covers(AddressSet.of(source)));
         }
 
-        boolean blocksAllOf(Cidr network) {
-            return blocked(network).equals(AddressSet.of(network));
-        }
-
-        /**
-         * The kernel alone would also report an address that fail2ban has banned, and the files alone a rule for one
-         * interface. A node that has no SSH server in the network's address family blocks nothing.
-         */
-        private AddressSet blocked(Cidr network) {
-            if (!firewall.isClusterEnabled()
-                    || ports.stream()
-                            .anyMatch(port -> configured.tcp(network, port) instanceof ReachModel.Decision.Allowed)) {
-                return AddressSet.none(network.isIpv6());
+        /** A node that has no SSH server in the network's address family blocks nothing. */
+        private AddressSet blockedFromSsh(Cidr network) {
+            AddressSet none = AddressSet.none(network.isIpv6());
+            if (!firewall.isClusterEnabled() || sshPorts.stream().anyMatch(port -> files.allowsTcp(network, port))) {
+                return none;
             }
-            return filter.sockets().stream()
-                    .filter(socket -> socket.transport() == Transport.TCP && ports.contains(socket.port()))
-                    .flatMap(socket -> filter.callers(socket, network.isIpv6()).stream())
+            return kernel.sockets().stream()
+                    .filter(socket -> socket.transport() == Transport.TCP && sshPorts.contains(socket.port()))
+                    .flatMap(socket -> kernel.callers(socket, network.isIpv6()).stream())
                     .reduce(Reachability::or)
                     .map(callers -> AddressSet.of(network).minus(callers.allowed()))
-                    .orElse(AddressSet.none(network.isIpv6()));
+                    .orElse(none);
         }
     }
 }

@@ -47,7 +47,7 @@ final class ChangingRpcPorts {
     void add(Listener listener, List<Loss> losses) {
         if (losses.stream().anyMatch(loss -> !loss.lost().isEmpty())) {
             blockedServices.add(
-                    listener.program().isEmpty() ? "lockd" : listener.program().substring("rpc.".length()));
+                    listener.belongsToKernel() ? "lockd" : listener.program().substring("rpc.".length()));
         }
     }
 
@@ -58,7 +58,7 @@ final class ChangingRpcPorts {
         String loss = "showmount and NFS version 3 on " + node;
         String text = "%s, because their ports (%s) change at each start; NFS version 4 does not use them"
                 .formatted(loss, Plural.list(blockedServices, 3));
-        findings.ends(Precondition.ends(text, "")
+        findings.addLoss(Precondition.ends(text, "")
                 .identifiedBy(Identity.of(List.of(loss)))
                 .keptBy(Advice.onNode(
                         "to keep version 3, first set fixed ports on %s, which pauses NFS briefly".formatted(node),

@@ -81,13 +81,14 @@ final class DisableOpenRules {
                     "firewall.enabled must pass first: " + fail.because(),
                     Advice.holdfast("fix the firewall first", "fix --checks firewall.enabled"));
         }
-        Remedy complete = new DisableOpenRules(facts, current, filter, openPorts, outdated).plan(Optional.empty());
-        OutdatedLines removable = new OutdatedLines(outdated.entries(), outdated.rules(), List.of());
+        Remedy complete =
+                new DisableOpenRules(facts, current, filter, openPorts, outdated).plan(/* unfixed= */ Optional.empty());
+        OutdatedLines removable = new OutdatedLines(outdated.entries(), outdated.rules(), /* kept= */ List.of());
         boolean hasRemovals = !removable.equals(OutdatedLines.NONE)
                 || !PolicyRules.outdated(current).isEmpty();
         if (complete instanceof Remedy.Refused refusal && hasRemovals) {
-            Remedy removalsOnly =
-                    new DisableOpenRules(facts, current, filter, List.of(), removable).plan(Optional.of(refusal));
+            Remedy removalsOnly = new DisableOpenRules(facts, current, filter, /* openPorts= */ List.of(), removable)
+                    .plan(Optional.of(refusal));
             if (removalsOnly instanceof Remedy.Steps) {
                 return removalsOnly;
             }
@@ -136,7 +137,8 @@ final class DisableOpenRules {
         }
 
         // The edits that allow the required clients come before those that remove access.
-        RequiredAccess closed = subnet.isPresent() ? openRules.without().withoutSubnet() : openRules.without();
+        RequiredAccess closed =
+                subnet.isPresent() ? openRules.withoutLines().withoutSubnet() : openRules.withoutLines();
         List<Change> changes = new ArrayList<>();
         RequiredAccess planned = allowRequiredClients(closed, changes);
         changes.addAll(subnetEdits);
@@ -179,9 +181,7 @@ final class DisableOpenRules {
     }
 
     private static boolean reaches(Cidr network, OpenPort port) {
-        return !port.untrusted()
-                .and(AddressSet.of(port.untrusted().isIpv6(), List.of(network)))
-                .isEmpty();
+        return port.untrusted().overlaps(AddressSet.of(port.untrusted().isIpv6(), List.of(network)));
     }
 
     private static boolean isForeign(OpenPort port) {
@@ -220,7 +220,7 @@ final class DisableOpenRules {
      * @param closed the files without the lines that open the ports
      */
     private RequiredAccess allowRequiredClients(RequiredAccess closed, List<Change> changes) throws FirewallRefusal {
-        ReachModel reach = closed.reach(facts.configured());
+        ReachModel reach = closed.reach(facts.inputPolicy());
         MissingLines missingLines = new MissingLines(current, reach);
         List<String> hostRules = new ArrayList<>(PolicyRules.missing(closed, reach, obstacles));
         List<String> clusterRules = new ArrayList<>();
@@ -240,7 +240,7 @@ final class DisableOpenRules {
         changes.addAll(missingLines.changes());
 
         RequiredAccess planned = closed.withFirstRules(hostRules).withRules(clusterRules, List.of());
-        List<Entry> additions = planned.additions(planned.reach(facts.configured()), obstacles);
+        List<Entry> additions = planned.planManagementEntries(planned.reach(facts.inputPolicy()), obstacles);
         if (!additions.isEmpty()) {
             changes.add(Change.editLive(EnableFirewall.CLUSTER_FILE, new AddManagement(additions, outdatedEntries())));
         }
@@ -282,10 +282,11 @@ final class DisableOpenRules {
     }
 
     private AccessEffect accessEffect(RequiredAccess planned) throws FirewallRefusal {
-        ReachModel before = current.reach(facts.configured());
-        ReachModel after = planned.reach(facts.configured());
-        List<Cidr> added =
-                planned.additions(after, obstacles).stream().map(Entry::network).toList();
+        ReachModel before = current.reach(facts.inputPolicy());
+        ReachModel after = planned.reach(facts.inputPolicy());
+        List<Cidr> added = planned.planManagementEntries(after, obstacles).stream()
+                .map(Entry::network)
+                .toList();
         return new PortRules(planned, Optional.of(before), after, added, openPorts).compare();
     }
 
@@ -309,8 +310,8 @@ final class DisableOpenRules {
     }
 
     private Remedy.Steps withTrafficQuery(Remedy.Steps steps, RequiredAccess planned) throws FirewallRefusal {
-        ReachModel before = current.reach(facts.configured());
-        ReachModel after = planned.reach(facts.configured());
+        ReachModel before = current.reach(facts.inputPolicy());
+        ReachModel after = planned.reach(facts.inputPolicy());
         return steps.given(Change.Precondition.keeps(
                 "(%s) && (%s)".formatted(Tunnels.QUERY, TrafficObservation.QUERY),
                 "the fix may block clients of " + planned.node(),
@@ -348,7 +349,7 @@ final class DisableOpenRules {
         }
 
         private Tunnels.Sources sources(Listener socket, boolean ipv6) {
-            boolean isManaged = socket.protocol().equals("tcp") && after.managed(socket.port());
+            boolean isManaged = socket.isTcp() && after.isManagementPort(socket.port());
             AddressSet management = AddressSet.of(ipv6, isManaged ? required : List.of());
             AddressSet kept = accepted(after, socket, ipv6).or(management);
             AddressSet lost = accepted(before, socket, ipv6).minus(kept);
@@ -366,8 +367,8 @@ final class DisableOpenRules {
             Cidr source = Cidr.of(flow.source());
             int port = flow.connection().port();
             return flow.protocol().equals("tcp")
-                    && before.tcp(source, port) instanceof ReachModel.Decision.Allowed
-                    && !(after.tcp(source, port) instanceof ReachModel.Decision.Allowed)
+                    && before.allowsTcp(source, port)
+                    && !after.allowsTcp(source, port)
                     && required.stream().noneMatch(network -> network.covers(source));
         }
     }
@@ -377,7 +378,7 @@ final class DisableOpenRules {
         Remedy.Steps steps = planned;
         List<CharSequence> advice = new ArrayList<>();
         for (Rule rule : disabled) {
-            if (rule.parameter("source").isPresent() && Opening.writtenAs(rule).isEmpty()) {
+            if (rule.has("source") && Opening.writtenAs(rule).isEmpty()) {
                 String line = Clean.line(rule.where());
                 advice.add(
                         "%s allows this access: if that is intended, add its port and source to firewall.private_services, and skip the steps below"

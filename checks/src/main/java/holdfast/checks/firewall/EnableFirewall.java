@@ -73,10 +73,9 @@ final class EnableFirewall {
     /** The input policy after the fix. */
     private final InputPolicy targetPolicy;
 
-    /** The output of {@link KnownClient#QUERY}. Empty in a scan, because only a plan runs it. */
-    private final Optional<List<String>> clients;
+    private final KnownClient.QueryResult clients;
 
-    private EnableFirewall(Enabled.Facts facts, Policy policy, Optional<List<String>> clients) {
+    private EnableFirewall(Enabled.Facts facts, Policy policy, KnownClient.QueryResult clients) {
         this.facts = facts;
         this.clients = clients;
         this.policy = policy;
@@ -87,7 +86,7 @@ final class EnableFirewall {
         this.nftables = current.nftables();
         this.obstacles = new FirewallObstacles(current);
         InputPolicy required = policy.get(PolicyKeys.FIREWALL_INPUT_POLICY);
-        this.targetPolicy = Enabled.weaker(facts.configured(), required) ? required : facts.configured();
+        this.targetPolicy = Enabled.isWeaker(facts.inputPolicy(), required) ? required : facts.inputPolicy();
     }
 
     static Remedy remedy(Enabled.Facts facts, Policy policy) {
@@ -101,14 +100,14 @@ final class EnableFirewall {
                     "the cluster members could not be determined: " + why,
                     "check the connection to the node, then scan again");
         }
-        return new EnableFirewall(facts, policy, Optional.empty()).remedy();
+        return new EnableFirewall(facts, policy, KnownClient.QueryResult.NOT_RUN).remedy();
     }
 
     private Remedy remedy() {
         try {
             Remedy.Steps steps = steps();
             // The last query refuses, with its own reasons too.
-            return obstacles.isEmpty() || clients.isPresent() ? steps : refusalBeforeQueries(steps);
+            return obstacles.isEmpty() || clients.hasRun() ? steps : refusalBeforeQueries(steps);
         } catch (FirewallRefusal refusal) {
             obstacles.add(Harm.LOCKOUT, refusal);
             return obstacles.refusal();
@@ -137,91 +136,127 @@ final class EnableFirewall {
                     .distinct()
                     .toList();
         }
+
+        NewRules withFirst(List<String> more) {
+            return new NewRules(concat(first, more), host, cluster);
+        }
+
+        NewRules withHost(List<String> more) {
+            return new NewRules(first, concat(host, more), cluster);
+        }
+
+        NewRules withCluster(List<String> more) {
+            return new NewRules(first, host, concat(cluster, more));
+        }
+
+        private static List<String> concat(List<String> rules, List<String> more) {
+            return Stream.concat(rules.stream(), more.stream()).toList();
+        }
     }
 
     private Remedy.Steps steps() throws FirewallRefusal {
         new ForeignRules(current, obstacles).refuse(facts);
         Traffic traffic = traffic();
-        // Where the firewall filters already, a closed port stays closed.
-        boolean isFiltering = isLoaded()
-                && facts.configured() != InputPolicy.ACCEPT
-                && (nftables || traffic.settings().isEmpty());
-        if (!isFiltering && !current.hasChosenNetwork(targetPolicy)) {
+        return isFiltering(traffic) ? stepsForActiveFirewall(traffic) : stepsToStartFiltering(traffic);
+    }
+
+    /** With iptables, the probe reads the kernel settings only if the firewall does not filter yet. */
+    private boolean isFiltering(Traffic traffic) {
+        boolean blocksByDefault = isLoaded() && facts.inputPolicy() != InputPolicy.ACCEPT;
+        return blocksByDefault && (nftables || traffic.settings().isEmpty());
+    }
+
+    /** Adds only what the required clients lack. Where the firewall filters already, a closed port stays closed. */
+    private Remedy.Steps stepsForActiveFirewall(Traffic traffic) throws FirewallRefusal {
+        List<String> policyRules = PolicyRules.missing(current, current.reach(targetPolicy), obstacles);
+        ServicesInUse beforeRules = servicesWith(current.withFirstRules(policyRules));
+        NewRules rules = new NewRules(policyRules, List.of(), beforeRules.missingRules());
+        RequiredAccess planned = beforeRules.access().withRules(rules.cluster(), rules.host());
+        ServicesInUse afterRules = servicesWith(planned);
+        List<Entry> additions = planned.planManagementEntries(afterRules.reach(), obstacles);
+
+        afterRules.refuseInterruptions(traffic, /* undecided= */ Set.of());
+        refuseOutputPolicy();
+        if (!obstacles.isEmpty()) {
+            // No query can withdraw these obstacles, so the refusal needs no steps.
+            return Remedy.steps();
+        }
+
+        List<Change> changes = accessEdits(rules, additions, /* subnet= */ Optional.empty());
+        changes.addAll(optionEdits());
+        changes.addAll(new MissingLines(current, afterRules.reach()).changes());
+        requireEditableFiles(changes);
+
+        Remedy.Steps activated = new Activation(facts, current).activated(changes, traffic);
+        Remedy.Steps noted = withSubnetNote(withNotes(activated, rules.all(), additions));
+        return withGuestQueries(noted, afterRules, traffic)
+                .describing(portRules(afterRules, additions).compare());
+    }
+
+    /** Also keeps the services in use, and compares the node's traffic before and after the fix. */
+    private Remedy.Steps stepsToStartFiltering(Traffic traffic) throws FirewallRefusal {
+        if (!current.hasChosenNetwork(targetPolicy)) {
             current.requireAdminNetworks();
         }
-        Optional<LocalSubnet> subnet =
-                LocalSubnet.unapproved(facts, current).filter(open -> !isFiltering && open.canBeRestricted());
+        Optional<LocalSubnet> subnet = LocalSubnet.unapproved(facts, current).filter(LocalSubnet::canBeRestricted);
         RequiredAccess restricted = subnet.isPresent() ? current.withoutSubnet() : current;
 
         // Find the rules and the entries of the IP set 'management' that the clients need.
         List<String> policyRules = PolicyRules.missing(restricted, restricted.reach(targetPolicy), obstacles);
-        RequiredAccess withPolicyRules = restricted.withFirstRules(policyRules);
-        ServicesInUse beforeRules = new ServicesInUse(withPolicyRules, withPolicyRules.reach(targetPolicy), obstacles);
-        Optional<ServiceRules> services =
-                isFiltering ? Optional.empty() : Optional.of(ServiceRules.of(beforeRules, clients));
-        NewRules rules = new NewRules(
-                new ArrayList<>(policyRules), new ArrayList<>(), new ArrayList<>(beforeRules.missingRules()));
-        services.map(ServiceRules::lines).ifPresent(rules.host()::addAll);
-        if (!isFiltering) {
-            placeOfPingRules(rules, beforeRules.reach()).addAll(beforeRules.pingRules());
-        }
-        RequiredAccess planned = withPolicyRules.withRules(rules.cluster(), rules.host());
-        ServicesInUse afterRules = new ServicesInUse(planned, planned.reach(targetPolicy), obstacles);
-        List<Entry> additions = planned.additions(afterRules.reach(), obstacles);
+        ServicesInUse beforeRules = servicesWith(restricted.withFirstRules(policyRules));
+        ServiceRules services = ServiceRules.plan(beforeRules, clients);
+        NewRules withoutPing = new NewRules(policyRules, services.lines(), beforeRules.missingRules());
+        NewRules rules = withPingRules(withoutPing, beforeRules);
+        RequiredAccess planned = beforeRules.access().withRules(rules.cluster(), rules.host());
+        ServicesInUse afterRules = servicesWith(planned);
+        List<Entry> additions = planned.planManagementEntries(afterRules.reach(), obstacles);
 
         // Refuse whatever the firewall would still interrupt.
-        Set<Integer> undecidedPorts =
-                new HashSet<>(services.map(ServiceRules::undecidedPorts).orElse(Set.of()));
-        if (!isFiltering) {
-            undecidedPorts.addAll(beforeRules.refuseClosingPublicPorts());
-        }
+        Set<Integer> undecidedPorts = new HashSet<>(services.undecidedPorts());
+        undecidedPorts.addAll(beforeRules.refuseClosingPublicPorts());
         afterRules.refuseInterruptions(traffic, undecidedPorts);
         refuseOutputPolicy();
-        if (isFiltering && !obstacles.isEmpty()) {
-            return Remedy.steps();
-        }
 
         List<Change> changes = accessEdits(rules, additions, subnet);
         changes.addAll(optionEdits());
-        if (isFiltering) {
-            changes.addAll(new MissingLines(current, afterRules.reach()).changes());
-        }
         FirewallPreview.Edited clusterText = edited(Kind.CLUSTER, changes);
         FirewallPreview.Edited hostText = edited(Kind.HOST, changes);
 
-        Remedy.Steps steps = notes(new Activation(facts, current).activated(changes, traffic), rules.all(), additions);
-        steps = subnet.isPresent() ? subnet.get().described(steps) : withSubnet(steps);
-        steps = withGuestQuery(afterRules.endangersNat(traffic) ? withNatQuery(steps) : steps);
-        PortRules ports = portRules(afterRules, additions);
-        if (isFiltering) {
-            return steps.describing(ports.compare());
-        }
-        steps = steps.describing(ports.compareItemized())
+        Remedy.Steps activated = new Activation(facts, current).activated(changes, traffic);
+        Remedy.Steps noted = withNotes(activated, rules.all(), additions);
+        Remedy.Steps withSubnet = subnet.isPresent() ? subnet.get().described(noted) : withSubnetNote(noted);
+        Remedy.Steps steps = withGuestQueries(withSubnet, afterRules, traffic)
+                .describing(portRules(afterRules, additions).compareItemized())
                 .caveat("existing connections survive only if the kernel tracks them");
-        if (clients.isEmpty()) {
+        if (!clients.hasRun()) {
             return withClientQuery(steps);
         }
         return new TrafficComparison(steps, planned, beforeRules.reach(), startsGuests(), facts.members(), obstacles)
                 .planned(clusterText, hostText);
     }
 
-    /** Whether the files enable the firewall for this node, and the kernel has its rules. */
-    private boolean isLoaded() {
-        return facts.isClusterEnabled() && !facts.isHostDisabled() && new Activation(facts, current).loaded();
+    private ServicesInUse servicesWith(RequiredAccess files) {
+        return new ServicesInUse(files, files.reach(targetPolicy), obstacles);
     }
 
-    private List<String> placeOfPingRules(NewRules rules, ReachModel reach) {
-        if (reach.catchAlls().findAny().isPresent()) {
+    /** Whether the files enable the firewall for this node, and the kernel has its rules. */
+    private boolean isLoaded() {
+        return facts.isEnabledForNode() && new Activation(facts, current).isLoaded();
+    }
+
+    private NewRules withPingRules(NewRules rules, ServicesInUse services) throws FirewallRefusal {
+        List<String> ping = services.pingRules();
+        if (services.reach().catchAlls().findAny().isPresent()) {
             // The first rules of host.fw come before a rule that blocks everything.
-            return rules.first();
+            return rules.withFirst(ping);
         }
         // The other members' rules do not change if they filter already.
-        boolean othersFilter = facts.isClusterEnabled() && targetPolicy == facts.configured();
-        return othersFilter ? rules.host() : rules.cluster();
+        boolean othersFilter = facts.isClusterEnabled() && targetPolicy == facts.inputPolicy();
+        return othersFilter ? rules.withHost(ping) : rules.withCluster(ping);
     }
 
     private PortRules portRules(ServicesInUse planned, List<Entry> additions) {
-        Optional<ReachModel> before = isLoaded() ? Optional.of(current.reach(facts.configured())) : Optional.empty();
+        Optional<ReachModel> before = isLoaded() ? Optional.of(current.reach(facts.inputPolicy())) : Optional.empty();
         List<Cidr> added = additions.stream().map(Entry::network).toList();
         return new PortRules(planned.access(), before, planned.reach(), added, List.of());
     }
@@ -265,13 +300,13 @@ final class EnableFirewall {
     /** Returns the edits of the options. Enabling the firewall comes last. */
     private List<Change> optionEdits() throws FirewallRefusal {
         List<Change> changes = new ArrayList<>();
-        boolean isLive = facts.clusterLive();
-        if (!isLive && ignoredOption("enable")) {
+        boolean isLive = facts.isClusterLive();
+        if (!isLive && hasInvalidOption("enable")) {
             // Rewrite the value in valid syntax, so that validation does not fail on a line that is about to be
             // replaced.
             changes.add(edit(new SetOption(Kind.CLUSTER, "enable", "0")));
         }
-        if (targetPolicy != facts.configured() || (!isLive && ignoredOption("policy_in"))) {
+        if (targetPolicy != facts.inputPolicy() || (!isLive && hasInvalidOption("policy_in"))) {
             changes.add(edit(new SetOption(Kind.CLUSTER, "policy_in", targetPolicy.name())));
         }
         if (facts.isHostDisabled()) {
@@ -289,15 +324,20 @@ final class EnableFirewall {
 
     /** If the firewall is already enabled, an edit takes effect within ten seconds. */
     private Change edit(FirewallEdit edit) throws FirewallRefusal {
-        return new Change.EditFile(current.path(edit.kind()), edit, facts.clusterLive());
+        return new Change.EditFile(current.path(edit.kind()), edit, facts.isClusterLive());
     }
 
     /** A record, so that equal facts give equal remedies. */
     private record ForClients(Enabled.Facts facts, Policy policy) implements Function<List<String>, Remedy> {
         @Override
         public Remedy apply(List<String> clients) {
-            return new EnableFirewall(facts, policy, Optional.of(clients)).remedy();
+            return new EnableFirewall(facts, policy, KnownClient.QueryResult.of(clients)).remedy();
         }
+    }
+
+    private Remedy.Steps withGuestQueries(Remedy.Steps steps, ServicesInUse planned, Traffic traffic)
+            throws FirewallRefusal {
+        return withGuestFirewallQuery(planned.endangersNat(traffic) ? withNatQuery(steps) : steps);
     }
 
     /** Adds the query for the guests behind NAT that have a firewall bridge. */
@@ -314,7 +354,7 @@ final class EnableFirewall {
     }
 
     /** Adds the query for the guests whose own firewall would start to block everything. */
-    private Remedy.Steps withGuestQuery(Remedy.Steps steps) throws FirewallRefusal {
+    private Remedy.Steps withGuestFirewallQuery(Remedy.Steps steps) throws FirewallRefusal {
         String node = nodeName(membership);
         if (!startsGuests()) {
             return steps;
@@ -326,10 +366,12 @@ final class EnableFirewall {
         return steps.given(Change.Precondition.unused(Perl.command(GuestTraffic.GUESTS, "unconfigured"), why, advice));
     }
 
+    /** Whether the guests' own firewalls start to filter. */
     private boolean startsGuests() {
-        return !facts.isClusterEnabled()
-                || !facts.pveFirewall().equals("active")
-                || facts.kernel().stream().anyMatch(chains -> !chains.matches(ProxmoxChains::hooked));
+        boolean areActive = facts.isClusterEnabled()
+                && facts.isPveFirewallActive()
+                && facts.kernel().stream().allMatch(chains -> chains.matches(ProxmoxChains::hooked));
+        return !areActive;
     }
 
     /** The servers that a node connects to cannot be listed. */
@@ -345,7 +387,7 @@ final class EnableFirewall {
         }
     }
 
-    private boolean ignoredOption(String key) {
+    private boolean hasInvalidOption(String key) {
         return cluster.ignored().stream()
                 .anyMatch(line -> line.toLowerCase(Locale.ROOT).matches("line \\d+: " + key + "\\b.*"));
     }
@@ -362,6 +404,11 @@ final class EnableFirewall {
                     "pvesh set /nodes/localhost/firewall/options --enable 1");
         }
         return membership.nodeName();
+    }
+
+    private void requireEditableFiles(List<Change> changes) throws FirewallRefusal {
+        edited(Kind.CLUSTER, changes);
+        edited(Kind.HOST, changes);
     }
 
     /**
@@ -384,7 +431,7 @@ final class EnableFirewall {
         return new FirewallPreview.Edited(before, text);
     }
 
-    private Remedy.Steps withSubnet(Remedy.Steps steps) {
+    private Remedy.Steps withSubnetNote(Remedy.Steps steps) {
         List<String> subnets = LocalSubnet.of(facts).stream()
                 .filter(subnet -> !current.ownAddress().equals(Optional.of(subnet)))
                 .map(Cidr::shortest)
@@ -401,7 +448,7 @@ final class EnableFirewall {
         return LocalSubnet.of(facts).stream().allMatch(Cidr::isPrivate) ? steps.caveat(text) : steps.noting("%s", text);
     }
 
-    private Remedy.Steps notes(Remedy.Steps steps, List<String> rules, List<Entry> additions) {
+    private Remedy.Steps withNotes(Remedy.Steps steps, List<String> rules, List<Entry> additions) {
         Remedy.Steps noted = steps;
         if (facts.hasMisplacedFile()) {
             noted = noted.noting(
@@ -422,8 +469,9 @@ final class EnableFirewall {
                             : "only the node's local network and the added addresses have");
         }
         noted = environment.notingTunnel(noted);
-        if (additions.stream().anyMatch(entry -> environment.client().equals(Optional.of(entry.network())))
-                && !current.hasAdminNetworks()) {
+        boolean addsController =
+                additions.stream().anyMatch(entry -> environment.client().equals(Optional.of(entry.network())));
+        if (addsController && !current.hasAdminNetworks()) {
             noted = noted.noting(
                     "this machine's address %s is not in an admin network, and stays in the IP set 'management' until you remove it",
                     environment.client().orElseThrow().shortest());
@@ -440,8 +488,7 @@ final class EnableFirewall {
             // The lines on access already show the effect of these.
             noted = rule.startsWith("IN Ping(") ? noted.caveat(text) : noted.noting("%s", text);
         }
-        if (rules.stream()
-                .anyMatch(rule -> RequiredPath.LEASES.values().stream().anyMatch(rule::startsWith))) {
+        if (rules.stream().anyMatch(RequiredPath::isLeaseRule)) {
             noted = noted.noting("the rules for UDP port 68 or 546 keep the node's own DHCP and DHCPv6 leases");
         }
         if (nftables && environment.insecureMigration()) {

@@ -114,8 +114,7 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
         /** An ignored ACCEPT rule admits no client, even if holdfast can read it. */
         private static FirewallFile parsed(FirewallLines.Kind kind, String text, Reading<List<IgnoredLine>> ignored) {
             List<IgnoredLine> lines = ignored.orElse(List.of());
-            return FirewallFile.parse(kind, text)
-                    .without(rule -> rule.action().equals("ACCEPT") && isAmong(rule, lines));
+            return FirewallFile.parse(kind, text).without(rule -> rule.accepts() && isAmong(rule, lines));
         }
 
         private static boolean isAmong(FirewallFile.Rule rule, List<IgnoredLine> lines) {
@@ -186,6 +185,19 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
             return enable() == 1;
         }
 
+        /** Whether the firewall is permanently enabled for the datacenter, and host.fw does not disable it. */
+        boolean isEnabledForNode() {
+            return isClusterEnabled() && !isHostDisabled();
+        }
+
+        boolean isPveFirewallActive() {
+            return pveFirewall.equals("active");
+        }
+
+        boolean isProxmoxFirewallActive() {
+            return proxmoxFirewall.equals("active");
+        }
+
         boolean hasMisplacedFile() {
             return ignored.orElse(List.of()).stream().anyMatch(IgnoredLine::isMisplaced);
         }
@@ -195,12 +207,12 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
         }
 
         /** Whether changes to cluster.fw take effect immediately, even if only during a trial. */
-        boolean clusterLive() {
-            return enable() == 1 || (enable() > 1 && enable() + TRIAL_SECONDS >= now.getEpochSecond());
+        boolean isClusterLive() {
+            return isClusterEnabled() || (enable() > 1 && trialSecondsLeft() >= 0);
         }
 
         /** The input policy that cluster.fw sets. */
-        InputPolicy configured() {
+        InputPolicy inputPolicy() {
             return cluster()
                     .flatMap(file -> Optional.ofNullable(file.options().get("policy_in")))
                     .map(value -> InputPolicy.valueOf(value.toUpperCase(Locale.ROOT)))
@@ -281,8 +293,8 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
                 host.map(text -> Facts.parsed(FirewallLines.Kind.HOST, text, ignored)),
                 read.active("pve-firewall.service"),
                 read.active("proxmox-firewall.service"),
-                rules.iptablesChains(false),
-                rules.hasIpv6() ? Optional.of(rules.iptablesChains(true)) : Optional.empty(),
+                rules.iptablesChains(/* ipv6= */ false),
+                rules.hasIpv6() ? Optional.of(rules.iptablesChains(/* ipv6= */ true)) : Optional.empty(),
                 hasProxmoxFirewall(sections),
                 nftables(sections, rules),
                 sections.section("rejection")
@@ -364,7 +376,7 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
     private static Verdict passed(Facts facts) {
         String backEnd = facts.usesNftables() ? "nftables" : "iptables";
         String listCommand = facts.usesNftables() ? "nft list ruleset" : "iptables-save";
-        InputPolicy inputPolicy = facts.configured();
+        InputPolicy inputPolicy = facts.inputPolicy();
         return pass(
                         "the firewall is enabled for the datacenter and this node, %s rules are loaded, and the input policy is %s",
                         backEnd, inputPolicy)
@@ -390,8 +402,9 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
     }
 
     /** REJECT notifies the sender and DROP does not, but both block the traffic. */
-    static boolean weaker(InputPolicy actual, InputPolicy wanted) {
-        return actual.compareTo(wanted) < 0 && !(actual == InputPolicy.REJECT && wanted == InputPolicy.DROP);
+    static boolean isWeaker(InputPolicy actual, InputPolicy wanted) {
+        boolean bothBlock = actual == InputPolicy.REJECT && wanted == InputPolicy.DROP;
+        return actual.compareTo(wanted) < 0 && !bothBlock;
     }
 
     private static List<String> evidence(Facts facts) {

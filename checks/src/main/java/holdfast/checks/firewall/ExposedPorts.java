@@ -204,16 +204,19 @@ final class ExposedPorts {
             Service service, boolean ipv6, Function<PacketFilter, SortedMap<Integer, Reachability>> query) {
         SortedMap<Integer, Reachability> accessByPort = query.apply(filter);
         AddressSet listed = approvedSources(service, ipv6);
+        // The guests may use the node's resolver without an entry in the policy.
         AddressSet intended = service.port() == DNS ? listed.or(internalNetworks(ipv6)) : listed;
-        AddressSet unchosen = AddressSet.of(ipv6, neighbors).minus(intended).minus(AddressSet.of(ipv6, management));
-        AddressSet trusted = intended.or(AddressSet.of(ipv6, neighbors));
+        // The hosts of the node's public subnet are a finding only if most of them have access.
+        AddressSet publicSubnets = AddressSet.of(ipv6, neighbors);
+        AddressSet unchosen = publicSubnets.minus(intended).minus(AddressSet.of(ipv6, management));
+        AddressSet trusted = intended.or(publicSubnets);
         // A redirect is no further finding for a source that also reaches the service's own port.
         Reachability direct = service.direct() ? accessByPort.get(service.port()) : null;
         AddressSet trustedOrDirect = direct == null ? trusted : trusted.or(direct.allowed());
 
         accessByPort.forEach((port, access) -> {
             admitted.add(access.allowed());
-            internalDns |= !access.allowed().and(intended).minus(listed).isEmpty();
+            internalDns |= access.allowed().overlaps(intended.minus(listed));
             Route route = service.direct() && port == service.port()
                     ? new Route(service, Optional.empty(), trusted)
                     : new Route(service, Optional.of(port), trustedOrDirect);
@@ -231,7 +234,8 @@ final class ExposedPorts {
     private AddressSet approvedSources(Service service, boolean ipv6) {
         List<Cidr> sources = new ArrayList<>(approved);
         boolean isManagementPort = service.transport() == Transport.TCP
-                && (ReachModel.managed(service.port(), /* nftables= */ false) || sshPorts.contains(service.port()));
+                && (ReachModel.isManagementPort(service.port(), /* nftables= */ false)
+                        || sshPorts.contains(service.port()));
         if (isManagementPort && isStrict(service) && !hasAdminNetworks) {
             sources.addAll(management);
         }

@@ -243,7 +243,7 @@ public final class Exposure implements Check.OfNode<Exposure.Facts> {
                 firewall.hostOrEmpty(),
                 Optional.empty(),
                 firewall.usesNftables(),
-                firewall.configured());
+                firewall.inputPolicy());
         return reach.origin(port)
                 .map(FirewallFile.Rule::where)
                 .or(() -> causeInManagementSet(port, firewall))

@@ -55,9 +55,17 @@ sealed interface FirewallEdit extends Edit {
 
     /** Returns the length of a text in UTF-8. */
     private static long bytes(String text) {
-        return text.codePoints()
-                .mapToLong(point -> point < 0x80 ? 1 : point < 0x800 ? 2 : point < 0x10000 ? 3 : 4)
-                .sum();
+        return text.codePoints().mapToLong(FirewallEdit::bytesOfCodePoint).sum();
+    }
+
+    private static int bytesOfCodePoint(int point) {
+        if (point < 0x80) {
+            return 1;
+        }
+        if (point < 0x800) {
+            return 2;
+        }
+        return point < 0x10000 ? 3 : 4;
     }
 
     private static FirewallLines validated(Kind kind, String text) throws EditException {
@@ -152,13 +160,9 @@ sealed interface FirewallEdit extends Edit {
 
         private String added(FirewallLines lines) {
             String option = key + ": " + value;
-            int ordinal = lines.all().stream()
-                    .filter(line -> line.header() && line.section() == Section.OPTIONS)
-                    .mapToInt(Line::ordinal)
-                    .max()
-                    .orElse(-1);
-            if (ordinal >= 0) {
-                return insertedAtEnd(lines, line -> line.ordinal() == ordinal, List.of(option));
+            Optional<Line> header = lastHeader(lines, line -> line.section() == Section.OPTIONS);
+            if (header.isPresent()) {
+                return insertedAtEnd(lines, sectionOf(header.get()), List.of(option));
             }
             // Lines above the first section are ignored, and must not turn into options.
             boolean stray = lines.all().stream().anyMatch(line -> line.body() && line.section() == Section.NONE);
@@ -253,15 +257,11 @@ sealed interface FirewallEdit extends Edit {
 
         private static String insertedIntoSet(FirewallLines lines, List<String> added) {
             // If a set is defined twice, only the last definition counts.
-            int ordinal = lines.all().stream()
-                    .filter(line -> line.header()
-                            && line.section() == Section.IPSET
-                            && line.name().equals(MANAGEMENT))
-                    .mapToInt(Line::ordinal)
-                    .max()
-                    .orElse(-1);
-            if (ordinal >= 0) {
-                return insertedAtEnd(lines, line -> line.ordinal() == ordinal, added);
+            Optional<Line> header = lastHeader(
+                    lines,
+                    line -> line.section() == Section.IPSET && line.name().equals(MANAGEMENT));
+            if (header.isPresent()) {
+                return insertedAtEnd(lines, sectionOf(header.get()), added);
             }
             List<String> section = new ArrayList<>(List.of("[IPSET %s]".formatted(MANAGEMENT), ""));
             section.addAll(added);
@@ -364,9 +364,8 @@ sealed interface FirewallEdit extends Edit {
             }
             if (!section.isEmpty()) {
                 Predicate<Line> isFirstHeader = section.getFirst()::equals;
-                Predicate<Line> isInLastSection =
-                        line -> line.ordinal() == section.getLast().ordinal();
-                return insertedAtEnd(lines, first ? isFirstHeader : isInLastSection, missing);
+
+                return insertedAtEnd(lines, first ? isFirstHeader : sectionOf(section.getLast()), missing);
             }
             List<String> added = new ArrayList<>(List.of("[RULES]", ""));
             added.addAll(missing);
@@ -405,7 +404,22 @@ sealed interface FirewallEdit extends Edit {
     }
 
     private static String lineEnd(Line line) {
-        return line.raw().endsWith("\r\n") ? "\r\n" : line.raw().endsWith("\n") ? "\n" : "";
+        if (line.raw().endsWith("\r\n")) {
+            return "\r\n";
+        }
+        return line.raw().endsWith("\n") ? "\n" : "";
+    }
+
+    private static Optional<Line> lastHeader(FirewallLines lines, Predicate<Line> wanted) {
+        return lines.all().reversed().stream()
+                .filter(Line::header)
+                .filter(wanted)
+                .findFirst();
+    }
+
+    /** Selects the lines that are in the same section as this one. */
+    private static Predicate<Line> sectionOf(Line member) {
+        return line -> line.ordinal() == member.ordinal();
     }
 
     /** Returns the position of the first matching header, above its comments; the end of the file if there is none. */
@@ -444,9 +458,11 @@ sealed interface FirewallEdit extends Edit {
     private static String inserted(FirewallLines lines, int at, List<String> section) {
         String before = withNewline(text(lines.all().subList(0, at)));
         String after = text(lines.all().subList(at, lines.all().size()));
-        boolean gap = at > 0 && !lines.all().get(at - 1).text().isBlank();
-        return before + (gap ? "\n" : "") + String.join("\n", section) + "\n"
-                + (after.isEmpty() || lines.all().get(at).text().isBlank() ? "" : "\n") + after;
+        boolean needsBlankBefore = at > 0 && !lines.all().get(at - 1).text().isBlank();
+        boolean needsBlankAfter =
+                !after.isEmpty() && !lines.all().get(at).text().isBlank();
+        return before + (needsBlankBefore ? "\n" : "") + String.join("\n", section) + "\n"
+                + (needsBlankAfter ? "\n" : "") + after;
     }
 
     private static String withNewline(String text) {

@@ -41,14 +41,14 @@ final class FirewallFaults {
         if (facts.usesNftables()) {
             return inNftables(facts);
         }
-        if (!facts.pveFirewall().equals("active")) {
+        if (!facts.isPveFirewallActive()) {
             return Optional.of(new FirewallFault.ServiceInactive("pve-firewall", facts.pveFirewall(), facts.ipv4()));
         }
         return both(inIptables("IPv4", facts.ipv4()), facts.ipv6().flatMap(ipv6 -> inIptables("IPv6", ipv6)));
     }
 
     private static Optional<FirewallFault> inNftables(Enabled.Facts facts) {
-        if (!facts.proxmoxFirewall().equals("active")) {
+        if (!facts.isProxmoxFirewallActive()) {
             return Optional.of(
                     new FirewallFault.ServiceInactive("proxmox-firewall", facts.proxmoxFirewall(), facts.nftables()));
         }
@@ -84,7 +84,7 @@ final class FirewallFaults {
     }
 
     private static Optional<FirewallFault> inputPolicy(Enabled.Facts facts, InputPolicy required) {
-        InputPolicy effective = facts.configured();
+        InputPolicy effective = facts.inputPolicy();
         for (Reading<ProxmoxChains> reading : facts.kernel()) {
             Optional<InputPolicy> loaded = reading.toOptional().flatMap(ProxmoxChains::policy);
             if (loaded.isEmpty()) {
@@ -95,7 +95,7 @@ final class FirewallFaults {
                 effective = InputPolicy.ACCEPT;
             }
         }
-        return Enabled.weaker(effective, required)
+        return Enabled.isWeaker(effective, required)
                 ? Optional.of(new FirewallFault.WeakInputPolicy(effective, required))
                 : Optional.empty();
     }

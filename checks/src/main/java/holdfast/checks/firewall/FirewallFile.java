@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -78,23 +79,45 @@ record FirewallFile(
             return Optional.ofNullable(parameters.get(name));
         }
 
+        boolean has(String parameter) {
+            return parameters.containsKey(parameter);
+        }
+
+        boolean isIncoming() {
+            return type.equals("in");
+        }
+
+        /** Whether it runs the rules of the security group that its action names. */
+        boolean refersToGroup() {
+            return type.equals("group");
+        }
+
+        boolean accepts() {
+            return action.equals("ACCEPT");
+        }
+
+        boolean blocks() {
+            return action.equals("DROP") || action.equals("REJECT");
+        }
+
         String where() {
             return "line %d of %s (%s)".formatted(line, file, text)
                     + group.map(name -> " in the security group '" + name + "'").orElse("");
         }
     }
 
-    private static final Pattern OPTION = Pattern.compile("^([A-Za-z_]+):\\s*(.*?)\\s*$");
+    private static final Pattern OPTION = Pattern.compile("^(?<key>[A-Za-z_]+):\\s*(?<value>.*?)\\s*$");
     private static final Pattern COMMENT = Pattern.compile("\\s*#.*$", Pattern.DOTALL);
-    private static final Pattern ALIAS = Pattern.compile("^(\\S+)\\s(\\S+)$");
-    private static final Pattern ENTRY = Pattern.compile("^(!)?\\s*(\\S+)\\s*$");
-    private static final Pattern NAME = Pattern.compile("^(?:(dc|guest)/)?([A-Za-z][A-Za-z0-9_-]+)$");
-    private static final Pattern SET = Pattern.compile("^\\+(?:(guest|dc|sdn)/)?([A-Za-z][A-Za-z0-9_-]+)$");
-    private static final Pattern HEAD = Pattern.compile("^(\\S+)\\s+(\\S+)\\s*");
-    private static final Pattern MACRO = Pattern.compile("^(\\S+)\\((ACCEPT|DROP|REJECT)\\)$");
-    private static final Pattern INTERFACE = Pattern.compile("^-i (\\S+)\\s*");
-    private static final Pattern PARAMETER = Pattern.compile("^(?:(-p|--?proto)|--?(dport|sport|source|dest|icmp-type)"
-            + "|--?(log)(?= (?:emerg|alert|crit|err|warning|notice|info|debug|nolog)\\b)) (\\S+)\\s*");
+    private static final Pattern ALIAS = Pattern.compile("^(?<name>\\S+)\\s(?<network>\\S+)$");
+    private static final Pattern ENTRY = Pattern.compile("^(?<excluded>!)?\\s*(?<network>\\S+)\\s*$");
+    private static final Pattern NAME = Pattern.compile("^(?:(?:dc|guest)/)?(?<name>[A-Za-z][A-Za-z0-9_-]+)$");
+    private static final Pattern SET =
+            Pattern.compile("^\\+(?:(?<scope>guest|dc|sdn)/)?(?<name>[A-Za-z][A-Za-z0-9_-]+)$");
+    private static final Pattern HEAD = Pattern.compile("^(?<type>\\S+)\\s+(?<action>\\S+)\\s*");
+    private static final Pattern MACRO = Pattern.compile("^(?<macro>\\S+)\\((?<action>ACCEPT|DROP|REJECT)\\)$");
+    private static final Pattern INTERFACE = Pattern.compile("^-i (?<name>\\S+)\\s*");
+    private static final Pattern PARAMETER = Pattern.compile("^(?:-p|--?(?<name>proto|dport|sport|source|dest|icmp-type"
+            + "|log(?= (?:emerg|alert|crit|err|warning|notice|info|debug|nolog)\\b))) (?<value>\\S+)\\s*");
 
     FirewallFile {
         options = Map.copyOf(options);
@@ -139,8 +162,8 @@ record FirewallFile(
                 } else if (line.body()) {
                     switch (line.section()) {
                         case NONE -> {}
-                        case OPTIONS -> option(line);
-                        case ALIASES -> alias(line);
+                        case OPTIONS -> addOption(line);
+                        case ALIASES -> addAlias(line);
                         case IPSET -> add(sets, line, this::entry);
                         case RULES -> rule(line).ifPresent(rules::add);
                         case GROUP -> add(groups, line, this::rule);
@@ -162,41 +185,37 @@ record FirewallFile(
             return copies;
         }
 
-        private void option(Line line) {
+        private void addOption(Line line) {
             Matcher option = OPTION.matcher(line.text());
-            String key = option.matches() ? option.group(1).toLowerCase(Locale.ROOT) : "";
-            if (option.matches() && accepted(kind, key, option.group(2))) {
-                options.put(key, option.group(2));
+            if (option.matches() && isValidOption(kind, lowerCase(option.group("key")), option.group("value"))) {
+                options.put(lowerCase(option.group("key")), option.group("value"));
             } else {
                 ignored.add("line %d: %s".formatted(line.number(), line.text().strip()));
             }
         }
 
-        private void alias(Line line) {
-            Matcher alias = ALIAS.matcher(COMMENT.matcher(line.text()).replaceFirst(""));
+        private void addAlias(Line line) {
+            Matcher alias = ALIAS.matcher(withoutComment(line));
             if (alias.matches()) {
-                Cidr.enclosing(alias.group(2))
-                        .ifPresent(network -> aliases.put(alias.group(1).toLowerCase(Locale.ROOT), network));
+                Cidr.enclosing(alias.group("network"))
+                        .ifPresent(network -> aliases.put(lowerCase(alias.group("name")), network));
             }
         }
 
         private Optional<Entry> entry(Line line) {
-            Matcher entry = ENTRY.matcher(COMMENT.matcher(line.text()).replaceFirst(""));
+            Matcher entry = ENTRY.matcher(withoutComment(line));
             if (!entry.matches()) {
                 return Optional.empty();
             }
-            boolean isExcluded = entry.group(1) != null;
-            Optional<Cidr> network = named(entry.group(2))
-                    .or(() -> Cidr.enclosing(entry.group(2)))
-                    .filter(parsed -> parsed.prefix() > 0);
+            boolean isExcluded = entry.group("excluded") != null;
+            String written = entry.group("network");
+            Optional<Cidr> network =
+                    alias(aliases, written).or(() -> Cidr.enclosing(written)).filter(parsed -> parsed.prefix() > 0);
             return Optional.of(new Entry(line.number(), line.text().strip(), isExcluded, network));
         }
 
-        private Optional<Cidr> named(String text) {
-            Matcher name = NAME.matcher(text);
-            return name.matches()
-                    ? Optional.ofNullable(aliases.get(name.group(2).toLowerCase(Locale.ROOT)))
-                    : Optional.empty();
+        private static String withoutComment(Line line) {
+            return COMMENT.matcher(line.text()).replaceFirst("");
         }
 
         /**
@@ -204,71 +223,76 @@ record FirewallFile(
          * error.
          */
         private Optional<Rule> rule(Line line) {
-            String rest = COMMENT.matcher(line.text()).replaceFirst("");
-            Matcher head = HEAD.matcher(rest);
-            if (rest.startsWith("|") || !head.find()) {
+            String text = withoutComment(line);
+            Matcher head = HEAD.matcher(text);
+            boolean isDisabled = text.startsWith("|");
+            if (isDisabled || !head.find()) {
                 return Optional.empty();
             }
-            String type = head.group(1).toLowerCase(Locale.ROOT);
-            String action = head.group(2);
-            rest = rest.substring(head.end());
-            Optional<String> macro = Optional.empty();
-            Matcher call = MACRO.matcher(action);
-            if (!type.equals("group") && call.matches()) {
-                macro = Optional.of(call.group(1));
-                action = call.group(2);
+            String type = lowerCase(head.group("type"));
+            Optional<Map<String, String>> parsed = parameters(type, text.substring(head.end()));
+            if (parsed.isEmpty()) {
+                return Optional.empty();
             }
-            Map<String, String> parameters = new HashMap<>();
-            while (!rest.isEmpty()) {
-                Matcher iface = INTERFACE.matcher(rest);
-                Matcher parameter = PARAMETER.matcher(rest);
-                if (iface.find()) {
-                    parameters.put("iface", iface.group(1));
-                    rest = rest.substring(iface.end());
-                } else if (!type.equals("group") && parameter.find()) {
-                    parameters.put(parameterName(parameter), parameter.group(4));
-                    rest = rest.substring(parameter.end());
-                } else {
-                    return Optional.empty();
-                }
-            }
+            Map<String, String> parameters = parsed.get();
+            Matcher macro = MACRO.matcher(head.group("action"));
+            boolean hasMacro = !type.equals("group") && macro.matches();
             return Optional.of(new Rule(
                     kind.file,
                     line.number(),
                     line.text().strip(),
                     type,
-                    action,
-                    macro,
+                    hasMacro ? macro.group("action") : head.group("action"),
+                    hasMacro ? Optional.of(macro.group("macro")) : Optional.empty(),
                     parameters,
-                    missing(parameters.get("source")) || missing(parameters.get("dest")),
+                    isUndefined(parameters.get("source")) || isUndefined(parameters.get("dest")),
                     Optional.of(line.name()).filter(name -> !name.isEmpty())));
         }
 
-        private static String parameterName(Matcher parameter) {
-            if (parameter.group(1) != null) {
-                return "proto";
+        /** Parses the text after the action; empty if it is invalid. A reference to a group can have only an interface. */
+        private static Optional<Map<String, String>> parameters(String type, String text) {
+            Map<String, String> parameters = new HashMap<>();
+            String rest = text;
+            while (!rest.isEmpty()) {
+                Matcher iface = INTERFACE.matcher(rest);
+                Matcher parameter = PARAMETER.matcher(rest);
+                if (iface.find()) {
+                    parameters.put("iface", iface.group("name"));
+                    rest = rest.substring(iface.end());
+                } else if (!type.equals("group") && parameter.find()) {
+                    // Only -p has no long name.
+                    parameters.put(
+                            Objects.requireNonNullElse(parameter.group("name"), "proto"), parameter.group("value"));
+                    rest = rest.substring(parameter.end());
+                } else {
+                    return Optional.empty();
+                }
             }
-            return parameter.group(2) != null ? parameter.group(2) : parameter.group(3);
+            return Optional.of(parameters);
         }
 
         /**
          * Whether a reference is undefined. References in host.fw point into cluster.fw, so code that has both files
          * resolves them.
          */
-        private boolean missing(@Nullable String reference) {
+        private boolean isUndefined(@Nullable String reference) {
             if (kind == Kind.HOST || reference == null) {
                 return false;
             }
             Matcher set = SET.matcher(reference);
             if (set.matches()) {
-                return !sets.containsKey(set.group(2));
+                return !sets.containsKey(set.group("name"));
             }
             Matcher name = NAME.matcher(reference);
-            return name.matches() && !aliases.containsKey(name.group(2).toLowerCase(Locale.ROOT));
+            return name.matches() && !aliases.containsKey(lowerCase(name.group("name")));
         }
     }
 
-    private static boolean accepted(Kind kind, String key, String value) {
+    private static String lowerCase(String text) {
+        return text.toLowerCase(Locale.ROOT);
+    }
+
+    private static boolean isValidOption(Kind kind, String key, String value) {
         return switch (key) {
             case "enable" -> value.matches(kind == Kind.CLUSTER ? "\\d{1,12}" : "[01]");
             case "nftables" -> value.matches("[01]");
@@ -336,17 +360,19 @@ record FirewallFile(
 
     /** Returns the network of an alias such as {@code admins} or {@code dc/admins}. */
     Optional<Cidr> alias(String reference) {
+        return alias(aliases, reference);
+    }
+
+    private static Optional<Cidr> alias(Map<String, Cidr> aliases, String reference) {
         Matcher name = NAME.matcher(reference);
-        return name.matches()
-                ? Optional.ofNullable(aliases.get(name.group(2).toLowerCase(Locale.ROOT)))
-                : Optional.empty();
+        return name.matches() ? Optional.ofNullable(aliases.get(lowerCase(name.group("name")))) : Optional.empty();
     }
 
     /** Returns the name of the set that {@code +admins} or {@code +dc/admins} refers to, if this file defines it. */
     Optional<String> setName(String reference) {
         Matcher set = SET.matcher(reference);
-        return set.matches() && !"sdn".equals(set.group(1)) && sets.containsKey(set.group(2))
-                ? Optional.of(set.group(2))
+        return set.matches() && !"sdn".equals(set.group("scope")) && sets.containsKey(set.group("name"))
+                ? Optional.of(set.group("name"))
                 : Optional.empty();
     }
 }

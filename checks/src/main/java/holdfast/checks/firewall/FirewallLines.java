@@ -63,9 +63,9 @@ record FirewallLines(List<Line> all) {
         }
     }
 
-    private static final Pattern PLAIN = Pattern.compile("(?i)\\[(options|aliases|rules)]");
+    private static final Pattern PLAIN = Pattern.compile("(?i)\\[(?<section>options|aliases|rules)]");
     private static final Pattern NAMED =
-            Pattern.compile("(?i)\\[(ipset|group)\\s+(\\S+)]\\s*(?:#\\s*(.*?)\\s*)?", Pattern.DOTALL);
+            Pattern.compile("(?i)\\[(?<section>ipset|group)\\s+(?<name>\\S+)]\\s*(?:#\\s*.*?\\s*)?", Pattern.DOTALL);
     private static final Pattern NAME = Pattern.compile("[A-Za-z][A-Za-z0-9_-]+");
     private static final int LONGEST_GROUP = 18;
     private static final int LONGEST_SET = 64;
@@ -101,19 +101,19 @@ record FirewallLines(List<Line> all) {
     private static Optional<Header> header(Kind kind, String text) {
         Matcher plain = PLAIN.matcher(text);
         if (plain.matches()) {
-            Section section = Section.valueOf(plain.group(1).toUpperCase(Locale.ROOT));
+            Section section = Section.valueOf(plain.group("section").toUpperCase(Locale.ROOT));
             return kind == Kind.HOST && section == Section.ALIASES
                     ? Optional.empty()
                     : Optional.of(new Header(section, ""));
         }
         Matcher named = NAMED.matcher(text);
         if (kind == Kind.CLUSTER && named.matches()) {
-            Section section = Section.valueOf(named.group(1).toUpperCase(Locale.ROOT));
-            String name = named.group(2).toLowerCase(Locale.ROOT);
-            boolean good = NAME.matcher(name).matches()
+            Section section = Section.valueOf(named.group("section").toUpperCase(Locale.ROOT));
+            String name = named.group("name").toLowerCase(Locale.ROOT);
+            boolean isValid = NAME.matcher(name).matches()
                     && name.length() <= (section == Section.GROUP ? LONGEST_GROUP : LONGEST_SET);
             // Proxmox VE warns about an invalid name and skips the entire section.
-            return Optional.of(good ? new Header(section, name) : new Header(Section.NONE, ""));
+            return Optional.of(isValid ? new Header(section, name) : new Header(Section.NONE, ""));
         }
         return Optional.empty();
     }

@@ -39,7 +39,9 @@ final class FirewallObstacles {
         SERVICE
     }
 
-    /** One reason, with what resolves it. */
+    private record Port(String protocol, int number) {}
+
+    /** One reason, with what resolves it. Each of its methods changes it and returns it, so that calls can be chained. */
     final class Reason {
         private final Harm harm;
         private final String why;
@@ -50,7 +52,7 @@ final class FirewallObstacles {
         private final List<Advice> steps = new ArrayList<>();
         private final List<String> lastSteps = new ArrayList<>();
         private final List<String> drops = new ArrayList<>();
-        private String subject = "";
+        private Optional<Port> subject = Optional.empty();
         private boolean removes;
 
         private Reason(Harm harm, String why) {
@@ -60,17 +62,18 @@ final class FirewallObstacles {
 
         /** Marks it as a guess about this port, which a query can {@link FirewallObstacles#withdraw}. */
         Reason about(String protocol, int port) {
-            subject = protocol + " " + port;
+            subject = Optional.of(new Port(protocol, port));
             return this;
         }
 
         /** Proposes entries for the policy. */
         Reason approving(String protocol, int port, Collection<Cidr> sources) {
             sources.forEach(source -> approvals.add(new Opening(protocol, port, source)));
-            return !sources.isEmpty()
-                    ? this
-                    : advising(KeptAccess.service(protocol, port, List.of())
-                            .step("add this to the policy, with the clients' network"));
+            if (sources.isEmpty()) {
+                advising(KeptAccess.service(protocol, port, List.of())
+                        .step("add this to the policy, with the clients' network"));
+            }
+            return this;
         }
 
         /** Proposes an ACCEPT rule that no policy entry can express, or that must take effect before the steps. */
@@ -81,7 +84,8 @@ final class FirewallObstacles {
 
         /** Replaces a line that every member uses, if {@code isShared}. */
         Reason allowing(String rule, boolean isShared) {
-            (isShared ? sharedRules : rules).add(rule);
+            List<String> proposals = isShared ? sharedRules : rules;
+            proposals.add(rule);
             return this;
         }
 
@@ -143,7 +147,7 @@ final class FirewallObstacles {
     }
 
     /** Adds a line of the firewall's files that blocks a required client. */
-    Reason blocked(Harm harm, Decision.Blocked block, String client, String rule) {
+    Reason addBlocked(Harm harm, Decision.Blocked block, String client, String rule) {
         Reason reason = add(
                 harm,
                 "%s %s %s, and holdfast does not reorder rules"
@@ -154,8 +158,9 @@ final class FirewallObstacles {
                 : reason.advising("narrow or remove " + block.by());
     }
 
+    /** Removes the reasons that were only a guess {@linkplain Reason#about about} this port. */
     void withdraw(String protocol, int port) {
-        reasons.removeIf(reason -> reason.subject.equals(protocol + " " + port));
+        reasons.removeIf(reason -> reason.subject.equals(Optional.of(new Port(protocol, port))));
     }
 
     boolean isEmpty() {
@@ -167,7 +172,6 @@ final class FirewallObstacles {
         List<CharSequence> advice = new ArrayList<>();
         List<Opening> approvals = all(reason -> reason.approvals);
         if (!approvals.isEmpty()) {
-
             advice.add(PolicyEntry.step("review these sources, and add them to the policy", entries(approvals)));
         }
         List<Integer> ports = all(reason -> reason.publicPorts).stream()

@@ -29,8 +29,8 @@ record ForeignRules(RequiredAccess access, FirewallObstacles obstacles) {
     static final String VPN_FIRST =
             "if administrators connect through a VPN on this node, first allow its port by a rule of its own, and list a TCP port in firewall.public_ports";
 
-    private static final Pattern PORTS = Pattern.compile("-p (tcp|udp) .*--dports? ([\\d:,]+)");
-    private static final Pattern PROFILE = Pattern.compile("dapp_([\\w%-]+)");
+    private static final Pattern PORTS = Pattern.compile("-p (?<protocol>tcp|udp) .*--dports? (?<ports>[\\d:,]+)");
+    private static final Pattern PROFILE = Pattern.compile("dapp_(?<name>[\\w%-]+)");
 
     /** Adds the rules that make an enabled firewall useless. */
     void refuse(Enabled.Facts facts) throws FirewallRefusal {
@@ -45,8 +45,8 @@ record ForeignRules(RequiredAccess access, FirewallObstacles obstacles) {
                 refuseOpen(rule);
             }
         }
-        if (!facts.isClusterEnabled() || facts.isHostDisabled()) {
-            Stream<Rule> configured = access.reach(facts.configured()).activeRules();
+        if (!facts.isEnabledForNode()) {
+            Stream<Rule> configured = access.reach(facts.inputPolicy()).activeRules();
             for (Rule rule : configured.filter(ForeignRules::acceptsAll).toList()) {
                 refuseOpen(rule.where());
             }
@@ -54,11 +54,12 @@ record ForeignRules(RequiredAccess access, FirewallObstacles obstacles) {
         narrow("a third-party rule accepts traffic from any address before the Proxmox VE rules apply", bypass);
     }
 
-    private List<Cidr> clients() throws FirewallRefusal {
+    /** Returns the clients that a manual step must allow first. Adds an obstacle if the policy does not approve one. */
+    private List<Cidr> verifyEssentialClients() throws FirewallRefusal {
         access.requireAdminNetworks();
         for (Cidr client : access.essentialClients()) {
             if (!access.isApproved(client)) {
-                access.unapprovedController(obstacles);
+                access.refuseUnapprovedController(obstacles);
             }
         }
         return access.essentialClients();
@@ -72,9 +73,9 @@ record ForeignRules(RequiredAccess access, FirewallObstacles obstacles) {
 
     private static boolean acceptsAll(Rule rule) {
         return ReachModel.accepts(rule, "tcp", 1)
-                && rule.macro().or(rule::group).isEmpty()
-                && Stream.of("source", "iface", "dest", "dport")
-                        .allMatch(key -> rule.parameter(key).isEmpty());
+                && rule.macro().isEmpty()
+                && rule.group().isEmpty()
+                && Stream.of("source", "iface", "dest", "dport").noneMatch(rule::has);
     }
 
     private void refuseOpen(String rule) throws FirewallRefusal {
@@ -82,7 +83,7 @@ record ForeignRules(RequiredAccess access, FirewallObstacles obstacles) {
                 Harm.EXPOSURE,
                 "a rule accepts traffic from any address, and holdfast cannot determine which clients need it: "
                         + rule);
-        for (Cidr client : clients()) {
+        for (Cidr client : verifyEssentialClients()) {
             // Members and storage use more ports than can be listed.
             String ports =
                     access.administrators().contains(client) ? " -p tcp -dport " + String.join(",", adminPorts()) : "";
@@ -130,8 +131,8 @@ record ForeignRules(RequiredAccess access, FirewallObstacles obstacles) {
     private static List<String> tcpPorts(String rule) {
         return PORTS.matcher(rule)
                 .results()
-                .filter(match -> match.group(1).equals("tcp"))
-                .flatMap(match -> Stream.of(match.group(2).split(",")))
+                .filter(match -> match.group("protocol").equals("tcp"))
+                .flatMap(match -> Stream.of(match.group("ports").split(",")))
                 .toList();
     }
 
@@ -143,7 +144,7 @@ record ForeignRules(RequiredAccess access, FirewallObstacles obstacles) {
                 portsByClient.merge(opening.source(), opening.ports(), (one, more) -> one + "," + more);
             }
         }
-        clients().forEach(client -> portsByClient.put(client, String.join(",", ports)));
+        verifyEssentialClients().forEach(client -> portsByClient.put(client, String.join(",", ports)));
         return portsByClient;
     }
 
@@ -177,8 +178,9 @@ record ForeignRules(RequiredAccess access, FirewallObstacles obstacles) {
     private static Optional<String> ufwName(String rule) {
         Stream<String> profile = PROFILE.matcher(rule)
                 .results()
-                .map(match -> Shell.word(match.group(1).replace("%20", " ")));
-        Stream<String> ports = PORTS.matcher(rule).results().map(match -> match.group(2) + "/" + match.group(1));
+                .map(match -> Shell.word(match.group("name").replace("%20", " ")));
+        Stream<String> ports =
+                PORTS.matcher(rule).results().map(match -> match.group("ports") + "/" + match.group("protocol"));
         return Stream.concat(profile, ports).findFirst();
     }
 }

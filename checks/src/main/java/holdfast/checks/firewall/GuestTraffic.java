@@ -30,6 +30,8 @@ record GuestTraffic(RequiredAccess access, FirewallPreview preview, TrafficFindi
     /** This text is compared with a saved plan, so its limit must not change. */
     private static final int SAVED_PLAN_RULE_LENGTH = 200;
 
+    private static final int MAX_TESTED_BRIDGES = 20;
+
     static final String GUESTS = ScriptFile.beside(GuestTraffic.class, "guests.pl");
 
     private enum BridgeUse {
@@ -57,10 +59,11 @@ record GuestTraffic(RequiredAccess access, FirewallPreview preview, TrafficFindi
                 .filter(bridge -> BridgedPaths.losesForwardedPorts(preview, bridge))
                 .map(this::describeLostForwarding)
                 .distinct()
-                .forEach(findings::ends);
-        Map<List<Object>, List<Obstacle>> byEffect = obstacles.stream()
+                .forEach(findings::addLoss);
+        record Effect(Harm harm, boolean isCertain) {}
+        Map<Effect, List<Obstacle>> byEffect = obstacles.stream()
                 .collect(Collectors.groupingBy(
-                        one -> List.of(one.harm(), one.sure()), LinkedHashMap::new, Collectors.toList()));
+                        one -> new Effect(one.harm(), one.sure()), LinkedHashMap::new, Collectors.toList()));
         byEffect.values().forEach(this::report);
         if (access.nftables()) {
             reportForwardRules(sections);
@@ -85,11 +88,11 @@ record GuestTraffic(RequiredAccess access, FirewallPreview preview, TrafficFindi
     private void reportForwardRules(Sections sections) {
         for (FirewallFile.Rule rule :
                 access.reach(InputPolicy.DROP).blocking("forward").toList()) {
-            findings.ends("traffic that %s routes and that %s blocks".formatted(access.node(), rule.where()));
+            findings.addLoss("traffic that %s routes and that %s blocks".formatted(access.node(), rule.where()));
         }
         String vnets = sections.required("vnet-firewalls");
         if (!vnets.isEmpty()) {
-            findings.ends("traffic that the firewalls of these VNets do not allow: " + vnets);
+            findings.addLoss("traffic that the firewalls of these VNets do not allow: " + vnets);
         }
     }
 
@@ -103,31 +106,33 @@ record GuestTraffic(RequiredAccess access, FirewallPreview preview, TrafficFindi
                         .formatted(access.node());
         boolean hasGuests = sections.required("bridges").lines().anyMatch(line -> line.endsWith(" used"));
         if (hasGuests) {
-            findings.note(text);
+            findings.addNote(text);
         } else {
-            findings.caveat(text);
+            findings.addCaveat(text);
         }
     }
 
     private void reportGuestFirewalls(List<Bridge> bridges) {
-        if (!bridges.isEmpty()
+        boolean areBypassed = !bridges.isEmpty()
                 && bridges.stream()
-                        .limit(20)
-                        .allMatch(bridge -> BridgedPaths.bypassesGuestFirewalls(preview, bridge))) {
-            findings.note(
+                        .limit(MAX_TESTED_BRIDGES)
+                        .allMatch(bridge -> BridgedPaths.bypassesGuestFirewalls(preview, bridge));
+        if (areBypassed) {
+            findings.addNote(
                     "a rule in FORWARD on %s accepts bridged IPv4 traffic before the Proxmox VE chains, so the rules of the guests' own firewalls will not filter it"
                             .formatted(access.node()));
-            findings.ends(Change.Precondition.ends(
+            findings.addLoss(Change.Precondition.ends(
                     "other traffic of guests on %s with their own firewall may end".formatted(access.node()),
                     Perl.command(GUESTS)));
             return;
         }
-        findings.ends(Change.Precondition.ends(
+        findings.addLoss(Change.Precondition.ends(
                 "traffic of guests on %s that their own firewall does not allow".formatted(access.node()),
                 Perl.command(GUESTS)));
-        if (!bridges.isEmpty()
-                && !access.cluster().sets().getOrDefault("blacklist", List.of()).isEmpty()) {
-            findings.ends("traffic from the IP set 'blacklist' to guests with firewall=1");
+        boolean hasBlacklist =
+                !access.cluster().sets().getOrDefault("blacklist", List.of()).isEmpty();
+        if (hasBlacklist && !bridges.isEmpty()) {
+            findings.addLoss("traffic from the IP set 'blacklist' to guests with firewall=1");
         }
     }
 
@@ -143,7 +148,7 @@ record GuestTraffic(RequiredAccess access, FirewallPreview preview, TrafficFindi
         Obstacle first = same.getFirst();
         String qualifier = first.sure() && first.harm() != Harm.MASQUERADED ? "" : " may end";
         String effect = first.harm() == Harm.NOT_TRANSLATED ? "makes it skip" : "subjects it to";
-        findings.ends("bridged traffic on %s of %s%s, because bridge netfilter %s %s"
+        findings.addLoss("bridged traffic on %s of %s%s, because bridge netfilter %s %s"
                 .formatted(bridges(same), access.node(), qualifier, effect, rules(same, 20)));
     }
 
@@ -181,7 +186,7 @@ record GuestTraffic(RequiredAccess access, FirewallPreview preview, TrafficFindi
             return "on %s, limit this rule to the routed source networks and to their outgoing interface (saddr, oifname): %s"
                     .formatted(access.node(), obstacle.rule());
         }
-        String subnets = exemptedSubnets(obstacle);
+        List<String> subnets = exemptedSubnets(obstacle);
         boolean isIptablesRedirect = obstacle.harm() == Harm.REDIRECTED && !isNft;
         if (isIptablesRedirect
                 && subnets.isEmpty()
@@ -204,22 +209,22 @@ record GuestTraffic(RequiredAccess access, FirewallPreview preview, TrafficFindi
      * Returns the destinations to exempt from a redirect; empty for all. On an internal network, the rule must still apply
      * to the traffic that the node routes.
      */
-    private String exemptedSubnets(Obstacle obstacle) {
+    private List<String> exemptedSubnets(Obstacle obstacle) {
         Bridge bridge = obstacle.bridge();
         if (obstacle.harm() != Harm.REDIRECTED
                 || bridge.isFirewallBridge()
                 || preview.filter().isUplink(bridge.name())) {
-            return "";
+            return List.of();
         }
         boolean ipv6 = obstacle.chain().tool().startsWith("ip6");
         return preview.filter().networks(bridge.name()).stream()
                 .filter(network -> network.isIpv6() == ipv6 && !network.isLinkLocal())
                 .map(Cidr::shortest)
-                .collect(Collectors.joining(","));
+                .toList();
     }
 
     /** Returns the command that inserts a rule which keeps the bridged traffic away from the obstacle. */
-    private static String exemptionCommand(Obstacle obstacle, String subnets) {
+    private static String exemptionCommand(Obstacle obstacle, List<String> subnets) {
         Chain chain = obstacle.chain();
         Bridge bridge = obstacle.bridge();
         String wildcard = isNft(obstacle) ? "*" : "+";
@@ -235,13 +240,13 @@ record GuestTraffic(RequiredAccess access, FirewallPreview preview, TrafficFindi
             return iptablesInsert(chain) + " -m physdev --physdev-is-bridged -j ACCEPT";
         }
         // Before routing, it is not known yet whether a packet is bridged.
-        String destination = subnets.isEmpty() ? "" : " -d " + subnets;
+        String destination = subnets.isEmpty() ? "" : " -d " + String.join(",", subnets);
         return iptablesInsert(chain)
                 + " -i %s%s -m addrtype ! --dst-type LOCAL -j ACCEPT".formatted(Shell.word(link), destination);
     }
 
-    private static String nftExemption(Chain chain, String link, String subnets) {
-        String destination = subnets.isEmpty() ? "" : " ip daddr { " + subnets + " }";
+    private static String nftExemption(Chain chain, String link, List<String> subnets) {
+        String destination = subnets.isEmpty() ? "" : " ip daddr { " + String.join(",", subnets) + " }";
         String match = chain.stage().equals("forward")
                 ? "iifname \"%1$s\" oifname \"%1$s\"".formatted(link)
                 : "iifname \"%s\"%s fib daddr type != local".formatted(link, destination);

@@ -127,7 +127,7 @@ record IgnoredLine(String file, int number, String text, String why, boolean blo
                         host.rules().stream(),
                         cluster.groups().values().stream().flatMap(List::stream))
                 .flatMap(rules -> rules)
-                .filter(rule -> rule.action().matches("DROP|REJECT"))
+                .filter(rule -> rule.blocks())
                 .flatMap(rule -> rule.parameters().values().stream())
                 .map(value -> value.toLowerCase(Locale.ROOT).replace("+dc/", "+"))
                 .toList();
@@ -160,15 +160,14 @@ record IgnoredLine(String file, int number, String text, String why, boolean blo
      */
     static Stream<IgnoredLine> withoutGroup(FirewallFile cluster, FirewallFile host) {
         return Stream.concat(cluster.rules().stream(), host.rules().stream())
-                .filter(rule -> rule.type().equals("group") && !cluster.groups().containsKey(rule.action()))
+                .filter(rule -> rule.refersToGroup() && !cluster.groups().containsKey(rule.action()))
                 .map(rule -> withoutGroup(rule, cluster));
     }
 
     private static IgnoredLine withoutGroup(FirewallFile.Rule rule, FirewallFile cluster) {
         String name = rule.action().toLowerCase(Locale.ROOT);
         String hint = cluster.groups().containsKey(name) ? "; write its name in lower case" : "";
-        boolean blocks = cluster.groups().getOrDefault(name, List.of()).stream()
-                .anyMatch(inner -> inner.action().matches("DROP|REJECT"));
+        boolean blocks = cluster.groups().getOrDefault(name, List.of()).stream().anyMatch(inner -> inner.blocks());
         return new IgnoredLine(
                 rule.file(), rule.line(), withoutComment(rule.text()), "no such security group" + hint, blocks);
     }

@@ -37,6 +37,15 @@ record KnownClient(
     /** The ports for which the query can find clients, apart from those that the NFS configuration sets. */
     static final Set<Integer> PORTS = Set.of(25, 53, 111, 123, 161, 445, 514, 873, 2049, 4949, 5666, 10_050);
 
+    /** The output of {@link #QUERY}. Only a plan runs the query, and a scan does not. */
+    record QueryResult(boolean hasRun, List<String> lines) {
+        static final QueryResult NOT_RUN = new QueryResult(/* hasRun= */ false, List.of());
+
+        static QueryResult of(List<String> lines) {
+            return new QueryResult(/* hasRun= */ true, lines);
+        }
+    }
+
     /** Parses the output of {@link #QUERY}. */
     static List<KnownClient> parse(List<String> lines) throws FirewallRefusal {
         List<KnownClient> clients = new ArrayList<>();
@@ -62,13 +71,34 @@ record KnownClient(
         return Set.of("rmtab", "storage", "showmount").contains(origin);
     }
 
+    boolean isFromNfsExports() {
+        return origin.equals("the NFS exports");
+    }
+
+    /** Whether it is a storage that only lists the exports. */
+    boolean runsShowmount() {
+        return origin.equals("showmount");
+    }
+
+    /** Whether it is the ACME service, which connects to a port that is open only during a renewal. */
+    boolean isAcmeService() {
+        return origin.equals("ACME");
+    }
+
+    boolean isWireGuardPeer() {
+        return origin.equals("WireGuard");
+    }
+
+    boolean isAnyAddress() {
+        return client.equals("any");
+    }
+
     boolean isFor(Listener service) {
         return protocol.equals(service.protocol()) && port == service.port();
     }
 
     /** Empty for a pattern, and for a large part of the internet, which only the operator may open a port to. */
     Optional<Cidr> network() {
-        return Cidr.enclosing(client)
-                .filter(network -> !ExposedPorts.isLargeShare(AddressSet.of(network.isIpv6(), List.of(network))));
+        return Cidr.enclosing(client).filter(network -> !ExposedPorts.isLargeShare(AddressSet.of(network)));
     }
 }

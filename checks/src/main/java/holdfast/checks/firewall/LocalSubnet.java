@@ -131,7 +131,7 @@ public final class LocalSubnet {
     private static boolean isAllowedByRule(Cidr subnet, Enabled.Facts facts) {
         return Stream.concat(facts.cluster().stream(), facts.host().stream())
                 .flatMap(file -> file.rules().stream())
-                .anyMatch(rule -> rule.action().equals("ACCEPT")
+                .anyMatch(rule -> rule.accepts()
                         && subnet.shortest().equals(rule.parameters().get("source")));
     }
 
@@ -182,7 +182,7 @@ public final class LocalSubnet {
     }
 
     private List<CharSequence> manualSteps() throws FirewallRefusal {
-        List<Cidr> members = access.memberList();
+        List<Cidr> members = access.memberAddresses();
         List<CharSequence> advice = new ArrayList<>();
         String approval = "if you trust every host in %s, add it to the policy, and skip the other steps"
                 .formatted(subnet.shortest());

@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -22,6 +23,7 @@ import java.util.stream.Stream;
 final class LossText {
 
     private static final int MAX_NETWORKS = 40;
+    private static final int FEW_NETWORKS = 6;
 
     /**
      * What some services have in common.
@@ -45,12 +47,14 @@ final class LossText {
     /** Adds a service with its results for the node's addresses. */
     void add(String service, List<Loss> losses) {
         if (byFamily(losses).stream().noneMatch(merged -> differsByAddress(merged, losses))) {
-            add(service, "", losses);
+            add(service, /* where= */ "", losses);
             return;
         }
         Map<List<AddressSet>, List<Loss>> byResult = losses.stream()
                 .collect(Collectors.groupingBy(
-                        loss -> List.of(loss.ends(), loss.mayEnd()), LinkedHashMap::new, Collectors.toList()));
+                        loss -> List.of(loss.blocked(), loss.possiblyBlocked()),
+                        LinkedHashMap::new,
+                        Collectors.toList()));
         for (List<Loss> same : byResult.values()) {
             List<String> addresses = same.stream()
                     .map(loss -> Cidr.of(loss.to()).shortest())
@@ -63,36 +67,40 @@ final class LossText {
     /** Whether the merged result is uncertain for a source whose result is certain at one of the node's addresses. */
     private static boolean differsByAddress(Loss merged, List<Loss> losses) {
         return losses.stream()
-                .filter(loss -> loss.ends().isIpv6() == merged.ends().isIpv6())
-                .map(loss -> loss.ends().or(loss.kept()))
-                .anyMatch(certain -> !certain.and(merged.mayEnd()).isEmpty());
+                .filter(loss -> loss.isIpv6() == merged.isIpv6())
+                .map(loss -> loss.blocked().or(loss.kept()))
+                .anyMatch(certain -> certain.overlaps(merged.possiblyBlocked()));
     }
 
     private void add(String service, String where, List<Loss> losses) {
         List<Loss> families = byFamily(losses);
         List<Cidr> own = losses.stream().map(loss -> Cidr.of(loss.to())).toList();
-        for (String hosts : List.of(describeBlocked(families, own), describePossiblyBlocked(families, own))) {
-            if (!hosts.isEmpty()) {
-                services.computeIfAbsent(new Line(where, hosts), _ -> new LinkedHashSet<>())
-                        .add(service);
-            }
-        }
+        describeBlocked(families, own).ifPresent(hosts -> addToLine(new Line(where, hosts), service));
+        describePossiblyBlocked(families, own).ifPresent(hosts -> addToLine(new Line(where, hosts), service));
+    }
+
+    private void addToLine(Line line, String service) {
+        services.computeIfAbsent(line, _ -> new LinkedHashSet<>()).add(service);
     }
 
     /** Merges the results into one for each address family. */
     private static List<Loss> byFamily(List<Loss> losses) {
         return Stream.of(false, true)
-                .flatMap(ipv6 -> losses.stream().filter(loss -> loss.ends().isIpv6() == ipv6).reduce(Loss::or).stream())
+                .flatMap(ipv6 -> losses.stream().filter(loss -> loss.isIpv6() == ipv6).reduce(Loss::or).stream())
                 .toList();
     }
 
     /** Lists the hosts that keep a service if most lose it, and otherwise those that lose it. */
-    private String describeBlocked(List<Loss> families, List<Cidr> own) {
-        Function<Loss, AddressSet> others = otherThan(Loss::ends);
-        if (!isShorterToListOthers(families, Loss::ends)) {
-            String blocked = networks(families.stream().map(Loss::ends), own);
-            return blocked.isEmpty() ? "" : "no longer from " + blocked;
+    private Optional<String> describeBlocked(List<Loss> families, List<Cidr> own) {
+        if (isShorterToListOthers(families, Loss::blocked)) {
+            return Optional.of(describeRemaining(families, own));
         }
+        String blocked = networks(families.stream().map(Loss::blocked), own);
+        return blocked.isEmpty() ? Optional.empty() : Optional.of("no longer from " + blocked);
+    }
+
+    private String describeRemaining(List<Loss> families, List<Cidr> own) {
+        Function<Loss, AddressSet> others = otherThan(Loss::blocked);
         String kept = networks(families.stream().map(others), own);
         if (kept.isEmpty()) {
             return "closed";
@@ -100,43 +108,47 @@ final class LossText {
         // A family that stays open to most hosts can still lose some.
         Stream<Loss> mostlyOpen =
                 families.stream().filter(loss -> others.apply(loss).isMajority());
-        String exceptions = networks(mostlyOpen.map(Loss::ends), own);
+        String exceptions = networks(mostlyOpen.map(Loss::blocked), own);
         boolean hasIpv6 = own.stream().anyMatch(address -> address.isIpv6() && !address.isLinkLocal());
         boolean closesIpv6 = families.stream()
-                .filter(loss -> loss.ends().isIpv6())
-                .anyMatch(loss -> !loss.ends().isEmpty() && others.apply(loss).isEmpty());
+                .filter(Loss::isIpv6)
+                .anyMatch(
+                        loss -> !loss.blocked().isEmpty() && others.apply(loss).isEmpty());
         return "only from " + kept + (exceptions.isEmpty() ? "" : ", but not from " + exceptions)
                 + (hasIpv6 && closesIpv6 ? ", and not over IPv6" : "");
     }
 
-    private String describePossiblyBlocked(List<Loss> families, List<Cidr> own) {
-        if (!isShorterToListOthers(families, Loss::mayEnd)) {
-            String affected = networks(families.stream().map(Loss::mayEnd), own);
-            return affected.isEmpty() ? "" : "may end for " + affected;
+    private Optional<String> describePossiblyBlocked(List<Loss> families, List<Cidr> own) {
+        if (isShorterToListOthers(families, Loss::possiblyBlocked)) {
+            String others = networks(families.stream().map(otherThan(Loss::possiblyBlocked)), own);
+            return Optional.of(others.isEmpty() ? "may end" : "may end, except for " + others);
         }
-        String others = networks(families.stream().map(otherThan(Loss::mayEnd)), own);
-        return others.isEmpty() ? "may end" : "may end, except for " + others;
+        String affected = networks(families.stream().map(Loss::possiblyBlocked), own);
+        return affected.isEmpty() ? Optional.empty() : Optional.of("may end for " + affected);
     }
 
     /** Selects the sources that had access, apart from the affected ones. */
     private static Function<Loss, AddressSet> otherThan(Function<Loss, AddressSet> affected) {
-        return loss -> loss.kept().or(loss.lost()).minus(affected.apply(loss));
+        return loss -> loss.formerSources().minus(affected.apply(loss));
     }
 
     private static boolean isShorterToListOthers(List<Loss> families, Function<Loss, AddressSet> affected) {
-        Function<Loss, AddressSet> others = otherThan(affected);
+        List<AddressSet> affectedSets = families.stream().map(affected).toList();
+        if (affectedSets.stream().anyMatch(AddressSet::isMajority)) {
+            return true;
+        }
+        List<AddressSet> otherSets = families.stream().map(otherThan(affected)).toList();
+        int affectedCount = countNetworks(affectedSets);
+        if (affectedCount <= FEW_NETWORKS || otherSets.stream().anyMatch(AddressSet::isMajority)) {
+            return false;
+        }
         // A network without one host consists of many small networks.
-        boolean isScattered = count(families, affected) > 6
-                && count(families, others) * 3 < count(families, affected)
-                && families.stream().map(others).anyMatch(set -> !set.isEmpty())
-                && families.stream().map(others).noneMatch(AddressSet::isMajority);
-        return isScattered || families.stream().map(affected).anyMatch(AddressSet::isMajority);
+        boolean hasOthers = otherSets.stream().anyMatch(set -> !set.isEmpty());
+        return hasOthers && countNetworks(otherSets) * 3 < affectedCount;
     }
 
-    private static int count(List<Loss> families, Function<Loss, AddressSet> part) {
-        return families.stream()
-                .mapToInt(loss -> part.apply(loss).networks(1000).size())
-                .sum();
+    private static int countNetworks(List<AddressSet> sets) {
+        return sets.stream().mapToInt(set -> set.networks(1000).size()).sum();
     }
 
     private String networks(Stream<AddressSet> sets, List<Cidr> own) {
@@ -151,8 +163,7 @@ final class LossText {
         AddressSet cluster = AddressSet.of(set.isIpv6(), members);
         boolean hasAllMembers =
                 cluster.minus(set).minus(AddressSet.of(set.isIpv6(), own)).isEmpty();
-        Predicate<Cidr> isOfMembers = network ->
-                hasAllMembers && AddressSet.of(network).minus(cluster).isEmpty();
+        Predicate<Cidr> isOfMembers = network -> hasAllMembers && cluster.covers(AddressSet.of(network));
         return set.networks(10_000).stream()
                 .flatMap(LossText::splitPair)
                 .filter(network -> !own.contains(network))

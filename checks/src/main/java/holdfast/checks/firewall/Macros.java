@@ -118,21 +118,20 @@ final class Macros {
 
     private static Map<String, List<Ports>> table(String mark) {
         Map<String, List<Ports>> macros = new HashMap<>();
-        TABLE.lines().forEach(line -> {
+        for (String line : TABLE.lines().toList()) {
             String[] words = line.split(" ");
-            macros.put(
-                    words[0].toLowerCase(Locale.ROOT),
-                    Stream.of(words)
-                            .skip(1)
-                            .filter(word -> word.matches(mark + "[0-9:]+"))
-                            .map(word -> word.substring(mark.length()))
-                            .map(Macros::ports)
-                            .toList());
-        });
+            List<Ports> ports = Stream.of(words)
+                    .skip(1)
+                    .filter(word -> word.matches(mark + "[0-9:]+"))
+                    .map(word -> ports(word.substring(mark.length())))
+                    .toList();
+            macros.put(words[0].toLowerCase(Locale.ROOT), ports);
+        }
         return Map.copyOf(macros);
     }
 
-    private static Ports ports(String text) {
+    /** Parses a port, or a range such as {@code 5900:5999}. */
+    static Ports ports(String text) {
         String[] ends = text.split(":");
         return new Ports(Integer.parseInt(ends[0]), Integer.parseInt(ends[ends.length - 1]));
     }

@@ -38,7 +38,7 @@ record MissingLines(RequiredAccess present, ReachModel reach) {
         if (!hasMarkedEntry && marked(Mark.PING).isEmpty()) {
             return List.of();
         }
-        return present.memberList().stream()
+        return present.memberAddresses().stream()
                 .filter(member -> !member.isWithin(present.subnet()))
                 .filter(member -> isMissing(new Opening("tcp", RequiredAccess.API, member)))
                 .toList();
@@ -56,7 +56,7 @@ record MissingLines(RequiredAccess present, ReachModel reach) {
 
     private List<Cidr> clients() throws FirewallRefusal {
         List<Cidr> clients = new ArrayList<>(present.adminNetworks());
-        clients.addAll(present.memberList());
+        clients.addAll(present.memberAddresses());
         return clients;
     }
 
@@ -98,7 +98,7 @@ record MissingLines(RequiredAccess present, ReachModel reach) {
                     && marked(Mark.MEMBER).stream()
                             .anyMatch(rule -> ReachModel.accepts(rule, listener.protocol(), listener.port()));
             if (isForMembers) {
-                present.memberAddresses().forEach((address, name) -> {
+                present.memberNamesByAddress().forEach((address, name) -> {
                     Opening opening = new Opening(listener.protocol(), listener.port(), address);
                     if (!name.equals(present.node()) && isMissing(opening)) {
                         missing.put(opening, name);

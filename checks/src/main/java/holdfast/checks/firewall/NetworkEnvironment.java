@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -59,10 +58,25 @@ record NetworkEnvironment(
      * @param program empty if the kernel itself listens
      */
     record Listener(String protocol, int port, String program) {
+        boolean isTcp() {
+            return protocol.equals("tcp");
+        }
+
+        boolean isUdp() {
+            return protocol.equals("udp");
+        }
+
+        boolean belongsToKernel() {
+            return program.isEmpty();
+        }
+
+        boolean belongsToCeph() {
+            return program.startsWith("ceph-");
+        }
+
         /** With the well-known name of its port, if there is one. */
         String describe() {
-            String name = (protocol.equals("tcp") ? TCP : UDP)
-                    .getOrDefault(port, Clean.line(program, SAVED_PLAN_PROGRAM_LENGTH));
+            String name = (isTcp() ? TCP : UDP).getOrDefault(port, Clean.line(program, SAVED_PLAN_PROGRAM_LENGTH));
             return new Listener(protocol, port, name).toString();
         }
 
@@ -77,11 +91,11 @@ record NetworkEnvironment(
         boolean isStandard() {
             return port == 111
                     || program.matches("sshd.*|pveproxy.*|spiceproxy.*|corosync|rpcbind|dhclient")
-                    || (protocol.equals("tcp") && port == 22);
+                    || (isTcp() && port == 22);
         }
 
         boolean isWellKnown() {
-            return (protocol.equals("tcp") ? TCP : UDP).containsKey(port);
+            return (isTcp() ? TCP : UDP).containsKey(port);
         }
 
         @Override
@@ -117,7 +131,7 @@ record NetworkEnvironment(
             Map.entry(9100, "node exporter"));
 
     private static final Pattern INSECURE = Pattern.compile("(?m)^migration:(.*type=|\\s*)insecure\\b");
-    private static final Pattern NETWORK = Pattern.compile("[:,\\s]network=([0-9a-fA-F.:/]+)");
+    private static final Pattern NETWORK = Pattern.compile("[:,\\s]network=(?<network>[0-9a-fA-F.:/]+)");
 
     NetworkEnvironment {
         listeners = List.copyOf(listeners);
@@ -181,12 +195,20 @@ record NetworkEnvironment(
     }
 
     private static List<RequiredPath> guestServices(List<ListeningSocket> sockets, KernelRules rules) {
-        return sockets.stream().noneMatch(socket -> !socket.isLocal() && (socket.port() == 53 || socket.port() == 67))
-                ? List.of()
-                : rules.packetFilter().stream()
-                        .flatMap(filter -> RequiredPath.all(filter).stream())
-                        .filter(RequiredPath::forGuests)
-                        .toList();
+        boolean hasDnsOrDhcp =
+                sockets.stream().anyMatch(socket -> !socket.isLocal() && (socket.port() == 53 || socket.port() == 67));
+        if (!hasDnsOrDhcp) {
+            return List.of();
+        }
+        return rules.packetFilter().stream()
+                .flatMap(filter -> RequiredPath.all(filter).stream())
+                .filter(RequiredPath::forGuests)
+                .toList();
+    }
+
+    /** Whether the node provides a service to guests on this port. */
+    boolean servesGuests(int port) {
+        return guestServices.stream().anyMatch(path -> path.connection().port() == port);
     }
 
     NetworkEnvironment withoutClient() {
@@ -233,14 +255,11 @@ record NetworkEnvironment(
     }
 
     private static List<Cidr> networks(String text) {
-        List<Cidr> networks = new ArrayList<>();
-        Matcher network = NETWORK.matcher(text);
-        while (network.find()) {
-            Cidr.enclosing(network.group(1))
-                    .filter(found -> !networks.contains(found))
-                    .ifPresent(networks::add);
-        }
-        return networks;
+        return NETWORK.matcher(text)
+                .results()
+                .flatMap(match -> Cidr.enclosing(match.group("network")).stream())
+                .distinct()
+                .toList();
     }
 
     /** The first columns of /proc/net/route. */
@@ -315,7 +334,7 @@ record NetworkEnvironment(
         TreeSet<Integer> ports = new TreeSet<>();
         clientPort.ifPresent(ports::add);
         listeners.stream()
-                .filter(listener -> listener.protocol().equals("tcp"))
+                .filter(Listener::isTcp)
                 .filter(listener ->
                         listener.program().equals("sshd") || listener.program().equals("dropbear"))
                 .forEach(listener -> ports.add(listener.port()));

@@ -59,9 +59,9 @@ record NodeTraffic(
      * @param sections the output of {@code paths.pl}
      */
     LossText.Sentence compare(Sections sections, Tunnels tunnels) throws FirewallRefusal {
-        List<Cidr> members = access.memberList();
+        List<Cidr> members = access.memberAddresses();
         LossText standardText = new LossText(members);
-        ping(standardText);
+        comparePing(standardText);
         List<Protocol> protocols =
                 RowFormat.words(Protocol.class).all(sections.required("protocols"), "unrecognized input: %s");
         PossibleClients clients = PossibleClients.of(sections, filter, access.administrators());
@@ -82,7 +82,8 @@ record NodeTraffic(
                 addedText.add(name, losses);
             }
         });
-        standardText.add("ICMP timestamps", paths.toNode(PacketKind.TIMESTAMP_REQUEST, /* ipv6= */ false, 0));
+        standardText.add(
+                "ICMP timestamps", paths.toNode(PacketKind.TIMESTAMP_REQUEST, /* ipv6= */ false, /* port= */ 0));
         standardText.add("IPv6 multicast listener queries", listenerQueries());
 
         addedText.lines(access.node()).forEach(line -> reportLoss(line, services));
@@ -140,7 +141,7 @@ record NodeTraffic(
                 services.standard.add(name);
             }
             for (Loss loss : losses) {
-                services.lossesOf(name).add(isCorosync(socket) ? keeping(loss, members) : loss);
+                services.lossesOf(name).add(isCorosync(socket) ? keepingPeers(loss, members) : loss);
             }
             if (socket.transport() == Transport.TCP) {
                 services.byTcpPort
@@ -154,7 +155,7 @@ record NodeTraffic(
         protocols.forEach(protocol -> findings.obstacles().withdraw(protocol.name(), protocol.port()));
         for (Protocol protocol : protocols) {
             boolean isRedundant =
-                    protocol.peer().equals("any") && protocols.stream().anyMatch(protocol::isDetailedBy);
+                    protocol.acceptsAnyPeer() && protocols.stream().anyMatch(protocol::isDetailedBy);
             if (!isRedundant) {
                 List<Loss> losses = paths.toNode(PacketKind.of(protocol.number()), protocol.ipv6(), protocol.port());
                 // A tunnel over UDP is already named with its socket.
@@ -185,12 +186,12 @@ record NodeTraffic(
         List<PolicyEntry> entries = line.services().stream()
                 .flatMap(name -> entry(services.listener(name), services.lossesOf(name)).stream())
                 .toList();
-        findings.ends(line.text(), line.identity(), entries);
+        findings.addLoss(line.text(), line.identity(), entries);
     }
 
     private void reportBlockedOutput() {
         for (FirewallFile.Rule rule : reach.blocking("out").toList()) {
-            findings.ends("outgoing traffic of %s that %s blocks".formatted(access.node(), rule.where()));
+            findings.addLoss("outgoing traffic of %s that %s blocks".formatted(access.node(), rule.where()));
         }
         for (boolean ipv6 : List.of(false, true)) {
             paths.untrackedReplies(ipv6).keySet().forEach(this::refuseUntracked);
@@ -232,7 +233,7 @@ record NodeTraffic(
 
     private void noteFirewall(String name, Pattern rule, Sections sections) {
         if (sections.all().values().stream().map(Sections.Section::text).anyMatch(rule.asPredicate())) {
-            findings.note("%s also filters on %s, and its rules are not copied to the Proxmox VE firewall"
+            findings.addNote("%s also filters on %s, and its rules are not copied to the Proxmox VE firewall"
                     .formatted(name, access.node()));
         }
     }
@@ -243,12 +244,14 @@ record NodeTraffic(
             case "udp" -> PacketKind.UDP;
             default -> PacketKind.of(Integer.parseInt(socket.protocol()));
         };
-        return Stream.of(false, true)
-                .flatMap(ipv6 -> paths.toNode(packets, ipv6, socket.port()).stream()
-                        .map(loss -> new Tunnels.Sources(loss.kept(), loss.lost()))
-                        .reduce(NodeTraffic::throughEitherAddress)
-                        .stream())
-                .toList();
+        List<Tunnels.Sources> byFamily = new ArrayList<>();
+        for (boolean ipv6 : List.of(false, true)) {
+            paths.toNode(packets, ipv6, socket.port()).stream()
+                    .map(loss -> new Tunnels.Sources(loss.kept(), loss.lost()))
+                    .reduce(NodeTraffic::throughEitherAddress)
+                    .ifPresent(byFamily::add);
+        }
+        return byFamily;
     }
 
     /** A rule can name the one address of the node that the peers use. */
@@ -257,6 +260,7 @@ record NodeTraffic(
         return new Tunnels.Sources(kept, one.lost().or(other.lost()).minus(kept));
     }
 
+    /** A socket that systemd holds is named after its unit. */
     private static String name(Listener listener, Sections sections) {
         return sections.text("units")
                 .orElse("")
@@ -268,7 +272,7 @@ record NodeTraffic(
     }
 
     /** Names the networks that members share, but that no file of the cluster names, so that nothing keeps them open. */
-    void otherNetworks(MemberAddresses members) {
+    void reportOtherMemberNetworks(MemberAddresses members) {
         List<Cidr> own = filter.links().stream()
                 .flatMap(link -> Stream.of(false, true).flatMap(ipv6 -> filter.addresses(link, ipv6).stream()))
                 .map(Cidr::of)
@@ -282,26 +286,31 @@ record NodeTraffic(
             AddressSet others = AddressSet.of(
                     network.isIpv6(),
                     all.stream().filter(address -> !own.contains(address)).toList());
-            if (!others.isEmpty()
-                    && paths.toNode(PacketKind.TCP, network.isIpv6(), 8006).stream()
-                            .anyMatch(loss -> !loss.lost().and(others).isEmpty())) {
-                findings.ends(
+            if (!others.isEmpty() && blocksApiFor(others)) {
+                findings.addLoss(
                         "SSH, the API and migration between the members through %s, which is in neither corosync.conf nor datacenter.cfg"
                                 .formatted(network));
-                findings.note("to keep the members' connections through %s, add to firewall.admin_networks: %s"
+                findings.addNote("to keep the members' connections through %s, add to firewall.admin_networks: %s"
                         .formatted(network, Cidr.list(all)));
             }
         }
     }
 
+    private boolean blocksApiFor(AddressSet sources) {
+        return paths.toNode(PacketKind.TCP, sources.isIpv6(), RequiredAccess.API).stream()
+                .anyMatch(loss -> loss.lost().overlaps(sources));
+    }
+
     /** Names the observed traffic that ends. */
-    void observed(ObservedTraffic observed) throws FirewallRefusal {
-        List<Cidr> members = access.memberList();
-        Map<List<Object>, Loss> cache = new HashMap<>();
-        Function<Flow, Loss> result =
-                flow -> cache.computeIfAbsent(List.of(flow.kind(), flow.connection()), _ -> compareFlow(flow, members));
-        observed.reportBlocked(flow -> result.apply(flow).ends().contains(flow.source()), this::hasListener);
-        observed.reportPossiblyBlocked(flow -> result.apply(flow).mayEnd().contains(flow.source()), this::hasListener);
+    void reportObserved(ObservedTraffic observed) throws FirewallRefusal {
+        List<Cidr> members = access.memberAddresses();
+        record Destination(PacketKind packets, ConnectionAttempt connection) {}
+        Map<Destination, Loss> cache = new HashMap<>();
+        Function<Flow, Loss> result = flow ->
+                cache.computeIfAbsent(new Destination(flow.kind(), flow.connection()), _ -> compareFlow(flow, members));
+        observed.reportBlocked(flow -> result.apply(flow).blocked().contains(flow.source()), this::hasListener);
+        observed.reportPossiblyBlocked(
+                flow -> result.apply(flow).possiblyBlocked().contains(flow.source()), this::hasListener);
     }
 
     private Loss compareFlow(Flow flow, List<Cidr> members) {
@@ -310,7 +319,7 @@ record NodeTraffic(
         int port = flow.connection().port();
         boolean isToCorosync =
                 filter.sockets().stream().anyMatch(socket -> isCorosync(socket) && socket.port() == port);
-        return isToCorosync ? keeping(loss, members) : loss;
+        return isToCorosync ? keepingPeers(loss, members) : loss;
     }
 
     private boolean hasListener(Flow flow) {
@@ -325,8 +334,8 @@ record NodeTraffic(
         return socket.program().equals("corosync");
     }
 
-    private static Loss keeping(Loss loss, List<Cidr> peers) {
-        return loss.keeping(AddressSet.of(loss.ends().isIpv6(), peers));
+    private static Loss keepingPeers(Loss loss, List<Cidr> peers) {
+        return loss.keeping(AddressSet.of(loss.isIpv6(), peers));
     }
 
     /** The node's connections to storage and to members would end too. */
@@ -338,15 +347,16 @@ record NodeTraffic(
         findings.obstacles().add(Harm.CLUSTER, why).advising(advice);
     }
 
-    private void ping(LossText text) {
+    private void comparePing(LossText text) {
         List<Loss> losses = Stream.of(false, true)
-                .flatMap(ipv6 -> paths.toNode(PacketKind.ping(ipv6), ipv6, 0).stream())
+                .flatMap(ipv6 -> paths.toNode(PacketKind.ping(ipv6), ipv6, /* port= */ 0).stream())
                 .toList();
         text.add("ping", losses);
-        if (losses.stream()
-                .anyMatch(
-                        loss -> !Cidr.of(loss.to()).isPrivate() && !loss.lost().isEmpty())) {
-            findings.note(
+        boolean affectsPublicAddress = losses.stream()
+                .filter(loss -> !loss.lost().isEmpty())
+                .anyMatch(loss -> !Cidr.of(loss.to()).isPrivate());
+        if (affectsPublicAddress) {
+            findings.addNote(
                     "the address of %s is public. Providers may restart a server that ignores ping. To reply, add this rule: IN Ping(ACCEPT)"
                             .formatted(access.node()));
         }
@@ -370,8 +380,16 @@ record NodeTraffic(
 
         /** A daemon can receive on a socket that is bound to an interface, and send on another. */
         boolean isDetailedBy(Protocol other) {
-            return !other.peer.equals("any")
+            return !other.acceptsAnyPeer()
                     && equals(new Protocol(other.ipv6, other.number, other.port, peer, other.user));
+        }
+
+        boolean acceptsAnyPeer() {
+            return peer.equals("any");
+        }
+
+        boolean isWireGuard() {
+            return user.endsWith(", WireGuard");
         }
 
         boolean isTunnel() {
@@ -410,15 +428,16 @@ record NodeTraffic(
         AddressSet clients = isForMembers ? AddressSet.of(ipv6, members) : sources;
         Optional<String> administrator =
                 protocol.isTunnel() ? tunnels.administrator(protocol.tunnelName()) : Optional.empty();
-        boolean isDecided = relevant.stream()
-                .anyMatch(loss -> !loss.kept().isEmpty() || (loss.isDeliberate() && administrator.isEmpty()));
-        boolean blocksClient =
-                relevant.stream().anyMatch(loss -> !loss.lost().and(clients).isEmpty());
-        if (isDecided || !blocksClient) {
+        boolean keepsSomeSource =
+                relevant.stream().anyMatch(loss -> !loss.kept().isEmpty());
+        boolean isBlockedOnPurpose =
+                administrator.isEmpty() && relevant.stream().anyMatch(Loss::isDeliberate);
+        boolean blocksClient = relevant.stream().anyMatch(loss -> loss.lost().overlaps(clients));
+        if (keepsSomeSource || isBlockedOnPurpose || !blocksClient) {
             return;
         }
         FirewallObstacles.Reason reason = addBlocked(protocol, administrator);
-        if (protocol.user().endsWith(", WireGuard")) {
+        if (protocol.isWireGuard()) {
             reason.publishing(protocol.name(), protocol.rulePort());
         } else {
             List<Cidr> proposed = peer.isPresent() || isForMembers ? clients.networks(64) : attachedNetworks(protocol);
@@ -441,7 +460,7 @@ record NodeTraffic(
     /** Returns the networks in which the unknown peers of a protocol probably are. */
     private List<Cidr> attachedNetworks(Protocol protocol) {
         return filter.links().stream()
-                .filter(link -> protocol.peer().equals("any") || protocol.peer().equals(link))
+                .filter(link -> protocol.acceptsAnyPeer() || protocol.peer().equals(link))
                 .flatMap(link -> filter.networks(link).stream())
                 .filter(network -> network.isIpv6() == protocol.ipv6() && !network.isLoopback())
                 .filter(network -> !protocol.isTunnel() || network.isPrivate())

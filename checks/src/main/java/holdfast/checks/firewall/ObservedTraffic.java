@@ -56,11 +56,11 @@ final class ObservedTraffic {
         TrafficObservation.byRun(sections).forEach((run, reading) -> {
             switch (reading) {
                 case Reading.Unknown(var why) ->
-                    findings.note(
+                    findings.addNote(
                             "the traffic that run %s observed on %s is unknown: %s".formatted(run, access.node(), why));
                 case Reading.Known(var observation) -> {
                     flows.addAll(observation.flows());
-                    findings.note(describe(run, observation));
+                    findings.addNote(describe(run, observation));
                 }
             }
         });
@@ -135,7 +135,7 @@ final class ObservedTraffic {
                     .map(ObservedTraffic::describeAttempts)
                     .toList();
             String verb = certainty == Certainty.CERTAIN ? "will" : "may";
-            findings.note("nothing listens now for these observed attempts on %s, which the firewall %s block: %s"
+            findings.addNote("nothing listens now for these observed attempts on %s, which the firewall %s block: %s"
                     .formatted(access.node(), verb, Plural.list(attempts, SHOWN)));
         }
     }
@@ -147,7 +147,7 @@ final class ObservedTraffic {
         String replies = toPort.getFirst().protocol().equals("udp") ? "; replies to the node still pass" : "";
         List<String> networks =
                 toPort.stream().map(ObservedTraffic::network).distinct().toList();
-        findings.ends(
+        findings.addLoss(
                 subject + qualifier + ": " + networks(toPort, SHOWN) + replies,
                 Identity.of(subject, networks),
                 entries(toPort));

@@ -8,15 +8,14 @@ import holdfast.checks.firewall.FirewallFile.Rule;
 import holdfast.checks.firewall.FirewallLines.Kind;
 import holdfast.checks.firewall.FirewallObstacles.Harm;
 import holdfast.checks.firewall.NetworkEnvironment.Listener;
-import holdfast.checks.firewall.ReachModel.Decision;
 import holdfast.model.netfilter.AddressSet;
 import holdfast.model.netfilter.PacketFilter;
+import holdfast.model.netfilter.Transport;
 import holdfast.model.policy.PolicyKeys;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The lines of the firewall's files that open ports to unapproved addresses, and the manual steps that close them. */
@@ -51,18 +50,18 @@ final class OpenRules {
         this.facts = facts;
         this.access = access;
         this.filter = filter;
-        this.before = access.reach(facts.configured());
+        this.before = access.reach(facts.inputPolicy());
         this.ports = open.stream().filter(port -> port.through().isEmpty()).toList();
-        this.rules = Stream.of(
-                        before.activeRules().filter(rule -> !opened(rule).isEmpty() && !outdated.isKept(rule.text())),
-                        PolicyRules.outdated(access).stream(),
-                        outdated.rules().stream())
-                .flatMap(part -> part)
+        Stream<Rule> exposing =
+                before.activeRules().filter(rule -> !portsOpenedBy(rule).isEmpty() && !outdated.isKept(rule.text()));
+        Stream<Rule> noLongerApproved = Stream.concat(PolicyRules.outdated(access).stream(), outdated.rules().stream());
+        this.rules = Stream.concat(exposing, noLongerApproved)
                 .distinct()
                 .sorted(Comparator.comparingInt(this::widestPrefix))
                 .toList();
-        List<OpenPort> managed =
-                ports.stream().filter(port -> before.managed(port.port())).toList();
+        List<OpenPort> managed = ports.stream()
+                .filter(port -> before.isManagementPort(port.port()))
+                .toList();
         this.entries = entries(access.cluster(), managed).stream()
                 .filter(entry -> !outdated.has(entry))
                 .toList();
@@ -83,7 +82,7 @@ final class OpenRules {
     private static boolean includesAny(FirewallFile.Entry entry, AddressSet sources) {
         AddressSet network =
                 AddressSet.of(sources.isIpv6(), entry.network().stream().toList());
-        return !sources.and(network).isEmpty();
+        return sources.overlaps(network);
     }
 
     static String where(FirewallFile.Entry entry) {
@@ -101,20 +100,25 @@ final class OpenRules {
     /** Returns the sources of a rule in the family of a port, as far as they arrive on its interface. */
     private AddressSet sources(Rule rule, OpenPort port) {
         boolean ipv6 = port.untrusted().isIpv6();
-        AddressSet named = before.sources(rule, ipv6)
-                .orElse(before.origin(port).equals(Optional.of(rule)) ? port.untrusted() : AddressSet.none(ipv6));
+        // A source that the model cannot resolve is known only from the kernel's result.
+        AddressSet fromKernel = isOriginOf(port, rule) ? port.untrusted() : AddressSet.none(ipv6);
+        AddressSet named = before.sources(rule, ipv6).orElse(fromKernel);
         return rule.parameter("iface")
                 .map(link -> named.and(filter.routedThrough(link, ipv6)))
                 .orElse(named);
     }
 
-    private List<OpenPort> opened(Rule rule) {
+    private boolean isOriginOf(OpenPort port, Rule rule) {
+        return before.origin(port).equals(Optional.of(rule));
+    }
+
+    private List<OpenPort> portsOpenedBy(Rule rule) {
         // The model cannot resolve the names in /etc/services.
         boolean hasServiceName =
                 rule.parameter("dport").orElse("").replace("ssh", "").matches(".*[a-z].*");
         return ports.stream()
                 .filter(port -> ReachModel.accepts(rule, port.transport().word(), port.port()))
-                .filter(port -> !hasServiceName || before.origin(port).equals(Optional.of(rule)))
+                .filter(port -> !hasServiceName || isOriginOf(port, rule))
                 .filter(port -> admitsUntrusted(rule, port))
                 .toList();
     }
@@ -124,8 +128,9 @@ final class OpenRules {
         return !ExposedPorts.withoutOwn(untrusted, filter).isEmpty();
     }
 
+    /** An IPv6 prefix is scaled to the length of an IPv4 address. A rule that opens no port comes last. */
     private int widestPrefix(Rule rule) {
-        return opened(rule).stream()
+        return portsOpenedBy(rule).stream()
                 .flatMap(port -> sources(rule, port).networks(256).stream())
                 .mapToInt(network -> network.isIpv6() ? network.prefix() / 4 : network.prefix())
                 .min()
@@ -134,29 +139,28 @@ final class OpenRules {
 
     /** Whether one of these lines opens the port, and not a rule from elsewhere. */
     boolean explains(OpenPort port) {
-        return before.activeRules().anyMatch(rule -> opened(rule).contains(port))
-                || (before.managed(port.port())
+        return before.activeRules().anyMatch(rule -> portsOpenedBy(rule).contains(port))
+                || (before.isManagementPort(port.port())
                         && !entries(access.cluster(), List.of(port)).isEmpty());
     }
 
     /** Returns why the fix does not disable a rule. The clients of SSH and the API are known. */
-    private Optional<String> obstacle(Rule rule) {
+    private Optional<String> reasonToKeep(Rule rule) {
         if (outdated.rules().contains(rule)) {
             return Optional.empty();
         }
         if (rule.group().isPresent()) {
             return Optional.of("guests may also use that security group");
         }
-        if (rule.parameter("iface").or(() -> rule.parameter("dest")).isPresent()) {
+        if (rule.has("iface") || rule.has("dest")) {
             return Optional.of("it applies to a specific interface or address");
         }
-        boolean isForSshPort = opened(rule).stream()
+        boolean isForSshPort = portsOpenedBy(rule).stream()
                 .anyMatch(port -> rule.parameter("dport").equals(Optional.of(Integer.toString(port.port())))
-                        && port.transport().word().equals("tcp")
+                        && port.transport() == Transport.TCP
                         && access.environment().sshPorts().contains(port.port()));
         boolean isManaged = before.opensOnlyManagedPorts(rule)
-                && opened(rule).stream()
-                        .allMatch(port -> port.transport().word().equals("tcp"));
+                && portsOpenedBy(rule).stream().allMatch(port -> port.transport() == Transport.TCP);
         return isForSshPort || isManaged || Opening.writtenAs(rule).isPresent()
                 ? Optional.empty()
                 : Optional.of(
@@ -183,11 +187,11 @@ final class OpenRules {
 
     boolean needsOperator() {
         return !entries.isEmpty()
-                || rules.stream().anyMatch(rule -> obstacle(rule).isPresent());
+                || rules.stream().anyMatch(rule -> reasonToKeep(rule).isPresent());
     }
 
     /** Returns the clients and the files without these lines. */
-    RequiredAccess without() {
+    RequiredAccess withoutLines() {
         return new RequiredAccess(
                 access.policy(),
                 access.environment(),
@@ -197,12 +201,13 @@ final class OpenRules {
                 access.nftables());
     }
 
+    /** Blanks the lines, so that the others keep their numbers. */
     private FirewallFile without(Kind kind, Optional<String> text) {
         String[] lines = text.orElse("").split("\n", -1);
         rules.stream().filter(rule -> rule.file().equals(kind.file)).forEach(rule -> lines[rule.line() - 1] = "");
-        Stream.concat(entries.stream(), outdated.entries().stream())
-                .filter(_ -> kind == Kind.CLUSTER)
-                .forEach(entry -> lines[entry.line() - 1] = "");
+        if (kind == Kind.CLUSTER) {
+            Stream.concat(entries.stream(), outdated.entries().stream()).forEach(entry -> lines[entry.line() - 1] = "");
+        }
         return FirewallFile.parse(kind, String.join("\n", lines));
     }
 
@@ -235,9 +240,9 @@ final class OpenRules {
     }
 
     private ExposingRule exposing(Rule rule) {
-        List<OpenPort> opened = opened(rule);
+        List<OpenPort> opened = portsOpenedBy(rule);
         boolean isPublic = opened.stream().anyMatch(port -> ExposedPorts.isLargeShare(sources(rule, port)));
-        return new ExposingRule(rule, opened, isPublic, obstacle(rule));
+        return new ExposingRule(rule, opened, isPublic, reasonToKeep(rule));
     }
 
     /** Adds every line as a reason. */
@@ -280,10 +285,11 @@ final class OpenRules {
 
     /** Allows the approved clients whatever they would lose with these lines, also ports that are no finding. */
     private void keepClients(FirewallObstacles.Reason reason, FirewallObstacles obstacles) throws FirewallRefusal {
-        ReachModel after = without().reach(facts.configured());
+        ReachModel after = withoutLines().reach(facts.inputPolicy());
         for (Cidr client : access.essentialClients()) {
             List<Opening> lost = closedTo(client, after);
-            boolean narrowsSsh = lost.stream().anyMatch(opening -> access.isSsh(opening) && isAllowed(opening));
+            boolean narrowsSsh =
+                    lost.stream().anyMatch(opening -> access.isSsh(opening) && isAllowedByTheseLines(opening));
             if (narrowsSsh && access.administrators().contains(client)) {
                 access.requireAdminNetworks();
             }
@@ -295,12 +301,12 @@ final class OpenRules {
                         .formatted(client.shortest());
                 reason.allowing(rule, access.membership().clustered());
             }
-            if (lost.stream().anyMatch(this::isAllowed) && !access.isApproved(client)) {
-                access.unapprovedController(obstacles);
+            if (lost.stream().anyMatch(this::isAllowedByTheseLines) && !access.isApproved(client)) {
+                access.refuseUnapprovedController(obstacles);
             }
         }
         access.openings().stream()
-                .filter(opening -> isAllowed(opening) && !(after.decide(opening) instanceof Decision.Allowed))
+                .filter(opening -> isAllowedByTheseLines(opening) && !after.allows(opening))
                 .forEach(opening -> reason.allowing(opening.markedRule()));
         ownersRules().forEach(rule -> keepPublicPorts(rule, reason));
     }
@@ -310,13 +316,17 @@ final class OpenRules {
         // Without admin networks, the controller's address is approved for every port except the private ones.
         boolean excludesPrivatePorts = access.isApproved(client) && !access.isTrusted(client);
         boolean isAdministrator = access.administrators().contains(client);
-        return access.environment().listeners().stream()
-                .filter(listener -> !excludesPrivatePorts
-                        || !ExposedPorts.isPrivate(access.policy(), listener.protocol(), listener.port()))
-                .filter(listener -> !isAdministrator || listener.port() != PORTMAPPER)
-                .map(listener -> new Opening(listener.protocol(), listener.port(), client))
-                .filter(opening -> !(after.decide(opening) instanceof Decision.Allowed))
-                .toList();
+        List<Opening> closed = new ArrayList<>();
+        for (Listener listener : access.environment().listeners()) {
+            boolean isPrivate = ExposedPorts.isPrivate(access.policy(), listener.protocol(), listener.port());
+            boolean isExcluded =
+                    (excludesPrivatePorts && isPrivate) || (isAdministrator && listener.port() == PORTMAPPER);
+            Opening opening = new Opening(listener.protocol(), listener.port(), client);
+            if (!isExcluded && !after.allows(opening)) {
+                closed.add(opening);
+            }
+        }
+        return closed;
     }
 
     /** The handshake of a VPN comes from outside the admin networks, and its port is no finding. */
@@ -360,26 +370,22 @@ final class OpenRules {
         return access.membership().clustered() && rule.file().equals(Kind.CLUSTER.file);
     }
 
-    private boolean isAllowed(Opening opening) {
+    private boolean isAllowedByTheseLines(Opening opening) {
         return isInEntry(opening) || ownersRules().stream().anyMatch(rule -> allows(rule, opening));
     }
 
     private boolean allows(Rule rule, Opening opening) {
-        String protocol = opening.protocol();
-        // A rule's match can change only at the ends of its own port ranges.
-        boolean acceptsPort = IntStream.concat(IntStream.of(opening.first()), ReachModel.ends(rule))
-                .anyMatch(port -> opening.isFor(protocol, port) && ReachModel.accepts(rule, protocol, port));
-        return acceptsPort && mayMatch(rule, opening.source());
+        return ReachModel.acceptsPortOf(rule, opening) && mayMatch(rule, opening.source());
     }
 
     /** A source that cannot be resolved may include any network. */
     private boolean mayMatch(Rule rule, Cidr network) {
         Optional<AddressSet> named = before.sources(rule, network.isIpv6());
-        return named.isEmpty() || !named.get().and(AddressSet.of(network)).isEmpty();
+        return named.isEmpty() || named.get().overlaps(AddressSet.of(network));
     }
 
     private boolean isInEntry(Opening opening) {
-        return before.managed(opening.first())
+        return before.isManagementPort(opening.first())
                 && entries.stream().flatMap(entry -> entry.network().stream()).anyMatch(opening.source()::overlaps);
     }
 }

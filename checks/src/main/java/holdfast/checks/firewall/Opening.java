@@ -48,9 +48,7 @@ record Opening(String protocol, int first, int last, Cidr source) {
     /** Returns what a rule opens, if a fix wrote it for the policy. */
     static Optional<Opening> writtenAs(Rule rule) {
         String ports = rule.parameter("dport").orElse("0");
-        if (!rule.text().strip().endsWith(MARK)
-                || !rule.action().equals("ACCEPT")
-                || !ports.matches("\\d{1,5}(:\\d{1,5})?")) {
+        if (!rule.text().strip().endsWith(MARK) || !rule.accepts() || !ports.matches("\\d{1,5}(:\\d{1,5})?")) {
             return Optional.empty();
         }
         return rule.parameter("source")

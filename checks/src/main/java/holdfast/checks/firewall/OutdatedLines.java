@@ -41,18 +41,18 @@ record OutdatedLines(List<FirewallFile.Entry> entries, List<Rule> rules, List<Ke
         List<Kept> kept = new ArrayList<>();
         List<Cidr> formerMembers = new ArrayList<>();
         for (FirewallFile.Entry entry : access.management()) {
-            Cidr network = entry.network().filter(_ -> !entry.excluded()).orElse(null);
-            if (network != null && isOutdatedEntry(access, entry.text(), network)) {
-                keep(access, entry.text(), network).ifPresentOrElse(kept::add, () -> entries.add(entry));
-                formerMembers.add(network);
+            Optional<Cidr> network = entry.excluded() ? Optional.empty() : entry.network();
+            if (network.isPresent() && isOutdatedEntry(access, entry.text(), network.get())) {
+                reasonToKeep(access, entry.text(), network.get()).ifPresentOrElse(kept::add, () -> entries.add(entry));
+                formerMembers.add(network.get());
             }
         }
         for (Rule rule : access.ownRules()) {
-            Cidr source =
-                    source(rule).filter(_ -> rule.action().equals("ACCEPT")).orElse(null);
-            if (source != null && isOutdatedRule(access, rule.text(), source, formerMembers)) {
-                Optional<Kept> reason =
-                        Mark.MEMBER.isOn(rule.text()) ? Optional.empty() : keep(access, rule.text(), source);
+            Optional<Cidr> source = rule.accepts() ? source(rule) : Optional.empty();
+            if (source.isPresent() && isOutdatedRule(access, rule.text(), source.get(), formerMembers)) {
+                Optional<Kept> reason = Mark.MEMBER.isOn(rule.text())
+                        ? Optional.empty()
+                        : reasonToKeep(access, rule.text(), source.get());
                 reason.ifPresentOrElse(kept::add, () -> rules.add(rule));
             }
         }
@@ -80,7 +80,7 @@ record OutdatedLines(List<FirewallFile.Entry> entries, List<Rule> rules, List<Ke
     private static boolean isOutdatedRule(RequiredAccess access, String line, Cidr source, List<Cidr> formerMembers)
             throws FirewallRefusal {
         if (Mark.MEMBER.isOn(line)) {
-            return !source.isWithin(access.memberList())
+            return !source.isWithin(access.memberAddresses())
                     && !isOfUnseenMember(unseenNames(access.membership(), access.environment()), line);
         }
         if (!Mark.PING.isOn(line) && !Mark.SSH_PORT.isOn(line)) {
@@ -91,15 +91,16 @@ record OutdatedLines(List<FirewallFile.Entry> entries, List<Rule> rules, List<Ke
         }
         RequiredAccess others = access.withoutController();
         boolean mayBeController = isAddress(source) && access.isTrusted(source);
-        return !source.isWithin(Mark.PING.isOn(line) ? others.pingClients() : others.sshClients())
-                && !mayBeController
-                && !source.isWithin(unseenMembers(access.membership(), access.environment(), access.management()));
+        List<Cidr> clients = Mark.PING.isOn(line) ? others.pingClients() : others.sshClients();
+        List<Cidr> unseen = unseenMembers(access.membership(), access.environment(), access.management());
+        boolean isNeeded = source.isWithin(clients) || source.isWithin(unseen) || mayBeController;
+        return !isNeeded;
     }
 
     private static List<Cidr> needed(RequiredAccess access) throws FirewallRefusal {
         return Stream.of(
                         access.adminNetworks(),
-                        access.memberList(),
+                        access.memberAddresses(),
                         access.environment().clusterNetworks())
                 .flatMap(List::stream)
                 .toList();
@@ -126,10 +127,13 @@ record OutdatedLines(List<FirewallFile.Entry> entries, List<Rule> rules, List<Ke
 
     /** pmxcfs learns a member's main address only while it is online, and the name of a link may not resolve. */
     private static List<String> unseenNames(Membership membership, NetworkEnvironment environment) {
+        if (!membership.clustered()) {
+            return List.of();
+        }
         Map<String, Membership.MemberNode> nodes =
                 membership.members().map(Membership.Members::nodes).orElse(Map.of());
         List<String> unseen = new ArrayList<>();
-        for (String name : membership.clustered() ? membership.memberNames() : List.<String>of()) {
+        for (String name : membership.memberNames()) {
             boolean lacksMain = Optional.ofNullable(nodes.get(name))
                     .flatMap(Membership.MemberNode::ip)
                     .isEmpty();
@@ -145,7 +149,7 @@ record OutdatedLines(List<FirewallFile.Entry> entries, List<Rule> rules, List<Ke
         return unseen;
     }
 
-    private static Optional<Kept> keep(RequiredAccess access, String line, Cidr source) throws FirewallRefusal {
+    private static Optional<Kept> reasonToKeep(RequiredAccess access, String line, Cidr source) throws FirewallRefusal {
         Cidr client = access.environment().client().filter(source::covers).orElse(null);
         if (client != null && !access.isApproved(client) && !access.hasSshOpening(client)) {
             String why =

@@ -22,7 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /** Finds the added services and the API clients that reach a node now, and that the firewall fixes would block. */
 public final class OwnerServices {
@@ -74,7 +73,7 @@ public final class OwnerServices {
     private final List<String> acceptedFirst;
 
     private OwnerServices(RequiredAccess access, PacketFilter filter, Enabled.Facts firewall) {
-        InputPolicy configured = firewall.configured();
+        InputPolicy configured = firewall.inputPolicy();
         this.acceptedFirst = firewall.kernel().stream()
                 .flatMap(Reading::stream)
                 .flatMap(chains -> chains.acceptedFirst().stream())
@@ -83,7 +82,7 @@ public final class OwnerServices {
         this.filter = filter;
         this.policy = access.policy();
         InputPolicy wanted = policy.get(PolicyKeys.FIREWALL_INPUT_POLICY);
-        this.reach = access.reach(Enabled.weaker(configured, wanted) ? wanted : configured);
+        this.reach = access.reach(Enabled.isWeaker(configured, wanted) ? wanted : configured);
     }
 
     /** Reads a node. The result takes the policy again, because {@code init} decides on the admin networks afterwards. */
@@ -99,12 +98,19 @@ public final class OwnerServices {
         if (!policy.get(PolicyKeys.FIREWALL_ENABLED)) {
             return Closed.NONE;
         }
-        Reading<OwnerServices> node = read.then(facts -> RequiredAccess.of(facts.firewall(), policy)
-                .then(access -> facts.filter().map(filter -> new OwnerServices(access, filter, facts.firewall()))));
+        Reading<OwnerServices> node = read.then(facts -> of(facts, policy));
         Reading<Traffic> connections = read.then(facts -> facts.firewall().traffic());
         return new Closed(
-                node.then(one -> connections.then(traffic -> clients.then(lines -> one.services(traffic, lines)))),
-                node.then(one -> log.then(one::apiClients)));
+                node.then(one -> one.services(connections, clients)), node.then(one -> log.then(one::apiClients)));
+    }
+
+    private static Reading<OwnerServices> of(Exposure.Facts facts, Policy policy) {
+        return RequiredAccess.of(facts.firewall(), policy)
+                .then(access -> facts.filter().map(filter -> new OwnerServices(access, filter, facts.firewall())));
+    }
+
+    private Reading<List<Service>> services(Reading<Traffic> connections, Reading<List<String>> clients) {
+        return connections.then(traffic -> clients.then(lines -> services(traffic, lines)));
     }
 
     private Reading<List<ApiClient>> apiClients(AccessLog log) {
@@ -128,21 +134,17 @@ public final class OwnerServices {
 
     private Reading<List<Service>> services(Traffic traffic, List<String> lines) {
         List<KnownClient> known = new ArrayList<>();
-        traffic.clients()
-                .forEach(client -> known.add(new KnownClient(
-                        /* allowed= */ false,
-                        "tcp",
-                        client.port(),
-                        client.address().shortest(),
-                        "")));
+        for (Traffic.Client client : traffic.clients()) {
+            known.add(new KnownClient(
+                    /* allowed= */ false, "tcp", client.port(), client.address().shortest(), /* origin= */ ""));
+        }
         List<Service> found = new ArrayList<>();
         try {
             known.addAll(KnownClient.parse(lines));
             for (Listener listener : access.environment().listeners()) {
                 List<KnownClient> clients =
                         known.stream().filter(client -> client.isFor(listener)).toList();
-                if (isAdded(listener)
-                        && clients.stream().noneMatch(client -> client.origin().equals("WireGuard"))) {
+                if (isAdded(listener) && clients.stream().noneMatch(KnownClient::isWireGuardPeer)) {
                     service(listener, clients).ifPresent(found::add);
                 }
             }
@@ -156,7 +158,7 @@ public final class OwnerServices {
         List<AddressSet> callers = callers(listener.protocol(), listener.port());
 
         // The fix keeps the members, and the configured clients that need no approval.
-        List<Cidr> kept = new ArrayList<>(access.memberList());
+        List<Cidr> kept = new ArrayList<>(access.memberAddresses());
         List<Source> from = new ArrayList<>();
         for (KnownClient client : clients) {
             Cidr network = client.network().orElse(null);
@@ -234,18 +236,19 @@ public final class OwnerServices {
     private boolean isAdded(Listener listener) {
         NetworkEnvironment environment = access.environment();
         int port = listener.port();
-        if (listener.isStandard()
-                || (listener.program().startsWith("ceph-")
-                        && !environment.storageNetworks().isEmpty())
-                || environment.guestServices().stream()
-                        .anyMatch(path -> path.connection().port() == port)) {
+        boolean hasCephRule =
+                listener.belongsToCeph() && !environment.storageNetworks().isEmpty();
+        if (listener.isStandard() || hasCephRule || environment.servesGuests(port)) {
             return false;
         }
-        return listener.protocol().equals("udp")
-                ? port < DYNAMIC && !NETWORK_UDP.contains(port)
-                : !reach.managed(port)
-                        && !environment.sshPorts().contains(port)
-                        && (port < DYNAMIC || !listener.program().matches("|kvm|rpc\\..*"));
+        if (listener.isUdp()) {
+            return port < DYNAMIC && !NETWORK_UDP.contains(port);
+        }
+        boolean isManagement =
+                reach.isManagementPort(port) || environment.sshPorts().contains(port);
+        boolean hasChangingPort = port >= DYNAMIC
+                && (listener.belongsToKernel() || listener.program().matches("kvm|rpc\\..*"));
+        return !isManagement && !hasChangingPort;
     }
 
     /** Returns who reaches a port now and would meet the firewall, for each address family. A container's port is forwarded, and stays open. */
@@ -254,12 +257,14 @@ public final class OwnerServices {
                 .filter(socket -> socket.transport().word().equals(protocol))
                 .filter(socket -> socket.port() == port && !socket.publishesContainer())
                 .toList();
-        return Stream.of(false, true)
-                .map(ipv6 -> sockets.stream()
-                        .flatMap(socket -> filter.callers(socket, ipv6).stream())
-                        .map(this::subjectToFirewall)
-                        .reduce(AddressSet.none(ipv6), AddressSet::or))
-                .toList();
+        return List.of(callers(sockets, /* ipv6= */ false), callers(sockets, /* ipv6= */ true));
+    }
+
+    private AddressSet callers(List<ListeningSocket> sockets, boolean ipv6) {
+        return sockets.stream()
+                .flatMap(socket -> filter.callers(socket, ipv6).stream())
+                .map(this::subjectToFirewall)
+                .reduce(AddressSet.none(ipv6), AddressSet::or);
     }
 
     private AddressSet subjectToFirewall(Reachability callers) {
@@ -285,12 +290,18 @@ public final class OwnerServices {
 
     /** A rule that blocks this port or source is the owner's decision. One that allows too much is disabled by a fix. */
     private boolean isBlockedByFix(Opening opening) throws FirewallRefusal {
-        return access.openings().stream().noneMatch(approved -> approved.covers(opening))
-                && switch (reach.decide(opening)) {
-                    case Decision.Allowed() -> access.needsApproval(opening);
-                    case Decision.Blocked block -> !block.definite() || !(block.namesPort() || block.namesSource());
-                    case Decision.NoMatch() -> true;
-                };
+        if (access.openings().stream().anyMatch(approved -> approved.covers(opening))) {
+            return false;
+        }
+        return switch (reach.decide(opening)) {
+            case Decision.Allowed() -> access.needsApproval(opening);
+            case Decision.Blocked block -> !isOwnersDecision(block);
+            case Decision.NoMatch() -> true;
+        };
+    }
+
+    private static boolean isOwnersDecision(Decision.Blocked block) {
+        return block.definite() && (block.namesPort() || block.namesSource());
     }
 
     private static Opening opening(Listener listener, Cidr source) {

@@ -30,13 +30,19 @@ record PortRules(
 
     AccessEffect compare() throws FirewallRefusal {
         return new AccessEffect(
-                rules(), SourceAddresses.of(access.memberList()), AccessEffect.Keys.UNKNOWN, /* isItemized= */ false);
+                rules(),
+                SourceAddresses.of(access.memberAddresses()),
+                AccessEffect.Keys.UNKNOWN,
+                /* isItemized= */ false);
     }
 
     /** As {@link #compare}, for a plan in which a {@link TrafficComparison} names the losses. */
     AccessEffect compareItemized() throws FirewallRefusal {
         return new AccessEffect(
-                rules(), SourceAddresses.of(access.memberList()), AccessEffect.Keys.UNKNOWN, /* isItemized= */ true);
+                rules(),
+                SourceAddresses.of(access.memberAddresses()),
+                AccessEffect.Keys.UNKNOWN,
+                /* isItemized= */ true);
     }
 
     private List<AccessRule> rules() {
@@ -58,11 +64,12 @@ record PortRules(
             if (PrivateService.hasPorts(protocol)) {
                 rules.addAll(ranges(protocol, starts, changed, removed));
             } else {
-                rules.add(named(at(protocol, 0, removed), AccessPath.PROTOCOL + PrivateService.name(protocol)));
+                rules.add(
+                        named(ruleForPort(protocol, 0, removed), AccessPath.PROTOCOL + PrivateService.name(protocol)));
             }
         }
-        if (after.policy() != InputPolicy.ACCEPT
-                && before.filter(reach -> reach.policy() != InputPolicy.ACCEPT).isEmpty()) {
+        boolean acceptedByDefault = before.isEmpty() || before.get().policy() == InputPolicy.ACCEPT;
+        if (acceptedByDefault && after.policy() != InputPolicy.ACCEPT) {
             rules.add(new AccessRule(
                     AccessRule.Layer.FIREWALL,
                     new AccessPath("", "every port without a firewall rule", ""),
@@ -75,7 +82,7 @@ record PortRules(
     /** Returns the first port of each range whose ports all have the same result, in ascending order. */
     private List<Integer> rangeStarts(Stream<Rule> rules) {
         List<Integer> boundaries = new ArrayList<>(List.of(1, 3128, 8006, 65_535));
-        rules.flatMapToInt(ReachModel::ends).forEach(boundaries::add);
+        rules.flatMapToInt(ReachModel::portBoundaries).forEach(boundaries::add);
         boundaries.addAll(access.environment().sshPorts());
         open.forEach(port -> boundaries.add(port.port()));
         NavigableSet<Integer> starts = new TreeSet<>(List.of(5900, 6000, 60_000, 60_051));
@@ -95,10 +102,7 @@ record PortRules(
     /** Adjacent ports with the same result share a rule. */
     private List<AccessRule> ranges(String protocol, List<Integer> starts, List<Rule> changed, List<Rule> removed) {
         List<Optional<AccessRule>> results = starts.stream()
-                .map(start -> Optional.of(start)
-                        .filter(port -> port <= 65_535 && isRelevant(protocol, port, changed))
-                        .map(port -> at(protocol, port, removed))
-                        .filter(rule -> rule.changes() || !rule.path().service().isEmpty()))
+                .map(port -> shownRule(protocol, port, changed, removed))
                 .toList();
         List<AccessRule> rules = new ArrayList<>();
         int first = starts.getFirst();
@@ -113,13 +117,26 @@ record PortRules(
         return rules;
     }
 
+    /** Returns the rule for a port if its access changes, or if a plan always lists its service. */
+    private Optional<AccessRule> shownRule(String protocol, int port, List<Rule> changed, List<Rule> removed) {
+        if (port > 65_535 || !isRelevant(protocol, port, changed)) {
+            return Optional.empty();
+        }
+        AccessRule rule = ruleForPort(protocol, port, removed);
+        return rule.changes() || isListedService(protocol, port) ? Optional.of(rule) : Optional.empty();
+    }
+
+    private boolean isListedService(String protocol, int port) {
+        return service(protocol, port).isPresent();
+    }
+
     private boolean isRelevant(String protocol, int port, List<Rule> changed) {
-        return !service(protocol, port).isEmpty()
-                || (protocol.equals("tcp") && after.managed(port))
+        return isListedService(protocol, port)
+                || (protocol.equals("tcp") && after.isManagementPort(port))
                 || changed.stream().anyMatch(rule -> ReachModel.accepts(rule, protocol, port));
     }
 
-    private AccessRule at(String protocol, int port, List<Rule> removed) {
+    private AccessRule ruleForPort(String protocol, int port, List<Rule> removed) {
         SourceAddresses byFiles = before.map(reach -> reach.certainlyAdmitted(protocol, port, List.of()))
                 .orElse(SourceAddresses.ALL);
         SourceAddresses certainBefore = open.stream()
@@ -132,13 +149,14 @@ record PortRules(
         SourceAddresses possibleAfter = after.possiblyAdmitted(protocol, port, added);
 
         // A removed rule counts even if it is only for one interface.
-        boolean losesRule =
-                before.stream().flatMap(reach -> reach.naming(protocol, port)).anyMatch(removed::contains);
+        boolean losesRule = before.stream()
+                .flatMap(reach -> reach.rulesForPort(protocol, port))
+                .anyMatch(removed::contains);
         SourceAddresses shownBefore = losesRule ? certainBefore.or(possibleBefore.minus(possibleAfter)) : certainBefore;
         SourceAddresses shownAfter = certainAfter.or(possibleAfter.minus(possibleBefore));
         SourceAddresses uncertain =
                 possibleBefore.and(possibleAfter).or(implicitSubnet()).minus(certainBefore.and(certainAfter));
-        AccessPath path = new AccessPath("", service(protocol, port), "");
+        AccessPath path = new AccessPath("", service(protocol, port).orElse(""), "");
         return new AccessRule(AccessRule.Layer.FIREWALL, path, shownBefore, shownAfter, uncertain);
     }
 
@@ -158,15 +176,15 @@ record PortRules(
                 rule.doubtful());
     }
 
-    /** Returns the name of a service whose clients a plan lists; otherwise nothing. */
-    private String service(String protocol, int port) {
+    /** Returns the name of a service whose clients a plan lists. */
+    private Optional<String> service(String protocol, int port) {
         if (protocol.equals("tcp") && access.environment().sshPorts().contains(port)) {
-            return AccessPath.SSH;
+            return Optional.of(AccessPath.SSH);
         }
         return switch (protocol + " " + port) {
-            case "tcp 8006" -> AccessPath.API;
-            case "tcp 3128" -> AccessPath.SPICE;
-            default -> "";
+            case "tcp 8006" -> Optional.of(AccessPath.API);
+            case "tcp 3128" -> Optional.of(AccessPath.SPICE);
+            default -> Optional.empty();
         };
     }
 }

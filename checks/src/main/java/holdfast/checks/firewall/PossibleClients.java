@@ -39,8 +39,8 @@ record PossibleClients(List<KnownClient> known, PacketFilter filter, List<Cidr> 
     }
 
     private boolean losesClient(Listener service, Loss loss) {
-        AddressSet clients = accepted(service, loss.ends().isIpv6());
-        return !loss.lost().and(clients).isEmpty();
+        AddressSet clients = accepted(service, loss.isIpv6());
+        return loss.lost().overlaps(clients);
     }
 
     private AddressSet accepted(Listener service, boolean ipv6) {
@@ -56,15 +56,16 @@ record PossibleClients(List<KnownClient> known, PacketFilter filter, List<Cidr> 
 
     /** A VPN's own rules can open a port to all addresses except a part of the range that the VPN uses. */
     private boolean isOnlyUnrouted(Loss loss) {
-        if (loss.ends().isIpv6() || !loss.kept().isMajority() || loss.isDeliberate()) {
+        if (loss.isIpv6() || !loss.kept().isMajority() || loss.isDeliberate()) {
             return false;
         }
-        AddressSet unrouted = SHARED.minus(AddressSet.of(false, administrators));
+        AddressSet unrouted = SHARED.minus(AddressSet.of(/* ipv6= */ false, administrators));
         for (String link : filter.links()) {
-            AddressSet behind = filter.routedThrough(link, false);
+            AddressSet behind = filter.routedThrough(link, /* ipv6= */ false);
             boolean hasDefaultRoute = behind.isMajority();
-            unrouted = unrouted.minus(hasDefaultRoute ? AddressSet.of(false, filter.networks(link)) : behind);
+            unrouted =
+                    unrouted.minus(hasDefaultRoute ? AddressSet.of(/* ipv6= */ false, filter.networks(link)) : behind);
         }
-        return loss.lost().minus(unrouted).isEmpty();
+        return unrouted.covers(loss.lost());
     }
 }

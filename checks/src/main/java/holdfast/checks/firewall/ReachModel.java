@@ -10,7 +10,6 @@ import holdfast.model.policy.PrivateService;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -58,7 +57,7 @@ record ReachModel(
             }
 
             boolean namesSource() {
-                return rule.map(one -> one.parameter("source").isPresent()).orElse(true);
+                return rule.map(one -> one.has("source")).orElse(true);
             }
 
             boolean namesPort() {
@@ -79,31 +78,54 @@ record ReachModel(
         Fit and(Fit other) {
             return compareTo(other) < 0 ? this : other;
         }
+
+        Fit or(Fit other) {
+            return compareTo(other) > 0 ? this : other;
+        }
     }
 
     static final Pattern MANAGEMENT_SET = Pattern.compile("(?:--match-set |@)\\S*management");
 
     private static final String BLACKLIST = "blacklist";
+    private static final int SSH = 22;
+    private static final int API = 8006;
+    private static final int SPICE = 3128;
+    private static final Macros.Ports CONSOLES = new Macros.Ports(5900, 5999);
+    private static final Macros.Ports MIGRATION = new Macros.Ports(60_000, 60_050);
+    private static final int MAX_PORT = 65_535;
+
+    /** The first and the last port of each range that the set 'management' opens, and of all ports. */
+    private static final List<Integer> MANAGEMENT_BOUNDARIES = List.of(
+            1, SSH, SPICE, CONSOLES.first(), CONSOLES.last(), API, MIGRATION.first(), MIGRATION.last(), MAX_PORT);
+
+    private static final Pattern NUMBER = Pattern.compile("\\d{1,5}");
 
     /** A longer blacklist is a feed of bans, which would flood a plan and its journal. */
     private static final int MAX_BANS = 40;
 
     /** Whether the set 'management' opens this port to its members. */
-    boolean managed(int port) {
-        return managed(port, nftables);
+    boolean isManagementPort(int port) {
+        return isManagementPort(port, nftables);
     }
 
-    static boolean managed(int port, boolean nftables) {
-        return port == 22
-                || port == 8006
-                || port == 3128
-                || (5900 <= port && port <= 5999)
-                || (!nftables && 60_000 <= port && port <= 60_050);
+    static boolean isManagementPort(int port, boolean nftables) {
+        if (MIGRATION.contains(port)) {
+            return !nftables;
+        }
+        return port == SSH || port == API || port == SPICE || CONSOLES.contains(port);
     }
 
     /** Returns the decision on connections from all addresses of {@code source} to this TCP port. */
     Decision tcp(Cidr source, int port) {
         return decide("tcp", source, port);
+    }
+
+    boolean allowsTcp(Cidr source, int port) {
+        return tcp(source, port) instanceof Decision.Allowed;
+    }
+
+    boolean allows(Opening opening) {
+        return decide(opening) instanceof Decision.Allowed;
     }
 
     /**
@@ -120,35 +142,37 @@ record ReachModel(
         return admitted(protocol, port, added, Fit.MAYBE);
     }
 
+    /**
+     * Applies the rules backwards, so that an earlier rule overrides a later one.
+     *
+     * @param required {@code FULLY} assumes the worse case for a rule that may match, and {@code MAYBE} the better one
+     */
     private SourceAddresses admitted(String protocol, int port, List<Cidr> added, Fit required) {
-        SourceAddresses management = origins(management()).or(SourceAddresses.of(added));
-        SourceAddresses managed = protocol.equals("tcp") && managed(port) ? management : SourceAddresses.NONE;
-        // Backwards, so that an earlier rule overrides a later one.
-        SourceAddresses allowed = policy == InputPolicy.ACCEPT ? SourceAddresses.ALL : managed;
+        SourceAddresses management = addressesOf(management()).or(SourceAddresses.of(added));
+        SourceAddresses bySet = protocol.equals("tcp") && isManagementPort(port) ? management : SourceAddresses.NONE;
+        SourceAddresses allowed = policy == InputPolicy.ACCEPT ? SourceAddresses.ALL : bySet;
         for (Rule outer : fileRules().reversed()) {
             for (Rule rule : expanded(outer).reversed()) {
                 Fit fit = trafficFit(rule, protocol, port)
                         .and(conditionFit(outer))
                         .and(conditionFit(rule));
-                if (fit == Fit.NOT
-                        || !rule.type().equals("in")
-                        || !rule.action().matches("ACCEPT|DROP|REJECT")) {
+                if (fit == Fit.NOT || !rule.isIncoming()) {
                     continue;
                 }
                 Optional<SourceAddresses> named = isForManagement(rule) ? Optional.of(management) : sources(rule);
                 SourceAddresses matched = named.orElse(SourceAddresses.ALL);
                 boolean isCertain = fit == Fit.FULLY && named.isPresent();
-                boolean accepts = rule.action().equals("ACCEPT");
-                if (accepts && (isCertain || required == Fit.MAYBE)) {
+                if (rule.accepts() && (isCertain || required == Fit.MAYBE)) {
                     allowed = allowed.or(matched);
-                } else if (!accepts && (isCertain || required == Fit.FULLY)) {
+                } else if (rule.blocks() && (isCertain || required == Fit.FULLY)) {
                     allowed = allowed.minus(matched);
                 }
             }
         }
-        List<Entry> banned = cluster.sets().getOrDefault(BLACKLIST, List.of());
-        return allowed.or(nftables ? managed : SourceAddresses.NONE)
-                .minus(banned.size() > MAX_BANS ? SourceAddresses.NONE : origins(banned));
+        SourceAddresses beforeRules = nftables ? bySet : SourceAddresses.NONE;
+        List<Entry> bans = cluster.sets().getOrDefault(BLACKLIST, List.of());
+        SourceAddresses banned = bans.size() > MAX_BANS ? SourceAddresses.NONE : addressesOf(bans);
+        return allowed.or(beforeRules).minus(banned);
     }
 
     /** The rules of host.fw, and then those of cluster.fw. */
@@ -158,7 +182,7 @@ record ReachModel(
 
     /** Returns the rules of the security group that a rule refers to, or else the rule itself. */
     private List<Rule> expanded(Rule rule) {
-        return rule.type().equals("group") ? cluster.groups().getOrDefault(rule.action(), List.of()) : List.of(rule);
+        return rule.refersToGroup() ? cluster.groups().getOrDefault(rule.action(), List.of()) : List.of(rule);
     }
 
     boolean isForManagement(Rule rule) {
@@ -167,15 +191,15 @@ record ReachModel(
                 .isPresent();
     }
 
-    private static SourceAddresses origins(List<Entry> entries) {
+    private static SourceAddresses addressesOf(List<Entry> entries) {
         return new SourceAddresses(addresses(entries, /* ipv6= */ false), addresses(entries, /* ipv6= */ true));
     }
 
     /** Returns the first decision that does not allow a part of the opening. It can change only next to a rule's port. */
     Decision decide(Opening opening) {
-        return IntStream.concat(
-                        IntStream.of(opening.first(), opening.last()),
-                        activeRules().flatMapToInt(ReachModel::ends).flatMap(end -> IntStream.of(end, end + 1)))
+        IntStream nextToRules =
+                activeRules().flatMapToInt(ReachModel::portBoundaries).flatMap(end -> IntStream.of(end, end + 1));
+        return IntStream.concat(IntStream.of(opening.first(), opening.last()), nextToRules)
                 .filter(port -> opening.isFor(opening.protocol(), port))
                 .distinct()
                 .mapToObj(port -> decide(opening.protocol(), opening.source(), port))
@@ -186,22 +210,22 @@ record ReachModel(
 
     /** As {@link #tcp}, for {@code ping} or any protocol of an {@link Opening}. */
     Decision decide(String protocol, Cidr source, int port) {
-        boolean managed = protocol.equals("tcp") && managed(port);
+        boolean isOpenToSet = protocol.equals("tcp") && isManagementPort(port);
         for (Entry entry : cluster.sets().getOrDefault(BLACKLIST, List.of())) {
             if (!entry.excluded() && entry.network().filter(source::overlaps).isPresent()) {
                 return blockedBy(entry, BLACKLIST, source);
             }
         }
-        if (nftables && managed && inSet(FirewallEdit.MANAGEMENT, source) == Fit.FULLY) {
+        if (nftables && isOpenToSet && inSet(FirewallEdit.MANAGEMENT, source) == Fit.FULLY) {
             return new Decision.Allowed();
         }
         for (Rule rule : fileRules()) {
-            Optional<Decision> decision = decide(rule, Fit.FULLY, protocol, source, port);
+            Optional<Decision> decision = decideByLine(rule, protocol, source, port);
             if (decision.isPresent()) {
                 return decision.get();
             }
         }
-        if (managed) {
+        if (isOpenToSet) {
             if (inSet(FirewallEdit.MANAGEMENT, source) == Fit.FULLY) {
                 return new Decision.Allowed();
             }
@@ -220,52 +244,56 @@ record ReachModel(
 
     /** Whether a rule is meant for this port. One that only specifies a source does not cover the service's peers. */
     boolean opens(String protocol, int port) {
-        return anyRule(rule -> accepts(rule, protocol, port)
-                && (hasPorts(rule) || rule.parameter("source").isEmpty()));
+        return anyRule(rule -> accepts(rule, protocol, port) && (hasPorts(rule) || !rule.has("source")));
     }
 
     /** Whether a rule of any action names this port, which shows that the operator has decided on it. */
-    boolean names(String protocol, int port) {
+    boolean decidesOn(String protocol, int port) {
         return opens(protocol, port)
-                || anyRule(rule -> rule.type().equals("in")
-                        && !rule.broken()
-                        && trafficFit(rule, protocol, port) != Fit.NOT
-                        && hasPorts(rule));
+                || anyRule(rule ->
+                        isLoadedForInput(rule) && trafficFit(rule, protocol, port) != Fit.NOT && hasPorts(rule));
     }
 
     /** Returns the rules that name this port for certain, which a name from /etc/services does not. */
-    Stream<Rule> naming(String protocol, int port) {
+    Stream<Rule> rulesForPort(String protocol, int port) {
         return activeRules()
-                .filter(rule -> rule.type().equals("in")
-                        && !rule.broken()
-                        && trafficFit(rule, protocol, port) == Fit.FULLY
-                        && hasPorts(rule));
+                .filter(rule ->
+                        isLoadedForInput(rule) && trafficFit(rule, protocol, port) == Fit.FULLY && hasPorts(rule));
     }
 
     /** Returns a rule that blocks some of the opening's sources by their address, even if another rule precedes it. */
     Optional<Rule> ban(Opening opening) {
         return blocking("in")
-                .filter(rule -> rule.parameter("source").isPresent() && sourceFit(rule, opening.source()) != Fit.NOT)
-                .filter(rule -> IntStream.concat(IntStream.of(opening.first()), ends(rule))
-                        .anyMatch(port -> opening.isFor(opening.protocol(), port)
-                                && trafficFit(rule, opening.protocol(), port) != Fit.NOT))
+                .filter(rule -> rule.has("source") && sourceFit(rule, opening.source()) != Fit.NOT)
+                .filter(rule -> mayMatchPortOf(rule, opening))
                 .findFirst();
     }
 
+    /** A rule's match can change only at the boundaries of its own port ranges. */
+    private static boolean mayMatchPortOf(Rule rule, Opening opening) {
+        String protocol = opening.protocol();
+        return IntStream.concat(IntStream.of(opening.first()), portBoundaries(rule))
+                .anyMatch(port -> opening.isFor(protocol, port) && trafficFit(rule, protocol, port) != Fit.NOT);
+    }
+
     /** Whether a rule of any action names this IP protocol. */
-    boolean namesProtocol(String protocol) {
-        return anyRule(rule -> rule.type().equals("in")
-                && !rule.broken()
-                && rule.macro().or(() -> rule.parameter("proto")).isPresent()
+    boolean decidesOnProtocol(String protocol) {
+        return anyRule(rule -> isLoadedForInput(rule)
+                && (rule.macro().isPresent() || rule.has("proto"))
                 && protocolFit(rule, protocol, 0) != Fit.NOT);
     }
 
+    /** The input policy ACCEPT counts as a rule for every port. */
     private boolean anyRule(Predicate<Rule> wanted) {
         return policy == InputPolicy.ACCEPT || activeRules().anyMatch(wanted);
     }
 
+    private static boolean isLoadedForInput(Rule rule) {
+        return rule.isIncoming() && !rule.broken();
+    }
+
     private static boolean hasPorts(Rule rule) {
-        return rule.macro().isPresent() || rule.parameter("dport").isPresent();
+        return rule.macro().isPresent() || rule.has("dport");
     }
 
     /** The rules in their order, with the rules of each security group in its place. */
@@ -275,32 +303,33 @@ record ReachModel(
 
     /** Returns the rules that block traffic in this direction. */
     Stream<Rule> blocking(String direction) {
-        return activeRules()
-                .filter(rule -> rule.type().equals(direction)
-                        && !rule.broken()
-                        && rule.action().matches("DROP|REJECT"));
+        return activeRules().filter(rule -> rule.type().equals(direction) && !rule.broken() && rule.blocks());
     }
 
     /** Returns the rules that block everything from everywhere, as the last rule of a file often does. */
     Stream<Rule> catchAlls() {
         return blocking("in")
-                .filter(rule -> rule.macro().isEmpty()
-                        && Stream.of("proto", "source")
-                                .allMatch(key -> rule.parameter(key).isEmpty()));
+                .filter(rule ->
+                        rule.macro().isEmpty() && Stream.of("proto", "source").noneMatch(rule::has));
     }
 
     /** Returns the line of the files from which the kernel's rule for an open port was generated. */
     Optional<Rule> origin(OpenPort open) {
-        String loaded =
-                open.rule().filter(_ -> open.through().isEmpty()).orElse("").replace("\"", "");
+        // The rule of a redirected port is a NAT rule, which no line generates.
+        if (open.through().isPresent() || open.rule().isEmpty()) {
+            return Optional.empty();
+        }
+        String loaded = open.rule().get().replace("\"", "");
         return activeRules()
                 .filter(rule -> mayGenerate(rule, loaded))
                 .filter(rule -> accepts(rule, open.transport().word(), open.port()))
-                .filter(rule -> open.untrusted()
-                        .first()
-                        .filter(source -> sourceFit(rule, Cidr.of(source)) != Fit.NOT)
-                        .isPresent())
+                .filter(rule -> mayMatchFirstOf(rule, open.untrusted()))
                 .findFirst();
+    }
+
+    private boolean mayMatchFirstOf(Rule rule, AddressSet sources) {
+        Optional<Cidr> first = sources.first().map(Cidr::of);
+        return first.isPresent() && sourceFit(rule, first.get()) != Fit.NOT;
     }
 
     /** Whether a rule in the kernel has the chain, the interface and the IP set that this line would give it. */
@@ -317,10 +346,12 @@ record ReachModel(
     }
 
     static boolean accepts(Rule rule, String protocol, int port) {
-        return rule.type().equals("in")
-                && rule.action().equals("ACCEPT")
-                && !rule.broken()
-                && trafficFit(rule, protocol, port) != Fit.NOT;
+        return isLoadedForInput(rule) && rule.accepts() && trafficFit(rule, protocol, port) != Fit.NOT;
+    }
+
+    /** As {@link #accepts}, for any one of the ports of an opening. */
+    static boolean acceptsPortOf(Rule rule, Opening opening) {
+        return isLoadedForInput(rule) && rule.accepts() && mayMatchPortOf(rule, opening);
     }
 
     private static Fit trafficFit(Rule rule, String protocol, int port) {
@@ -344,7 +375,7 @@ record ReachModel(
 
     private static Fit pingFit(Rule rule) {
         String protocol = rule.macro().or(() -> rule.parameter("proto")).orElse("ping");
-        if (protocol.equalsIgnoreCase("ping") && rule.parameter("dport").isEmpty()) {
+        if (protocol.equalsIgnoreCase("ping") && !rule.has("dport")) {
             return Fit.FULLY;
         }
         // An ICMP protocol belongs to one address family, and may be limited to other types.
@@ -357,29 +388,29 @@ record ReachModel(
         }
         Fit fit = rule.parameter("dport").map(ports -> portFit(ports, port)).orElse(Fit.FULLY);
         return switch (rule.parameter("proto").orElse("")) {
-            case "" -> rule.parameter("dport").isPresent() ? fit.and(Fit.MAYBE) : fit;
+            case "" -> rule.has("dport") ? fit.and(Fit.MAYBE) : fit;
             case "udp", "17" -> fit;
             default -> Fit.NOT;
         };
     }
 
-    private Optional<Decision> decide(Rule rule, Fit outerFit, String protocol, Cidr source, int port) {
-        if (rule.type().equals("group")) {
-            Fit through = outerFit.and(rule.parameter("iface").isPresent() ? Fit.MAYBE : Fit.FULLY);
-            for (Rule inner : cluster.groups().getOrDefault(rule.action(), List.of())) {
-                if (!inner.type().equals("group")) {
-                    Optional<Decision> decision = decide(inner, through, protocol, source, port);
-                    if (decision.isPresent()) {
-                        return decision;
-                    }
-                }
+    /** Returns the decision of a rule, or of the security group that it refers to; empty if the next rule decides. */
+    private Optional<Decision> decideByLine(Rule line, String protocol, Cidr source, int port) {
+        Fit groupFit = line.refersToGroup() && line.has("iface") ? Fit.MAYBE : Fit.FULLY;
+        for (Rule rule : expanded(line)) {
+            Optional<Decision> decision = decideByRule(rule, groupFit, protocol, source, port);
+            if (decision.isPresent()) {
+                return decision;
             }
+        }
+        return Optional.empty();
+    }
+
+    private Optional<Decision> decideByRule(Rule rule, Fit groupFit, String protocol, Cidr source, int port) {
+        if (!rule.isIncoming()) {
             return Optional.empty();
         }
-        if (!rule.type().equals("in")) {
-            return Optional.empty();
-        }
-        Fit fit = outerFit.and(sourceFit(rule, source)).and(trafficFit(rule, protocol, port));
+        Fit fit = groupFit.and(sourceFit(rule, source)).and(trafficFit(rule, protocol, port));
         return switch (rule.action()) {
             case "ACCEPT" -> fit == Fit.FULLY ? Optional.of(new Decision.Allowed()) : Optional.empty();
             case "DROP", "REJECT" ->
@@ -391,19 +422,17 @@ record ReachModel(
         };
     }
 
+    /** Returns how far a rule matches apart from its source, protocol and port. The other conditions are not evaluated. */
     private static Fit conditionFit(Rule rule) {
-        return rule.broken()
-                        || Stream.of("iface", "dest", "sport", "icmp-type")
-                                .anyMatch(condition -> rule.parameter(condition).isPresent())
-                ? Fit.MAYBE
-                : Fit.FULLY;
+        boolean hasOtherCondition =
+                Stream.of("iface", "dest", "sport", "icmp-type").anyMatch(rule::has);
+        return rule.broken() || hasOtherCondition ? Fit.MAYBE : Fit.FULLY;
     }
 
     private Fit sourceFit(Rule rule, Cidr source) {
-        return conditionFit(rule)
-                .and(rule.parameter("source")
-                        .map(from -> referenceFit(from, source))
-                        .orElse(Fit.FULLY));
+        Fit addressFit =
+                rule.parameter("source").map(from -> referenceFit(from, source)).orElse(Fit.FULLY);
+        return conditionFit(rule).and(addressFit);
     }
 
     private Fit referenceFit(String reference, Cidr source) {
@@ -451,7 +480,8 @@ record ReachModel(
     /** Returns the set as it is loaded into the kernel: Proxmox VE adds the node's local network. */
     private List<Entry> management() {
         List<Entry> entries = new ArrayList<>(cluster.sets().getOrDefault(FirewallEdit.MANAGEMENT, List.of()));
-        localNetwork.ifPresent(network -> entries.add(new Entry(0, network.shortest(), false, Optional.of(network))));
+        localNetwork.ifPresent(network ->
+                entries.add(new Entry(/* line= */ 0, network.shortest(), /* excluded= */ false, Optional.of(network))));
         return entries;
     }
 
@@ -461,7 +491,7 @@ record ReachModel(
 
     /** Returns the addresses of one family that a rule's source names; empty if they cannot be resolved. */
     Optional<AddressSet> sources(Rule rule, boolean ipv6) {
-        if (rule.parameter("source").isEmpty()) {
+        if (!rule.has("source")) {
             return Optional.of(AddressSet.all(ipv6));
         }
         String reference = rule.parameter("source").get();
@@ -498,7 +528,6 @@ record ReachModel(
 
     /** Whether a rule opens only TCP ports that the set 'management' also opens. */
     boolean opensOnlyManagedPorts(Rule rule) {
-
         boolean opensMoreThanTcp = rule.macro()
                 .filter(macro ->
                         !Macros.udp(macro).isEmpty() || !Macros.protocols(macro).isEmpty())
@@ -507,70 +536,73 @@ record ReachModel(
             return false;
         }
         // The result can change only at the boundaries of the rule's port ranges and of the set's.
-        return ends(rule)
+        return portBoundaries(rule)
                 .flatMap(end -> IntStream.of(end - 1, end, end + 1))
-                .filter(port -> 0 < port && port <= 65_535)
-                .noneMatch(port -> !managed(port) && matchesPort(rule, port));
+                .filter(port -> 0 < port && port <= MAX_PORT)
+                .filter(port -> matchesPort(rule, port))
+                .allMatch(this::isManagementPort);
     }
 
     /** Returns the first and the last port of each of the rule's ranges, and of those of the set 'management'. */
-    static IntStream ends(Rule rule) {
-        IntStream ends = NUMBER.matcher(rule.parameter("dport").orElse(""))
+    static IntStream portBoundaries(Rule rule) {
+        IntStream ofPorts = NUMBER.matcher(rule.parameter("dport").orElse(""))
                 .results()
                 .mapToInt(end -> Integer.parseInt(end.group()));
-        IntStream spans = rule.macro().stream()
+        IntStream ofMacro = rule.macro().stream()
                 .flatMap(macro ->
                         Stream.concat(Macros.tcp(macro).orElse(List.of()).stream(), Macros.udp(macro).stream()))
                 .flatMapToInt(ports -> IntStream.of(ports.first(), ports.last()));
-        return IntStream.concat(
-                IntStream.concat(ends, spans), MANAGED_ENDS.stream().mapToInt(end -> end));
+        IntStream ofSet = MANAGEMENT_BOUNDARIES.stream().mapToInt(Integer::intValue);
+        return IntStream.concat(IntStream.concat(ofPorts, ofMacro), ofSet);
     }
-
-    private static final Pattern NUMBER = Pattern.compile("\\d{1,5}");
-    private static final List<Integer> MANAGED_ENDS = List.of(1, 22, 3128, 5900, 5999, 8006, 60_000, 60_050, 65_535);
 
     /** Returns how far a rule matches this TCP port. */
     private static Fit tcpFit(Rule rule, int port) {
-        Map<String, String> parameters = rule.parameters();
+
         if (rule.macro().isPresent()) {
             Fit fit = Macros.tcp(rule.macro().get())
                     .map(ports -> ports.stream().anyMatch(span -> span.contains(port)) ? Fit.FULLY : Fit.NOT)
                     .orElse(Fit.MAYBE);
             // A macro defines its own protocol and ports, and Proxmox VE rejects additional ones.
-            return parameters.containsKey("dport") || parameters.containsKey("proto") ? fit.and(Fit.MAYBE) : fit;
+            return rule.has("dport") || rule.has("proto") ? fit.and(Fit.MAYBE) : fit;
         }
-        String protocol = parameters.getOrDefault("proto", "");
+        String protocol = rule.parameter("proto").orElse("");
         return switch (protocol) {
             // Proxmox VE skips a rule that has a port but no protocol.
-            case "" -> parameters.containsKey("dport") ? Fit.MAYBE : Fit.FULLY;
+            case "" -> rule.has("dport") ? Fit.MAYBE : Fit.FULLY;
             case "tcp", "6" ->
-                parameters.containsKey("dport") ? portFit(parameters.getOrDefault("dport", ""), port) : Fit.FULLY;
+                rule.parameter("dport").map(ports -> portFit(ports, port)).orElse(Fit.FULLY);
             case "udp", "icmp", "icmpv6", "ipv6-icmp", "igmp", "gre", "esp", "ah", "ospf", "sctp", "udplite", "dccp" ->
                 Fit.NOT;
             default -> protocol.matches("[1-9]\\d*|vrrp") ? Fit.NOT : Fit.MAYBE;
         };
     }
 
+    /** Returns how far a list such as {@code 22,80:89,https} matches a port. */
     private static Fit portFit(String list, int port) {
-        Fit fit = Fit.NOT;
+        Fit best = Fit.NOT;
         for (String item : list.split(",", -1)) {
-            if (item.matches("\\d{5,}") && (item.length() > 5 || Integer.parseInt(item) > 65_535)) {
-                // Not a valid port: Proxmox VE skips the entire rule.
+            if (isInvalidPort(item)) {
+                // Proxmox VE skips the entire rule.
                 return Fit.MAYBE;
-            } else if (item.matches("\\d{1,5}")) {
-                fit = Integer.parseInt(item) == port ? Fit.FULLY : fit;
-            } else if (item.matches("\\d{1,5}:\\d{1,5}")) {
-                String[] ends = item.split(":");
-                fit = new Macros.Ports(Integer.parseInt(ends[0]), Integer.parseInt(ends[1])).contains(port)
-                        ? Fit.FULLY
-                        : fit;
-            } else if (item.equals("ssh")) {
-                fit = port == 22 ? Fit.FULLY : fit;
-            } else if (port != 22 && port != 8006 && fit == Fit.NOT) {
-                // A name from /etc/services. None of them is 8006, and only ssh is 22.
-                fit = Fit.MAYBE;
             }
+            best = best.or(portItemFit(item, port));
         }
-        return fit;
+        return best;
+    }
+
+    private static boolean isInvalidPort(String item) {
+        return item.matches("\\d{5,}") && (item.length() > 5 || Integer.parseInt(item) > MAX_PORT);
+    }
+
+    private static Fit portItemFit(String item, int port) {
+        if (item.matches("\\d{1,5}(:\\d{1,5})?")) {
+            return Macros.ports(item).contains(port) ? Fit.FULLY : Fit.NOT;
+        }
+        if (item.equals("ssh")) {
+            return port == SSH ? Fit.FULLY : Fit.NOT;
+        }
+        // A name from /etc/services. None of them is 8006, and only ssh is 22.
+        return port == SSH || port == API ? Fit.NOT : Fit.MAYBE;
     }
 }

@@ -25,7 +25,15 @@ import java.util.stream.Stream;
 
 /**
  * The clients that must keep access to a node when a fix changes its firewall: administrators, members and the
- * controller.
+ * controller, which is the machine that runs holdfast.
+ *
+ * <p>The lists of networks build on each other:
+ *
+ * <ul>
+ *   <li>{@link #adminNetworks} are those of the policy. {@link #administrators} adds the controller.
+ *   <li>{@link #essentialClients} adds the members, and the migration and storage networks. A manual step must keep them.
+ *   <li>{@link #sshClients} and {@link #pingClients} are the networks that a fix writes rules for.
+ * </ul>
  *
  * @param cluster cluster.fw after the fix
  * @param host host.fw after the fix
@@ -49,7 +57,24 @@ record RequiredAccess(
     private static final List<Integer> MIGRATION = List.of(60_000, 60_050);
 
     /** A network that must keep access, and the ports that it needs. */
-    private record RequiredClient(Cidr network, String label, List<Integer> ports) {}
+    private record RequiredClient(Cidr network, String label, List<Integer> ports) {
+
+        /** Whether the input policy blocks one of its ports. */
+        boolean lacksRule(ReachModel reach) {
+            return ports.stream().anyMatch(port -> reach.tcp(network, port) instanceof ReachModel.Decision.NoMatch);
+        }
+
+        /** Returns the ports that a line of the files blocks, by that line. */
+        Map<ReachModel.Decision.Blocked, List<Integer>> blockedPorts(ReachModel reach) {
+            Map<ReachModel.Decision.Blocked, List<Integer>> blocked = new LinkedHashMap<>();
+            for (int port : ports) {
+                if (reach.tcp(network, port) instanceof ReachModel.Decision.Blocked block) {
+                    blocked.computeIfAbsent(block, _ -> new ArrayList<>()).add(port);
+                }
+            }
+            return blocked;
+        }
+    }
 
     /** Returns the clients and the files as they are now. */
     static Reading<RequiredAccess> of(Enabled.Facts facts, Policy policy) {
@@ -167,10 +192,6 @@ record RequiredAccess(
                 .or(environment::self);
     }
 
-    private Optional<Membership.Members> members() {
-        return membership.members().toOptional();
-    }
-
     /** Returns all networks that must keep access, with their ports. */
     private List<RequiredClient> requiredClients() throws FirewallRefusal {
         List<Integer> sshPorts = environment.sshPorts();
@@ -191,17 +212,19 @@ record RequiredAccess(
             clients.add(new RequiredClient(network, Mark.MIGRATION_NETWORK.label, memberPorts));
         }
         if (membership.clustered()) {
-            for (Map.Entry<Cidr, String> member : memberAddresses().entrySet()) {
+            for (Map.Entry<Cidr, String> member : memberNamesByAddress().entrySet()) {
                 String label = Mark.MEMBER.label + " " + member.getValue();
                 clients.add(new RequiredClient(member.getKey(), label, memberPorts));
             }
         }
-        if (nftables) {
-            approvedSubnet()
-                    .ifPresent(network -> clients.add(new RequiredClient(network, "local network", adminPorts)));
+        Optional<Cidr> subnet = approvedSubnet();
+        if (nftables && subnet.isPresent()) {
+            clients.add(new RequiredClient(subnet.get(), "local network", adminPorts));
         }
-        Optional<Cidr> controller = environment.client().filter(client -> !needsOnlySsh(client));
-        controller.ifPresent(client -> clients.add(new RequiredClient(client, Mark.CONTROLLER.label, controllerPorts)));
+        Optional<Cidr> controller = environment.client();
+        if (controller.isPresent() && !needsOnlySsh(controller.get())) {
+            clients.add(new RequiredClient(controller.get(), Mark.CONTROLLER.label, controllerPorts));
+        }
         return clients;
     }
 
@@ -213,8 +236,12 @@ record RequiredAccess(
     /** Returns what the policy approves, apart from SSH for the admin networks, which have their own rules. */
     List<Opening> openings() {
         return Opening.of(policy, environment.sshPorts()).stream()
-                .filter(opening -> !(isSsh(opening) && opening.source().isWithin(adminNetworks())))
+                .filter(opening -> !isAdministratorSsh(opening))
                 .toList();
+    }
+
+    private boolean isAdministratorSsh(Opening opening) {
+        return isSsh(opening) && opening.source().isWithin(adminNetworks());
     }
 
     boolean isSsh(Opening opening) {
@@ -230,16 +257,19 @@ record RequiredAccess(
     }
 
     /** Returns the addresses of all members; empty on a standalone node. */
-    List<Cidr> memberList() throws FirewallRefusal {
-        return membership.clustered() ? List.copyOf(memberAddresses().keySet()) : List.of();
+    List<Cidr> memberAddresses() throws FirewallRefusal {
+        return membership.clustered() ? List.copyOf(memberNamesByAddress().keySet()) : List.of();
     }
 
     /** Returns the clients that a manual step must allow before it removes a rule. */
     List<Cidr> essentialClients() throws FirewallRefusal {
-        return Cidr.widest(
-                Stream.of(administrators(), memberList(), environment.clusterNetworks(), environment.storageNetworks())
-                        .flatMap(List::stream)
-                        .toList());
+        return Cidr.widest(Stream.of(
+                        administrators(),
+                        memberAddresses(),
+                        environment.clusterNetworks(),
+                        environment.storageNetworks())
+                .flatMap(List::stream)
+                .toList());
     }
 
     /**
@@ -247,12 +277,11 @@ record RequiredAccess(
      * Other advice is printed once for all nodes with the same finding, so it must work on each.
      */
     String apiNode() {
-        return membership.clustered() && !"1".equals(cluster.options().get("enable"))
-                ? node()
-                : FirewallObstacles.LOCAL_NODE;
+        boolean isEnabled = "1".equals(cluster.options().get("enable"));
+        return membership.clustered() && !isEnabled ? node() : FirewallObstacles.LOCAL_NODE;
     }
 
-    /** Whether firewall.exposure accepts this source for any port. */
+    /** Whether firewall.exposure accepts this source for any port. Without admin networks, it accepts every source. */
     boolean isApproved(Cidr source) throws FirewallRefusal {
         return !hasAdminNetworks() || isTrusted(source);
     }
@@ -265,16 +294,17 @@ record RequiredAccess(
                 || policy.get(PolicyKeys.FIREWALL_PUBLIC_PORTS).contains(port)) {
             return false;
         }
-        return ExposedPorts.isPrivate(policy, protocol, port)
-                ? !isTrusted(opening.source())
-                : !isApproved(opening.source());
+        boolean isAccepted = ExposedPorts.isPrivate(policy, protocol, port)
+                ? isTrusted(opening.source())
+                : isApproved(opening.source());
+        return !isAccepted;
     }
 
     /** Whether the source is in an admin network or belongs to the cluster. */
     boolean isTrusted(Cidr source) throws FirewallRefusal {
         return Stream.of(
                         adminNetworks(),
-                        memberList(),
+                        memberAddresses(),
                         environment.clusterNetworks(),
                         environment.storageNetworks(),
                         environment.ownAddresses(),
@@ -283,7 +313,7 @@ record RequiredAccess(
     }
 
     /** Returns the private networks in the routing table, as a proposal for clients that are unknown. */
-    List<Cidr> neighbors() {
+    List<Cidr> privateNetworks() {
         return Cidr.widest(environment.routes().stream()
                 .filter(route -> route.isPrivate() && !route.isLinkLocal() && !route.isLoopback())
                 .toList());
@@ -291,16 +321,16 @@ record RequiredAccess(
 
     /** Returns the networks that may use sshd on any of its ports, omitting those that another one covers. */
     List<Cidr> sshClients() throws FirewallRefusal {
-        return widest(approvedSubnet().stream());
+        return requiredNetworksWith(approvedSubnet().stream());
     }
 
     /** Returns the networks that keep ping. All members must plan the same rules, so a subnet counts only if they share it. */
     List<Cidr> pingClients() throws FirewallRefusal {
-        Map<Cidr, String> members = membership.clustered() ? memberAddresses() : Map.of();
+        Map<Cidr, String> members = membership.clustered() ? memberNamesByAddress() : Map.of();
         Optional<Cidr> sharedSubnet = localNetwork()
                 .filter(subnet -> membership.clustered() || !ownAddress().equals(Optional.of(subnet)))
                 .filter(subnet -> containsEveryMember(subnet, members));
-        return widest(Stream.concat(sharedSubnet.stream(), environment.storageNetworks().stream()));
+        return requiredNetworksWith(Stream.concat(sharedSubnet.stream(), environment.storageNetworks().stream()));
     }
 
     private static boolean containsEveryMember(Cidr subnet, Map<Cidr, String> members) {
@@ -311,7 +341,8 @@ record RequiredAccess(
         return inSubnet.containsAll(members.values());
     }
 
-    private List<Cidr> widest(Stream<Cidr> others) throws FirewallRefusal {
+    /** Returns the networks of the required clients and these others, omitting those that another one covers. */
+    private List<Cidr> requiredNetworksWith(Stream<Cidr> others) throws FirewallRefusal {
         Set<Cidr> all = new LinkedHashSet<>();
         requiredClients().forEach(client -> all.add(client.network()));
         others.forEach(all::add);
@@ -324,9 +355,14 @@ record RequiredAccess(
         return List.copyOf(all);
     }
 
-    /** Returns the addresses of all members, including this node, so that every member plans the same change. */
-    Map<Cidr, String> memberAddresses() throws FirewallRefusal {
-        Membership.Members known = members()
+    /**
+     * Returns the addresses of all members with their names. It includes this node, so that every member plans the same
+     * change.
+     */
+    Map<Cidr, String> memberNamesByAddress() throws FirewallRefusal {
+        Membership.Members known = membership
+                .members()
+                .toOptional()
                 .orElseThrow(() -> new FirewallRefusal(
                         "the addresses of the cluster members are unknown: /etc/pve/.members could not be read",
                         "fix pve-cluster on this node, then scan again"));
@@ -357,26 +393,19 @@ record RequiredAccess(
         return Stream.concat(mainAddress.stream(), links);
     }
 
-    /** Returns the networks to add to the IP set 'management'. Refuses if adding a network would not give it access. */
-    List<Entry> additions(ReachModel reach, FirewallObstacles obstacles) throws FirewallRefusal {
+    /** Returns the networks to add to the IP set 'management'. Adds an obstacle if an entry would not give one access. */
+    List<Entry> planManagementEntries(ReachModel reach, FirewallObstacles obstacles) throws FirewallRefusal {
         Map<Cidr, String> missing = new LinkedHashMap<>();
         for (RequiredClient client : requiredClients()) {
-            Map<ReachModel.Decision.Blocked, List<Integer>> blockedPorts = new LinkedHashMap<>();
-            for (int port : client.ports()) {
-                switch (reach.tcp(client.network(), port)) {
-                    case ReachModel.Decision.Allowed() -> {}
-                    case ReachModel.Decision.Blocked block ->
-                        blockedPorts
-                                .computeIfAbsent(block, _ -> new ArrayList<>())
-                                .add(port);
-                    // The other ports of sshd have their own rules.
-                    case ReachModel.Decision.NoMatch() -> missing.putIfAbsent(client.network(), client.label());
-                }
+            // The other ports of sshd have their own rules.
+            if (client.lacksRule(reach)) {
+                missing.putIfAbsent(client.network(), client.label());
             }
+            Map<ReachModel.Decision.Blocked, List<Integer>> blockedPorts = client.blockedPorts(reach);
             blockedPorts.forEach((block, ports) -> refuseBlocked(client, block, ports, obstacles));
             boolean lacksAccess = !blockedPorts.isEmpty() || missing.containsKey(client.network());
             if (lacksAccess && !isApproved(client.network())) {
-                unapprovedController(obstacles);
+                refuseUnapprovedController(obstacles);
             }
         }
         return managementEntries(missing);
@@ -396,7 +425,7 @@ record RequiredAccess(
         String blocked = "%s (%s) from port %s once the firewall is enabled"
                 .formatted(source, Clean.line(client.label(), SAVED_PLAN_CLIENT_LENGTH), portList);
         String rule = "IN ACCEPT -source %s -p tcp -dport %s".formatted(source, portList);
-        obstacles.blocked(Harm.LOCKOUT, block, blocked, rule);
+        obstacles.addBlocked(Harm.LOCKOUT, block, blocked, rule);
     }
 
     /** Returns an entry for each of these labeled networks, unless another one covers it. */
@@ -423,24 +452,29 @@ record RequiredAccess(
      * node's private subnet. A public subnet belongs to the provider.
      */
     boolean hasChosenNetwork(InputPolicy inputPolicy) {
-        Optional<Cidr> subnet = localNetwork()
-                .filter(local -> local.isPrivate() || cluster.aliases().containsKey(LocalSubnet.ALIAS));
-        Cidr client = environment.client().orElse(null);
-        if (client == null) {
+        if (environment.client().isEmpty()) {
             // A connection through the loopback interface depends on no rule.
             return true;
         }
-        if (environment.ownAddresses().contains(client)) {
+        Cidr controller = environment.client().get();
+        Optional<Cidr> chosenSubnet = localNetwork()
+                .filter(local -> local.isPrivate() || cluster.aliases().containsKey(LocalSubnet.ALIAS));
+        if (environment.ownAddresses().contains(controller)) {
             // holdfast runs on the node, so its address shows nothing about the administrators' addresses.
-            return subnet.isPresent() || !management().isEmpty();
+            return chosenSubnet.isPresent() || !management().isEmpty();
         }
+        return controller.isWithin(chosenSubnet.stream().toList()) || isAllowedByOwner(controller, inputPolicy);
+    }
+
+    /** Whether the files allow SSH and the API for the controller, and not because an earlier fix has added it. */
+    private boolean isAllowedByOwner(Cidr controller, InputPolicy inputPolicy) {
         boolean wasAddedByFix = management().stream()
-                .anyMatch(entry ->
-                        Mark.CONTROLLER.isOn(entry.text()) && entry.network().equals(Optional.of(client)));
-        ReachModel reach = new ReachModel(cluster, host, Optional.empty(), nftables, inputPolicy);
-        boolean isAllowedByFiles = Stream.of(environment.clientPort().orElse(SSH), API)
-                .allMatch(port -> reach.tcp(client, port) instanceof ReachModel.Decision.Allowed);
-        return client.isWithin(subnet.stream().toList()) || (isAllowedByFiles && !wasAddedByFix);
+                .filter(entry -> Mark.CONTROLLER.isOn(entry.text()))
+                .anyMatch(entry -> entry.network().equals(Optional.of(controller)));
+        ReachModel withoutSubnet = new ReachModel(cluster, host, Optional.empty(), nftables, inputPolicy);
+        return !wasAddedByFix
+                && withoutSubnet.allowsTcp(controller, environment.clientPort().orElse(SSH))
+                && withoutSubnet.allowsTcp(controller, API);
     }
 
     /** Refuses to use the controller's present address in place of the admin networks. */
@@ -460,7 +494,7 @@ record RequiredAccess(
     }
 
     /** A rule for an address that the policy does not approve would fail the next scan. */
-    void unapprovedController(FirewallObstacles obstacles) {
+    void refuseUnapprovedController(FirewallObstacles obstacles) {
         String address = environment.client().map(Cidr::shortest).orElse("");
         obstacles
                 .add(
@@ -470,7 +504,7 @@ record RequiredAccess(
                         .step("run holdfast from an admin network, or add this address to the policy"));
     }
 
-    static String rule(Cidr source, int port) {
+    static String acceptRule(Cidr source, int port) {
         return "IN ACCEPT -source %s -p tcp -dport %d".formatted(source.shortest(), port);
     }
 }

@@ -13,8 +13,10 @@ import holdfast.model.netfilter.PacketKind.Delivery;
 import holdfast.model.netfilter.Transport;
 import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -50,6 +52,10 @@ record RequiredPath(
 
     private static final Cidr NEIGHBORS = network("fe80::/64");
 
+    static boolean isLeaseRule(String rule) {
+        return LEASES.values().stream().anyMatch(rule::startsWith);
+    }
+
     static List<RequiredPath> all(PacketFilter filter) {
         List<RequiredPath> paths = new ArrayList<>();
         for (String link : filter.links()) {
@@ -61,22 +67,24 @@ record RequiredPath(
         for (ListeningSocket socket : filter.sockets()) {
             if (socket.transport() == Transport.UDP) {
                 filter.links().stream()
-                        .flatMap(link -> of(filter, socket, link))
+                        .flatMap(link -> toSocket(filter, socket, link))
                         .forEach(paths::add);
             }
         }
         return paths;
     }
 
-    private static Stream<RequiredPath> of(PacketFilter filter, ListeningSocket socket, String link) {
-        if (!socket.link().orElse(link).equals(link)) {
+    private static Stream<RequiredPath> toSocket(PacketFilter filter, ListeningSocket socket, String link) {
+        boolean isBoundToOtherLink =
+                socket.link().isPresent() && !socket.link().get().equals(link);
+        if (isBoundToOtherLink) {
             return Stream.empty();
         }
         return switch (socket.port()) {
             case DHCP_CLIENT, DHCPV6_CLIENT -> lease(filter, socket.port(), link);
-            case DHCP_SERVER -> served(filter, socket).contains(link) ? Stream.of(dhcp(link)) : Stream.empty();
-            case DHCPV6_SERVER -> served(filter, socket).contains(link) ? Stream.of(dhcpv6(link)) : Stream.empty();
-            case DNS -> filter.isUplink(link) ? Stream.empty() : resolver(filter, socket, link);
+            case DHCP_SERVER -> serves(filter, socket, link) ? Stream.of(dhcp(link)) : Stream.empty();
+            case DHCPV6_SERVER -> serves(filter, socket, link) ? Stream.of(dhcpv6(link)) : Stream.empty();
+            case DNS -> filter.isUplink(link) ? Stream.empty() : resolver(filter, socket, link).stream();
             default -> Stream.empty();
         };
     }
@@ -85,7 +93,7 @@ record RequiredPath(
         return new RequiredPath(
                 "IPv6 neighbor discovery",
                 packets,
-                to("ff02::1", 0, link),
+                to("ff02::1", /* port= */ 0, link),
                 NEIGHBORS,
                 "IN NeighborDiscovery(ACCEPT)",
                 /* forGuests= */ false);
@@ -96,6 +104,7 @@ record RequiredPath(
         String service = ipv6 ? "the node's DHCPv6 lease" : "the node's DHCP lease";
         Cidr servers = ipv6 ? NEIGHBORS : network("0.0.0.0/0");
         String rule = LEASES.getOrDefault(port, "");
+        // A DHCPv6 reply goes to the link-local address, and a DHCP reply to the leased one.
         return filter.addresses(link, ipv6).stream()
                 .filter(own -> Cidr.of(own).isLinkLocal() == ipv6)
                 .limit(1)
@@ -110,7 +119,7 @@ record RequiredPath(
                 PacketKind.UDP.to(Delivery.BROADCAST),
                 to("255.255.255.255", DHCP_SERVER, link),
                 network("0.0.0.0"),
-                "IN DHCPfwd(ACCEPT)" + on(link),
+                "IN DHCPfwd(ACCEPT)" + interfaceOption(link),
                 /* forGuests= */ true);
     }
 
@@ -120,7 +129,7 @@ record RequiredPath(
                 PacketKind.UDP.to(Delivery.MULTICAST),
                 to("ff02::1:2", DHCPV6_SERVER, link),
                 NEIGHBORS,
-                "IN DHCPv6(ACCEPT)" + on(link),
+                "IN DHCPv6(ACCEPT)" + interfaceOption(link),
                 /* forGuests= */ true);
     }
 
@@ -140,70 +149,82 @@ record RequiredPath(
     }
 
     /** Proxmox VE rejects a rule with an interface such as br-lan (JSONSchema.pm: pve_verify_iface). */
-    private static String on(String link) {
+    private static String interfaceOption(String link) {
         return link.matches("(?i)[a-z]\\w{1,20}([:.]\\d+)?") ? " -i " + link : "";
     }
 
     /** A DNS server is meant for an internal network if it is bound to it, or if the node also serves DHCP there. */
-    private static Stream<RequiredPath> resolver(PacketFilter filter, ListeningSocket socket, String link) {
-        boolean withDhcp = socket.address().isEmpty() && servesDhcp(filter, link);
-        Predicate<InetAddress> isServed =
-                own -> socket.address().map(Cidr::of).map(Cidr.of(own)::equals).orElse(withDhcp);
-        return filter.networks(link).stream()
-                .filter(network -> !NEIGHBORS.covers(network) && socket.acceptsFamily(network.isIpv6()))
-                .flatMap(network -> filter.addresses(link, network.isIpv6()).stream()
-                        .filter(own -> network.contains(own) && isServed.test(own))
-                        .limit(1)
-                        .map(own -> dns(new ConnectionAttempt(own, DNS, link), network)));
+    private static List<RequiredPath> resolver(PacketFilter filter, ListeningSocket socket, String link) {
+        List<RequiredPath> paths = new ArrayList<>();
+        for (Cidr network : filter.networks(link)) {
+            if (NEIGHBORS.covers(network) || !socket.acceptsFamily(network.isIpv6())) {
+                continue;
+            }
+            Optional<InetAddress> server = filter.addresses(link, network.isIpv6()).stream()
+                    .filter(network::contains)
+                    .filter(own -> resolvesAt(filter, socket, link, own))
+                    .findFirst();
+            server.ifPresent(own -> paths.add(dns(new ConnectionAttempt(own, DNS, link), network)));
+        }
+        return paths;
     }
 
-    private static boolean servesDhcp(PacketFilter filter, String link) {
-        return filter.sockets().stream()
-                .anyMatch(socket ->
-                        socket.port() == DHCP_SERVER && served(filter, socket).contains(link));
+    private static boolean resolvesAt(PacketFilter filter, ListeningSocket socket, String link, InetAddress own) {
+        if (socket.address().isPresent()) {
+            return Cidr.of(own).equals(Cidr.of(socket.address().get()));
+        }
+        return filter.sockets().stream().anyMatch(other -> other.port() == DHCP_SERVER && serves(filter, other, link));
     }
 
-    /** A DHCP server for several interfaces is bound to none. Its program's other sockets then show them. */
-    private static List<String> served(PacketFilter filter, ListeningSocket server) {
+    /**
+     * Whether a DHCP server is meant for an interface. A server for several interfaces is bound to none. The addresses of
+     * its program's other sockets then show them, and otherwise it is assumed to serve the internal ones.
+     */
+    private static boolean serves(PacketFilter filter, ListeningSocket server, String link) {
+        if (server.link().isPresent()) {
+            return server.link().get().equals(link);
+        }
         boolean ipv6 = server.port() == DHCPV6_SERVER;
-        List<String> links = filter.links().stream()
-                .filter(link -> server.link().map(link::equals).orElseGet(() -> hasRoutableAddress(filter, link, ipv6)))
-                .toList();
-        Set<InetAddress> bound = filter.sockets().stream()
+        Set<InetAddress> programAddresses = filter.sockets().stream()
                 .filter(socket -> socket.program().equals(server.program()))
                 .flatMap(socket -> socket.address().stream())
                 .collect(Collectors.toSet());
-        return preferring(
-                preferring(links, link -> filter.addresses(link, ipv6).stream().anyMatch(bound::contains)),
-                link -> !filter.isUplink(link));
+        List<String> withAddress = filter.links().stream()
+                .filter(one -> hasRoutableAddress(filter, one, ipv6))
+                .toList();
+        List<String> usedByProgram =
+                matchingOrAll(withAddress, one -> !Collections.disjoint(filter.addresses(one, ipv6), programAddresses));
+        return matchingOrAll(usedByProgram, one -> !filter.isUplink(one)).contains(link);
     }
 
-    private static List<String> preferring(List<String> links, Predicate<String> preferred) {
-        return links.stream().anyMatch(preferred)
-                ? links.stream().filter(preferred).toList()
-                : links;
+    /** Returns the preferred interfaces, or all if none is preferred. */
+    private static List<String> matchingOrAll(List<String> links, Predicate<String> isPreferred) {
+        List<String> preferred = links.stream().filter(isPreferred).toList();
+        return preferred.isEmpty() ? links : preferred;
     }
 
+    /** Adds an obstacle or a loss if the new rules block this traffic from all of its sources. */
     void verify(IncomingPaths paths, String node, TrafficFindings findings) {
         Loss loss = paths.compare(packets, connection, AddressSet.of(sources));
         findings.obstacles().withdraw("udp", connection.port());
-        if (!loss.kept().isEmpty() || loss.lost().isEmpty()) {
+        boolean isCutOff = loss.kept().isEmpty() && !loss.lost().isEmpty();
+        if (!isCutOff) {
             return;
         }
         String link = connection.arrival();
         if (!forGuests) {
             String why = "the firewall would block %s on %s".formatted(service, node);
-            resolve(findings.obstacles().add(Harm.LOCKOUT, why), node);
+            proposeRule(findings.obstacles().add(Harm.LOCKOUT, why), node);
         } else if (loss.isDeliberate()) {
-            findings.ends("%s of %s for the hosts on %s".formatted(service, node, link));
+            findings.addLoss("%s of %s for the hosts on %s".formatted(service, node, link));
         } else {
             String why = "guests on %s of %s would lose %s".formatted(link, node, service);
-            resolve(findings.obstacles().add(Harm.GUESTS, why).orDropping(rule), node);
+            proposeRule(findings.obstacles().add(Harm.GUESTS, why).orDropping(rule), node);
         }
     }
 
     /** A rule without a source is a step of its own, so that it is not pasted unread. */
-    void resolve(FirewallObstacles.Reason reason, String node) {
+    void proposeRule(FirewallObstacles.Reason reason, String node) {
         if (rule.contains(" -source ")) {
             reason.allowing(rule);
         } else {

@@ -28,14 +28,16 @@ final class ServiceRules {
     private static final int DHCP = 67;
     private static final int NTP = 123;
     private static final int IPSEC = 500;
+    private static final int IPSEC_NAT_TRAVERSAL = 4500;
     private static final int OPENVPN = 1194;
     private static final int VXLAN = 4789;
     private static final int WIREGUARD = 51_820;
 
+    /** The IP protocol that carries the payload of IPsec. */
+    private static final String ESP = "50";
+
     /** The kernel assigns the ports from here on to clients, and to RPC services without a fixed port. */
     private static final int DYNAMIC = 32_768;
-
-    private static final String EXPORTS = "the NFS exports";
 
     /** UDP has no connections that show use, and these services run only where they are needed. */
     private static final Map<Integer, String> ESSENTIAL_UDP = Map.of(
@@ -44,7 +46,7 @@ final class ServiceRules {
     private final RequiredAccess access;
     private final ReachModel reach;
     private final List<Listener> listeners;
-    private final List<KnownClient> known;
+    private final List<KnownClient> clients;
     private final boolean isQueried;
     private final String node;
     private final ServicesInUse inUse;
@@ -53,28 +55,29 @@ final class ServiceRules {
     /** The rules to add, with their comments. */
     private final Map<Opening, String> grants = new LinkedHashMap<>();
 
-    private ServiceRules(ServicesInUse inUse, Optional<List<String>> clients) throws FirewallRefusal {
-        this.isQueried = clients.isPresent();
+    private ServiceRules(ServicesInUse inUse, KnownClient.QueryResult query) throws FirewallRefusal {
+        this.isQueried = query.hasRun();
         this.inUse = inUse;
         this.obstacles = inUse.obstacles();
         this.access = inUse.access();
         this.reach = inUse.reach();
         this.listeners = access.environment().listeners();
         this.node = access.node();
-        this.known = KnownClient.parse(clients.orElse(List.of())).stream()
-                .filter(client -> servesNfs() || !client.origin().equals(EXPORTS))
-                .filter(client ->
-                        client.origin().equals("ACME") || listeners.stream().anyMatch(client::isFor))
+        this.clients = KnownClient.parse(query.lines()).stream()
+                .filter(this::hasService)
                 .toList();
     }
 
-    /**
-     * Plans the rules. Adds an obstacle if a service has clients that no rule can be derived for.
-     *
-     * @param clients the output of {@link KnownClient#QUERY}; empty before it has run
-     */
-    static ServiceRules of(ServicesInUse inUse, Optional<List<String>> clients) throws FirewallRefusal {
-        ServiceRules rules = new ServiceRules(inUse, clients);
+    private boolean hasService(KnownClient client) {
+        if (client.isFromNfsExports() && !servesNfs()) {
+            return false;
+        }
+        return client.isAcmeService() || listeners.stream().anyMatch(client::isFor);
+    }
+
+    /** Plans the rules. Adds an obstacle if a service has clients that no rule can be derived for. */
+    static ServiceRules plan(ServicesInUse inUse, KnownClient.QueryResult query) throws FirewallRefusal {
+        ServiceRules rules = new ServiceRules(inUse, query);
         rules.allowConfiguredClients();
         rules.allowMembers();
         rules.refuseRpcClients();
@@ -95,12 +98,12 @@ final class ServiceRules {
     }
 
     private boolean mayBelongToNfs(Listener listener) {
-        return servesNfs() && (isRpc(listener) || listener.program().isEmpty());
+        return servesNfs() && (isRpc(listener) || listener.belongsToKernel());
     }
 
     List<String> lines() {
         Stream<String> leases = listeners.stream()
-                .filter(listener -> listener.protocol().equals("udp"))
+                .filter(Listener::isUdp)
                 .flatMap(listener -> Stream.ofNullable(RequiredPath.LEASES.get(listener.port())))
                 .distinct()
                 .sorted()
@@ -111,34 +114,38 @@ final class ServiceRules {
     }
 
     private void allowConfiguredClients() throws FirewallRefusal {
-        for (KnownClient client : known.stream().filter(KnownClient::allowed).toList()) {
-            if (client.network().isEmpty()) {
-                if (needsDecision(client) && !reach.names(client.protocol(), client.port())) {
-                    refuseUnknownClients(client);
+        for (KnownClient client : clients.stream().filter(KnownClient::allowed).toList()) {
+            Optional<Cidr> network = client.network();
+            if (network.isPresent()) {
+                for (Listener listener : listenersOf(client)) {
+                    allowConfigured(listener, network.get(), client);
                 }
-                continue;
-            }
-            for (Listener listener : listeners) {
-                if (client.isFor(listener)) {
-                    allowConfigured(listener, client.network().get(), client.origin());
-                }
+            } else if (needsDecision(client) && !reach.decidesOn(client.protocol(), client.port())) {
+                refuseUnknownClients(client);
             }
         }
     }
 
-    /** A time server lists its clients whatever it allows, and NFS those that need more than its main port. */
+    private List<Listener> listenersOf(KnownClient client) {
+        return listeners.stream().filter(client::isFor).toList();
+    }
+
+    /** Whether a service allows clients whose addresses are unknown, so that only the operator can decide on its port. */
     private static boolean needsDecision(KnownClient client) {
-        return client.allowed()
-                && client.network().isEmpty()
-                && client.port() != NTP
-                && (!client.origin().equals(EXPORTS)
-                        || (client.port() == NFS && client.protocol().equals("tcp")));
+        if (!client.allowed() || client.network().isPresent()) {
+            return false;
+        }
+        // NFS lists the clients that need more than its main port, and a time server lists all of its clients.
+        if (client.isFromNfsExports()) {
+            return client.port() == NFS && client.protocol().equals("tcp");
+        }
+        return client.port() != NTP;
     }
 
     private void refuseUnknownClients(KnownClient client) {
         String protocol = client.protocol();
         int port = client.port();
-        if (client.origin().equals("ACME")) {
+        if (client.isAcmeService()) {
             String why =
                     "the ACME service connects to TCP port %d of %s to renew a certificate, and the firewall would block it"
                             .formatted(port, node);
@@ -146,15 +153,15 @@ final class ServiceRules {
             return;
         }
         FirewallObstacles.Reason reason = addUnknownPeers(protocol, port, describeUnknown(client));
-        if (client.origin().equals("WireGuard")) {
+        if (client.isWireGuardPeer()) {
             reason.publishing(protocol, port);
         } else {
-            reason.approving(protocol, port, access.neighbors());
+            reason.approving(protocol, port, access.privateNetworks());
         }
     }
 
     private String describeUnknown(KnownClient client) {
-        if (client.client().equals("any")) {
+        if (client.isAnyAddress()) {
             return "the firewall would block the clients of %s on %s, which may have any address"
                     .formatted(client.origin(), node);
         }
@@ -170,9 +177,10 @@ final class ServiceRules {
     }
 
     /** A file on the node cannot approve a source. The next scan would fail on a rule that the policy lacks. */
-    private void allowConfigured(Listener listener, Cidr source, String origin) throws FirewallRefusal {
+    private void allowConfigured(Listener listener, Cidr source, KnownClient client) throws FirewallRefusal {
         Opening opening = new Opening(listener.protocol(), listener.port(), source);
-        boolean isStorage = origin.equals(EXPORTS);
+        String origin = client.origin();
+        boolean isStorage = client.isFromNfsExports();
         Decision decision = reach.decide(opening);
         if (inUse.isUnwanted(opening, isStorage) || decision instanceof Decision.Allowed) {
             return;
@@ -194,10 +202,13 @@ final class ServiceRules {
     }
 
     private boolean needsApproval(Opening opening) throws FirewallRefusal {
-        return access.needsApproval(opening)
-                && access.environment().guestServices().stream()
-                        .noneMatch(path -> path.connection().port() == opening.first()
-                                && path.sources().covers(opening.source()));
+        return access.needsApproval(opening) && !isGuestService(opening);
+    }
+
+    private boolean isGuestService(Opening opening) {
+        return access.environment().guestServices().stream()
+                .anyMatch(path -> path.connection().port() == opening.first()
+                        && path.sources().covers(opening.source()));
     }
 
     private boolean isGranted(Opening opening) {
@@ -208,15 +219,15 @@ final class ServiceRules {
         if (!access.membership().clustered()) {
             return;
         }
-        for (Map.Entry<Cidr, String> member : access.memberAddresses().entrySet()) {
+        for (Map.Entry<Cidr, String> member : access.memberNamesByAddress().entrySet()) {
+            Cidr address = member.getKey();
+            String name = member.getValue();
+            if (name.equals(node)) {
+                continue;
+            }
             for (Listener listener : listeners) {
-                if (isAdded(listener)
-                        && !isClosedOnPurpose(listener, member.getKey())
-                        && !member.getValue().equals(node)) {
-                    allow(
-                            listener,
-                            member.getKey(),
-                            Mark.MEMBER.label + " " + Clean.line(member.getValue(), TextSize.NAME));
+                if (isAdded(listener) && !isClosedOnPurpose(listener, address)) {
+                    allow(listener, address, Mark.MEMBER.label + " " + Clean.line(name, TextSize.NAME));
                 }
             }
         }
@@ -225,8 +236,8 @@ final class ServiceRules {
     /** The operator may close a port that is open to anyone. Only the query shows whether it is. */
     private boolean isClosedOnPurpose(Listener listener, Cidr source) {
         boolean mayBeOpenToAll =
-                undecidedPorts().contains(listener.port()) && reach.names(listener.protocol(), listener.port());
-        boolean isOpenToAll = known.stream().anyMatch(client -> client.isFor(listener) && needsDecision(client));
+                undecidedPorts().contains(listener.port()) && reach.decidesOn(listener.protocol(), listener.port());
+        boolean isOpenToAll = clients.stream().anyMatch(client -> client.isFor(listener) && needsDecision(client));
         return (mayBeOpenToAll || isOpenToAll)
                 && reach.decide(listener.protocol(), source, listener.port()) instanceof Decision.Blocked;
     }
@@ -239,7 +250,7 @@ final class ServiceRules {
         }
         grants.put(opening, why);
         if (decision instanceof Decision.Blocked block) {
-            obstacles.blocked(
+            obstacles.addBlocked(
                     Harm.CLUSTER,
                     block,
                     "%s (%s) from %s on %s".formatted(source.shortest(), why, listener.describe(), node),
@@ -249,7 +260,7 @@ final class ServiceRules {
 
     /** A port that the configuration does not set changes whenever its service starts, so it gets no rule. */
     private void refuseRpcClients() {
-        List<KnownClient> blocked = known.stream()
+        List<KnownClient> blocked = clients.stream()
                 .filter(client -> client.needsRpc() && losesRpc(client))
                 .toList();
         if (blocked.isEmpty()) {
@@ -283,11 +294,12 @@ final class ServiceRules {
     }
 
     private boolean losesRpc(KnownClient client) {
-        return listeners.stream().anyMatch(listener -> usesRpcService(client, listener) && !keeps(client, listener));
+        return listeners.stream()
+                .anyMatch(listener -> usesRpcService(client, listener) && !keepsAccess(client, listener));
     }
 
     private static boolean usesRpcService(KnownClient client, Listener listener) {
-        if (client.origin().equals("showmount")) {
+        if (client.runsShowmount()) {
             return listener.port() == PORTMAPPER || listener.program().equals("rpc.mountd");
         }
         return isRpc(listener);
@@ -304,38 +316,37 @@ final class ServiceRules {
     }
 
     private List<Cidr> proposedNfsClients(List<KnownClient> blocked) {
-        List<Cidr> networks = known.stream()
-                .filter(client -> client.origin().equals(EXPORTS) || blocked.contains(client))
+        List<Cidr> networks = clients.stream()
+                .filter(client -> client.isFromNfsExports() || blocked.contains(client))
                 .flatMap(client -> client.network().stream())
                 .toList();
-        return networks.isEmpty() ? access.neighbors() : Cidr.widest(networks);
+        return networks.isEmpty() ? access.privateNetworks() : Cidr.widest(networks);
     }
 
     private Stream<KnownClient> exports() {
-        return known.stream().filter(client -> client.origin().equals(EXPORTS));
+        return clients.stream().filter(KnownClient::isFromNfsExports);
     }
 
     /** A storage connects from an unknown address that the exports allow. */
-    private boolean keeps(KnownClient client, Listener listener) {
+    private boolean keepsAccess(KnownClient client, Listener listener) {
         List<Cidr> exported =
                 exports().flatMap(export -> export.network().stream()).toList();
         List<Cidr> sources = client.network().map(List::of).orElse(exported);
         if (sources.isEmpty()) {
-            return reach.names(listener.protocol(), listener.port());
+            return reach.decidesOn(listener.protocol(), listener.port());
         }
         return sources.stream().anyMatch(source -> hasRule(listener, source));
     }
 
     private boolean hasRule(Listener listener, Cidr source) {
-        return isGranted(new Opening(listener.protocol(), listener.port(), source))
-                || !(reach.decide(listener.protocol(), source, listener.port()) instanceof Decision.NoMatch);
+        boolean matchesNoRule = reach.decide(listener.protocol(), source, listener.port()) instanceof Decision.NoMatch;
+        return !matchesNoRule || isGranted(new Opening(listener.protocol(), listener.port(), source));
     }
 
     private void refuseSeenClients() throws FirewallRefusal {
         List<Opening> seen = new ArrayList<>();
-        for (KnownClient client : known) {
-            boolean usesAddedService =
-                    listeners.stream().anyMatch(listener -> client.isFor(listener) && isAdded(listener));
+        for (KnownClient client : clients) {
+            boolean usesAddedService = listenersOf(client).stream().anyMatch(this::isAdded);
             if (!client.allowed() && usesAddedService) {
                 client.network().ifPresent(address -> seen.add(new Opening(client.protocol(), client.port(), address)));
             }
@@ -347,15 +358,12 @@ final class ServiceRules {
     private void refuseUnknownPeers() {
         for (Listener listener : listeners) {
             int port = listener.port();
-            String name = listener.protocol().equals("udp") ? ESSENTIAL_UDP.get(port) : null;
-            if (name == null
-                    || reach.names("udp", port)
-                    || undecidedPorts().contains(port)
-                    || known.stream().anyMatch(client -> client.allowed() && client.isFor(listener))) {
+            String name = listener.isUdp() ? ESSENTIAL_UDP.get(port) : null;
+            if (name == null || reach.decidesOn("udp", port) || mayHaveConfiguredClients(listener)) {
                 continue;
             }
             String why = "%s listens on UDP port %d of %s, and the firewall would block ".formatted(name, port, node);
-            if (servesGuests(port)) {
+            if (access.environment().servesGuests(port)) {
                 refuseBlockedGuests(port, why + "the guests that use it");
             } else {
                 proposeUdpRules(addUnknownPeers("udp", port, why + "its peers, which holdfast cannot determine"), port);
@@ -363,44 +371,52 @@ final class ServiceRules {
         }
     }
 
+    private boolean mayHaveConfiguredClients(Listener listener) {
+        return undecidedPorts().contains(listener.port())
+                || clients.stream().anyMatch(client -> client.allowed() && client.isFor(listener));
+    }
+
     private void refuseBlockedGuests(int port, String why) {
         FirewallObstacles.Reason reason = obstacles.add(Harm.GUESTS, why).about("udp", port);
         access.environment().guestServices().stream()
-                .filter(path -> !reach.names("udp", path.connection().port()))
-                .forEach(path -> path.resolve(reason, node));
+                .filter(path -> !reach.decidesOn("udp", path.connection().port()))
+                .forEach(path -> path.proposeRule(reason, node));
     }
 
     private void proposeUdpRules(FirewallObstacles.Reason reason, int port) {
-        List<Cidr> neighbors = access.neighbors();
+        List<Cidr> proposed = access.privateNetworks();
         switch (port) {
-            case DNS -> reason.approving("udp", port, neighbors).approving("tcp", port, neighbors);
+            case DNS -> reason.approving("udp", port, proposed).approving("tcp", port, proposed);
             // A client without a lease has no address.
             case DHCP ->
-                reason.approving("udp", port, neighbors)
+                reason.approving("udp", port, proposed)
                         .approving("udp", port, Cidr.parse("0.0.0.0").stream().toList());
             // A VPN authenticates its peers, and they can be anywhere. IPsec also needs NAT traversal and ESP.
-            case IPSEC -> reason.publishing("udp", port).publishing("udp", 4500).publishing("50", 0);
+            case IPSEC ->
+                reason.publishing("udp", port)
+                        .publishing("udp", IPSEC_NAT_TRAVERSAL)
+                        .publishing(ESP, /* port= */ 0);
             case OPENVPN, WIREGUARD -> reason.publishing("udp", port);
-            default -> reason.approving("udp", port, neighbors);
+            default -> reason.approving("udp", port, proposed);
         }
     }
 
-    private boolean servesGuests(int port) {
-        return access.environment().guestServices().stream()
-                .anyMatch(path -> path.connection().port() == port);
+    /** Whether it is a server with a fixed port that the administrator has added to Proxmox VE. */
+    private boolean isAdded(Listener listener) {
+        boolean isDhcpClient = listener.isUdp() && RequiredPath.LEASES.containsKey(listener.port());
+        boolean isServer = listener.port() < DYNAMIC && !isDhcpClient;
+        return isServer && listener.port() != PORTMAPPER && !hasOwnRules(listener);
     }
 
-    /** Whether it is a server that is not part of Proxmox VE, whose own services have their rules. */
-    private boolean isAdded(Listener listener) {
-        int port = listener.port();
-        return port < DYNAMIC
-                && port != PORTMAPPER
-                && !isManagement(listener)
-                && !listener.program().equals("corosync")
-                && !(listener.protocol().equals("udp") && RequiredPath.LEASES.containsKey(port))
-                && !(listener.program().startsWith("ceph-")
-                        && !access.environment().storageNetworks().isEmpty()
-                        && Macros.tcp("Ceph").orElseThrow().stream().anyMatch(ports -> ports.contains(port)));
+    /** Whether Proxmox VE has rules for it, or another part of the fix adds them. */
+    private boolean hasOwnRules(Listener listener) {
+        return isManagement(listener) || listener.program().equals("corosync") || isCoveredByCephRule(listener);
+    }
+
+    private boolean isCoveredByCephRule(Listener listener) {
+        return listener.belongsToCeph()
+                && !access.environment().storageNetworks().isEmpty()
+                && Macros.tcp("Ceph").orElseThrow().stream().anyMatch(ports -> ports.contains(listener.port()));
     }
 
     private boolean servesNfs() {
@@ -408,15 +424,14 @@ final class ServiceRules {
     }
 
     private boolean isManagement(Listener listener) {
-        return listener.protocol().equals("tcp")
-                && (reach.managed(listener.port())
+        return listener.isTcp()
+                && (reach.isManagementPort(listener.port())
                         || access.environment().sshPorts().contains(listener.port()));
     }
 
     /** NFS version 3 and showmount also need the portmapper, mountd, statd and the kernel's lock manager. */
     private static boolean isRpc(Listener listener) {
-        return listener.port() == PORTMAPPER
-                || listener.program().matches("rpc\\.(mountd|statd)")
-                || (listener.program().isEmpty() && listener.protocol().equals("tcp") && listener.port() >= DYNAMIC);
+        boolean isLockManager = listener.belongsToKernel() && listener.isTcp() && listener.port() >= DYNAMIC;
+        return listener.port() == PORTMAPPER || listener.program().matches("rpc\\.(mountd|statd)") || isLockManager;
     }
 }

@@ -36,8 +36,8 @@ record ServicesInUse(RequiredAccess access, ReachModel reach, FirewallObstacles 
     List<String> missingRules() throws FirewallRefusal {
         List<String> rules = new ArrayList<>();
         for (Cidr network : access.environment().storageNetworks()) {
-            if (needsRule(network, CEPH, "Ceph")) {
-                rules.add("IN Ceph(ACCEPT) -source %s # holdfast: Ceph network".formatted(network.shortest()));
+            if (cephNeedsRule(network)) {
+                rules.add(cephRule(network) + " # holdfast: Ceph network");
             }
         }
         rules.addAll(sshPortRules());
@@ -48,10 +48,10 @@ record ServicesInUse(RequiredAccess access, ReachModel reach, FirewallObstacles 
     List<String> sshPortRules() throws FirewallRefusal {
         List<String> rules = new ArrayList<>();
         for (int port : access.environment().sshPorts()) {
-            if (!reach.managed(port)) {
+            if (!reach.isManagementPort(port)) {
                 for (Cidr network : access.sshClients()) {
-                    if (needsRule(network, List.of(port), "sshd")) {
-                        rules.add(Mark.SSH_PORT.on(RequiredAccess.rule(network, port)));
+                    if (sshNeedsRule(network, port)) {
+                        rules.add(Mark.SSH_PORT.on(RequiredAccess.acceptRule(network, port)));
                     }
                 }
             }
@@ -88,7 +88,7 @@ record ServicesInUse(RequiredAccess access, ReachModel reach, FirewallObstacles 
             int port = listener.port();
             // A container's port is forwarded, and stays open.
             boolean isClosed =
-                    !reach.names(protocol, port) && !listener.program().equals("docker-proxy");
+                    !reach.decidesOn(protocol, port) && !listener.program().equals("docker-proxy");
             if (isClosed
                     && access.policy().get(PolicyKeys.FIREWALL_PUBLIC_PORTS).contains(port)) {
                 closed.add(port);
@@ -102,38 +102,49 @@ record ServicesInUse(RequiredAccess access, ReachModel reach, FirewallObstacles 
         return closed;
     }
 
-    private boolean needsRule(Cidr source, List<Integer> ports, String service) {
-        boolean missing = false;
-        for (int port : ports) {
-            Decision decision = reach.tcp(source, port);
-            if (decision instanceof Decision.Blocked block) {
-                boolean isCeph = ports.equals(CEPH);
-                obstacles.blocked(
-                        isCeph ? Harm.CLUSTER : Harm.LOCKOUT,
-                        block,
-                        "%s from %s on port %d".formatted(source.shortest(), service, port),
-                        isCeph ? "IN Ceph(ACCEPT) -source " + source.shortest() : RequiredAccess.rule(source, port));
+    /** Adds an obstacle instead if a line blocks one of the ports, because a rule below it would have no effect. */
+    private boolean cephNeedsRule(Cidr source) {
+        for (int port : CEPH) {
+            if (reach.tcp(source, port) instanceof Decision.Blocked block) {
+                obstacles.addBlocked(Harm.CLUSTER, block, describe(source, "Ceph", port), cephRule(source));
                 return false;
             }
-            missing |= decision instanceof Decision.NoMatch;
         }
-        return missing;
+        return CEPH.stream().anyMatch(port -> reach.tcp(source, port) instanceof Decision.NoMatch);
+    }
+
+    /** Adds an obstacle instead if a line blocks the port. */
+    private boolean sshNeedsRule(Cidr source, int port) {
+        Decision decision = reach.tcp(source, port);
+        if (decision instanceof Decision.Blocked block) {
+            obstacles.addBlocked(
+                    Harm.LOCKOUT, block, describe(source, "sshd", port), RequiredAccess.acceptRule(source, port));
+        }
+        return decision instanceof Decision.NoMatch;
+    }
+
+    private static String cephRule(Cidr source) {
+        return "IN Ceph(ACCEPT) -source " + source.shortest();
+    }
+
+    private static String describe(Cidr source, String service, int port) {
+        return "%s from %s on port %d".formatted(source.shortest(), service, port);
     }
 
     /** Whether guests or the cluster's quorum depend on a service. */
     boolean isEssential(String protocol, int port) {
-        return protocol.equals("tcp")
-                && (ESSENTIAL.contains(port)
-                        || access.environment().listeners().stream()
-                                .anyMatch(listener -> listener.port() == port
-                                        && listener.program().startsWith("ceph-")));
+        boolean isCeph = access.environment().listeners().stream()
+                .anyMatch(listener -> listener.port() == port && listener.belongsToCeph());
+        return protocol.equals("tcp") && (ESSENTIAL.contains(port) || isCeph);
     }
 
     /** Whether a rule blocks a client on purpose. For storage and the QDevice, it must name that client. */
     boolean isUnwanted(Opening client, boolean essential) throws FirewallRefusal {
-        return reach.decide(client) instanceof Decision.Blocked block
-                && (block.namesSource() ? block.definite() : block.namesPort() && !essential)
-                && !isProtected(client.source());
+        if (!(reach.decide(client) instanceof Decision.Blocked block)) {
+            return false;
+        }
+        boolean isDeliberate = block.namesSource() ? block.definite() : block.namesPort() && !essential;
+        return isDeliberate && !isProtected(client.source());
     }
 
     private boolean isProtected(Cidr source) throws FirewallRefusal {
@@ -148,8 +159,7 @@ record ServicesInUse(RequiredAccess access, ReachModel reach, FirewallObstacles 
     void refuseClients(List<Opening> clients, String singular, String plural) throws FirewallRefusal {
         Map<String, List<Opening>> byService = new LinkedHashMap<>();
         for (Opening client : clients) {
-            if (!(reach.decide(client) instanceof Decision.Allowed)
-                    && !isUnwanted(client, isEssential(client.protocol(), client.first()))) {
+            if (!reach.allows(client) && !isUnwanted(client, isEssential(client.protocol(), client.first()))) {
                 byService
                         .computeIfAbsent(client.service(), _ -> new ArrayList<>())
                         .add(client);
@@ -183,10 +193,13 @@ record ServicesInUse(RequiredAccess access, ReachModel reach, FirewallObstacles 
     /** Proxmox VE accepts corosync only after the rules of the files. */
     private void refuseBlockedLinks() throws FirewallRefusal {
         for (Listener link : access.environment().listeners()) {
-            for (Cidr member : link.program().equals("corosync") ? access.memberList() : List.<Cidr>of()) {
+            if (!link.program().equals("corosync")) {
+                continue;
+            }
+            for (Cidr member : access.memberAddresses()) {
                 Opening opening = new Opening(link.protocol(), link.port(), member);
                 if (reach.decide(opening) instanceof Decision.Blocked block && block.namesPort()) {
-                    obstacles.blocked(Harm.CLUSTER, block, "the members from " + link, opening.rule());
+                    obstacles.addBlocked(Harm.CLUSTER, block, "the members from " + link, opening.rule());
                 }
             }
         }
@@ -210,9 +223,9 @@ record ServicesInUse(RequiredAccess access, ReachModel reach, FirewallObstacles 
 
     private void refuseBlockedProtocol(String name) {
         String protocol = PrivateService.canonical(name);
-        if (!reach.namesProtocol(protocol)) {
+        if (!reach.decidesOnProtocol(protocol)) {
             String why = "a daemon uses %s, and the firewall would block it".formatted(name.toUpperCase(Locale.ROOT));
-            obstacles.add(Harm.CLUSTER, why).about(protocol, 0).approving(protocol, 0, access.neighbors());
+            obstacles.add(Harm.CLUSTER, why).about(protocol, 0).approving(protocol, 0, access.privateNetworks());
         }
     }
 
@@ -230,14 +243,13 @@ record ServicesInUse(RequiredAccess access, ReachModel reach, FirewallObstacles 
 
     /** Whether a guest behind NAT is cut off as soon as it has a firewall bridge. The nftables back end has no such bridges. */
     boolean endangersNat(Traffic traffic) {
-        return !access.nftables()
-                && traffic.nat()
-                && !traffic.conntrackZone()
-                && !"1".equals(traffic.settings().get("bridge/bridge-nf-call-iptables"));
+        boolean hasBridgeNetfilter = "1".equals(traffic.settings().get("bridge/bridge-nf-call-iptables"));
+        boolean startsBridgeNetfilter = !access.nftables() && !hasBridgeNetfilter;
+        return startsBridgeNetfilter && traffic.nat() && !traffic.conntrackZone();
     }
 
     private boolean isManagement(int port) {
-        return reach.managed(port) || access.environment().sshPorts().contains(port);
+        return reach.isManagementPort(port) || access.environment().sshPorts().contains(port);
     }
 
     private String service(String protocol, int port) {

@@ -93,7 +93,7 @@ record TrafficComparison(
         NodeTraffic node = new NodeTraffic(access, reach, preview.filter(), paths, findings);
         LossText.Sentence standard = node.compare(
                 sections, new Tunnels(access, reach, Tunnels.Routes.of(preview.filter()), findings.obstacles()));
-        node.otherNetworks(members);
+        node.reportOtherMemberNetworks(members);
         for (RequiredPath path : RequiredPath.all(preview.filter())) {
             path.verify(paths, access.node(), findings);
         }
@@ -102,8 +102,8 @@ record TrafficComparison(
             return unknown("there are more rules than can be evaluated");
         }
         // After the test above, because observed traffic must not refuse the fix.
-        node.observed(new ObservedTraffic(access, sections, findings));
-        findings.ends(standard.text(), standard.identity());
+        node.reportObserved(new ObservedTraffic(access, sections, findings));
+        findings.addLoss(standard.text(), standard.identity());
         return findings.addTo(steps);
     }
 

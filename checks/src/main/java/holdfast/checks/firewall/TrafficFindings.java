@@ -18,7 +18,7 @@ final class TrafficFindings {
     private static final int MAX_LINE = 4000;
 
     private final FirewallObstacles obstacles;
-    private final Set<Change.Precondition> ends = new LinkedHashSet<>();
+    private final Set<Change.Precondition> losses = new LinkedHashSet<>();
     private final Set<String> caveats = new LinkedHashSet<>();
     private final Set<String> notes = new LinkedHashSet<>();
 
@@ -36,33 +36,33 @@ final class TrafficFindings {
     }
 
     /** Adds access that the fix ends. The plan lists it for the user to confirm. */
-    void ends(String access) {
-        ends(Change.Precondition.ends(Clean.line(access, MAX_LINE), ""));
+    void addLoss(String access) {
+        addLoss(Change.Precondition.ends(Clean.line(access, MAX_LINE), ""));
     }
 
-    void ends(String access, Identity identity) {
-        ends(Change.Precondition.ends(Clean.line(access, MAX_LINE), "").identifiedBy(identity));
+    void addLoss(String access, Identity identity) {
+        addLoss(Change.Precondition.ends(Clean.line(access, MAX_LINE), "").identifiedBy(identity));
     }
 
     /** Adds a loss with the policy entries that prevent it. A saved plan without them has other keys. */
-    void ends(String access, Identity identity, List<PolicyEntry> entries) {
+    void addLoss(String access, Identity identity, List<PolicyEntry> entries) {
         List<String> keys = identity.keys().stream()
                 .map(key -> key + " (not in the policy)")
                 .toList();
-        ends(Change.Precondition.ends(Clean.line(access, MAX_LINE), "")
+        addLoss(Change.Precondition.ends(Clean.line(access, MAX_LINE), "")
                 .identifiedBy(Identity.of(keys))
                 .keptBy(KeptAccess.step(entries)));
     }
 
-    void caveat(String text) {
+    void addCaveat(String text) {
         caveats.add(text);
     }
 
-    void ends(Change.Precondition query) {
-        ends.add(query);
+    void addLoss(Change.Precondition query) {
+        losses.add(query);
     }
 
-    void note(String note) {
+    void addNote(String note) {
         notes.add(Clean.line(note, MAX_LINE));
     }
 
@@ -71,7 +71,7 @@ final class TrafficFindings {
             return obstacles.refusal();
         }
         Remedy.Steps result = steps;
-        for (Change.Precondition access : ends) {
+        for (Change.Precondition access : losses) {
             result = result.given(access);
         }
         for (String note : notes) {

@@ -30,6 +30,9 @@ record Tunnels(RequiredAccess access, ReachModel after, Routes routes, FirewallO
 
     static final String QUERY = Perl.command(ScriptFile.beside(Tunnels.class, "tunnels.pl"));
 
+    /** The name that the query reports in place of a tunnel if a program on the node relays the login. */
+    private static final String LOCAL_PROGRAM = "login";
+
     /** Whether a new handshake needs a port. */
     private enum Need {
         NEEDED,
@@ -62,7 +65,9 @@ record Tunnels(RequiredAccess access, ReachModel after, Routes routes, FirewallO
             return new Routes(filter.links().stream()
                     .collect(Collectors.toMap(
                             link -> link,
-                            link -> List.of(filter.routedThrough(link, false), filter.routedThrough(link, true)))));
+                            link -> List.of(
+                                    filter.routedThrough(link, /* ipv6= */ false),
+                                    filter.routedThrough(link, /* ipv6= */ true)))));
         }
 
         AddressSet routedThrough(String link, boolean ipv6) {
@@ -72,8 +77,8 @@ record Tunnels(RequiredAccess access, ReachModel after, Routes routes, FirewallO
         }
 
         boolean isUplink(String link) {
-            return routedThrough(link, false).isMajority()
-                    || routedThrough(link, true).isMajority();
+            return routedThrough(link, /* ipv6= */ false).isMajority()
+                    || routedThrough(link, /* ipv6= */ true).isMajority();
         }
     }
 
@@ -125,21 +130,26 @@ record Tunnels(RequiredAccess access, ReachModel after, Routes routes, FirewallO
             obstacles.withdraw(socket.protocol(), socket.port());
         } else if (need == Need.IDLE) {
             requireKeepalive(administrator, new Handshake(tunnel, socket, List.of(), compare.apply(socket)));
-        } else if (administrator.isEmpty()) {
-            if (socket.program().equals("WireGuard")) {
-                requireDecisionOnPeers(handshake.get());
+        } else if (administrator.isPresent()) {
+            switch (need) {
+                case NEEDED, UNSAVED -> requireOpenPort(administrator.get(), handshake.get());
+                case POSSIBLE -> requireDecision(administrator.get(), handshake.get());
+                default -> requireDecisionOnAddedPorts(administrator.get(), tunnel, compare);
             }
-        } else if (need == Need.NEEDED || need == Need.UNSAVED) {
-            requireOpenPort(administrator.get(), handshake.get());
-        } else if (need == Need.POSSIBLE) {
-            requireDecision(administrator.get(), handshake.get());
-        } else if (!routes.isUplink(tunnel)) {
-            // The tunnel's socket is unknown, so it can be any that the administrator has added.
-            for (Listener listener : access.environment().listeners()) {
-                if (!listener.isStandard()) {
-                    requireDecision(
-                            administrator.get(), new Handshake(tunnel, listener, List.of(), compare.apply(listener)));
-                }
+        } else if (socket.program().equals("WireGuard")) {
+            requireDecisionOnPeers(handshake.get());
+        }
+    }
+
+    /** The tunnel's socket is unknown, so it can be any that the administrator has added. */
+    private void requireDecisionOnAddedPorts(
+            String administrator, String tunnel, Function<Listener, List<Sources>> compare) {
+        if (routes.isUplink(tunnel)) {
+            return;
+        }
+        for (Listener listener : access.environment().listeners()) {
+            if (!listener.isStandard()) {
+                requireDecision(administrator, new Handshake(tunnel, listener, List.of(), compare.apply(listener)));
             }
         }
     }
@@ -155,7 +165,7 @@ record Tunnels(RequiredAccess access, ReachModel after, Routes routes, FirewallO
 
     /** Whether a socket only receives the replies for a tunnel that the node opens. */
     static boolean isOutward(Sections sections, Listener socket) {
-        return socket.protocol().equals("udp")
+        return socket.isUdp()
                 && sections.rows("tunnels", Port.class).stream()
                         .anyMatch(port -> port.need() == Need.OUTWARD
                                 && port.protocol().equals("udp")
@@ -164,20 +174,18 @@ record Tunnels(RequiredAccess access, ReachModel after, Routes routes, FirewallO
 
     /** Describes the login or admin network that arrives through a tunnel; empty if none does. */
     Optional<String> administrator(String tunnel) {
-        if (tunnel.equals("login")) {
+        if (tunnel.equals(LOCAL_PROGRAM)) {
             return Optional.of("this login arrives through a program on " + access.node());
         }
         String through = " arrives through the tunnel %s on %s".formatted(tunnel, access.node());
-        Predicate<Cidr> uses = network ->
-                !inside(tunnel, network.isIpv6()).and(AddressSet.of(network)).isEmpty();
-        return access.environment()
-                .client()
-                .filter(uses)
-                .map(_ -> "this login" + through)
-                .or(() -> access.administrators().stream()
-                        .filter(uses)
-                        .findFirst()
-                        .map(network -> "the admin network " + network.shortest() + through));
+        Predicate<Cidr> usesTunnel = network -> inside(tunnel, network.isIpv6()).overlaps(AddressSet.of(network));
+        if (access.environment().client().filter(usesTunnel).isPresent()) {
+            return Optional.of("this login" + through);
+        }
+        return access.administrators().stream()
+                .filter(usesTunnel)
+                .findFirst()
+                .map(network -> "the admin network " + network.shortest() + through);
     }
 
     private AddressSet inside(String tunnel, boolean ipv6) {
@@ -188,7 +196,7 @@ record Tunnels(RequiredAccess access, ReachModel after, Routes routes, FirewallO
     private void requireOpenPort(String administrator, Handshake handshake) throws FirewallRefusal {
         Listener socket = handshake.socket();
         obstacles.withdraw(socket.protocol(), socket.port());
-        if (staysOpen(handshake, access.memberList())) {
+        if (staysOpen(handshake, access.memberAddresses())) {
             return;
         }
         String why = "%s, and the firewall would block a new handshake at %s%s"
@@ -271,13 +279,13 @@ record Tunnels(RequiredAccess access, ReachModel after, Routes routes, FirewallO
     private boolean isDecided(Handshake handshake) {
         Listener socket = handshake.socket();
         return !handshake.blocksAnySource()
-                || after.naming(socket.protocol(), socket.port())
-                        .anyMatch(rule -> !rule.action().equals("ACCEPT") || !handshake.blocksPeer());
+                || after.rulesForPort(socket.protocol(), socket.port())
+                        .anyMatch(rule -> !rule.accepts() || !handshake.blocksPeer());
     }
 
     private boolean hasRule(Listener socket) {
         return socket.port() == 0
-                ? after.namesProtocol(socket.protocol())
+                ? after.decidesOnProtocol(socket.protocol())
                 : after.opens(socket.protocol(), socket.port());
     }
 
