@@ -63,13 +63,12 @@ record IpSets(Map<String, AddressSet> addresses, Map<String, Double> large) {
         /** Adds the member of an {@code add} line. Returns false if it is not recognized. */
         boolean add(String line) {
             String[] words = line.replaceAll("\".*\"", "").split(" ");
-            String member = words[2];
             if (isListOfSets) {
-                listedSets.add(member);
+                listedSets.add(words[2]);
                 return true;
             }
-            Optional<List<Cidr>> networks = networks(member);
-            boolean isException = Stream.of(words).skip(3).anyMatch("nomatch"::equals);
+            boolean isException = List.of(words).subList(3, words.length).contains("nomatch");
+            Optional<List<Cidr>> networks = networks(words[2]);
             for (Cidr network : networks.orElse(List.of())) {
                 entries.add(new Entry(network, isException));
             }
