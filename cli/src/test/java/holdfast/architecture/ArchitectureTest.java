@@ -25,6 +25,7 @@ import com.tngtech.archunit.library.Architectures;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.ExtendedCheck;
+import holdfast.base.template.Snippet;
 import holdfast.checks.Catalogue;
 import holdfast.checks.Pages;
 import holdfast.checks.host.NextKernel;
@@ -91,7 +92,9 @@ final class ArchitectureTest {
                             "java.time..",
                             "com.github.difflib..",
                             "org.jspecify..",
-                            "com.google.errorprone.annotations..")))
+                            "com.google.errorprone.annotations.."))
+                    // The record only describes a template. Its package also loads and renders templates.
+                    .or(JavaClass.Predicates.equivalentTo(Snippet.class)))
             .because("a check that does its own I/O, sleeps or prints cannot be shared, planned or tested");
 
     @ArchTest

@@ -15,7 +15,7 @@ final class ParseCacheTest {
     private final ParseCache cache = new ParseCache();
 
     private static Probe.Command<String> probe(String name) {
-        return (Probe.Command<String>) Probe.command(name, "true", Duration.ofSeconds(1), Output::stdout);
+        return Probe.command(name, "true", Duration.ofSeconds(1), Output::stdout);
     }
 
     private String parse(Probe.Command<String> probe, Output output) {
