@@ -2,6 +2,8 @@ package holdfast.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.model.proxmox.ClusterFiles;
+import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.SourceReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -26,9 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 final class PerlScriptsTest {
 
-    private static final Path COMMON = Path.of("../engine/src/main/java/holdfast/remote/probe/sections.pl");
     private static final Path ROWS = Path.of("../engine/src/main/java/holdfast/model/fact/rows.pl");
-    private static final Path FILES = Path.of("../engine/src/main/java/holdfast/model/proxmox/etc-pve.pl");
 
     /** Scripts that are sent after others, which they continue. */
     private static final Map<String, List<String>> PREDECESSORS = Map.of(
@@ -63,7 +63,7 @@ final class PerlScriptsTest {
 
     /** The first five scripts use Proxmox VE's own modules, and the others compute digests or decode JSON. */
     private static final Pattern NEEDS_MODULES = Pattern.compile(
-            "/(api-login|pveproxy-trial|guest-start|machine-versions|older-members|config-(files|cluster|logins|packages|runs)|corosync-start|readers/interfaces)\\.pl:.*ProhibitEvilModules");
+            "/(api-login|pveproxy-trial|guest-start|machine-versions|older-members|config-(files|cluster|logins|packages|runs)|corosync-start|library/interfaces)\\.pl:.*ProhibitEvilModules");
 
     @TempDir
     private Path directory;
@@ -73,7 +73,7 @@ final class PerlScriptsTest {
                 Stream<Path> checks = Files.walk(Path.of("../checks/src/main"))) {
             return Stream.concat(engine, checks)
                     .filter(path -> path.toString().endsWith(".pl"))
-                    .filter(path -> !path.equals(COMMON) && !path.equals(FILES))
+                    .filter(path -> !(Perl.COMMON + ClusterFiles.COMMON).contains(read(path)))
                     .toList();
         }
     }
@@ -96,8 +96,8 @@ final class PerlScriptsTest {
                 .map(predecessor -> read(script.resolveSibling(predecessor)))
                 .collect(Collectors.joining());
         String rows = script.endsWith("rows.pl") || !read(script).contains("subject(") ? "" : read(ROWS);
-        String readers = name(script).contains("/readers/") ? "" : SourceReader.code(SourceReader.values());
-        return written(script, read(COMMON) + read(FILES) + readers + rows + before);
+        String readers = name(script).contains("/library/") ? "" : SourceReader.code(SourceReader.values());
+        return written(script, Perl.COMMON + readers + rows + before);
     }
 
     private String written(Path script, String before) throws IOException {

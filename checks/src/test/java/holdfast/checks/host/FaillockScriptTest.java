@@ -2,6 +2,7 @@ package holdfast.checks.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import holdfast.remote.probe.SourceReader;
@@ -43,7 +44,7 @@ final class FaillockScriptTest {
                     .putLong(start + 56, Instant.now().getEpochSecond() - age);
         }
         Files.write(root.resolve("root"), records.array());
-        String script = ScriptFile.beside(SourceReader.class, "sections.pl")
+        String script = Perl.COMMON
                 + SourceReader.code(SourceReader.PAM)
                 + ScriptFile.beside(AccountLock.class, "faillock.pl");
 

@@ -5,6 +5,7 @@ import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
+import holdfast.remote.probe.SourceReader;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +28,8 @@ public record ClusterFiles(
         Reading<Long> now) {
 
     /** Perl functions for reading {@code /etc/pve}: {@code mounted}, {@code conf}, {@code certificates}. */
-    public static final String COMMON = ScriptFile.beside(ClusterFiles.class, "etc-pve.pl");
+    public static final String COMMON =
+            SourceReader.code(SourceReader.ETC_PVE) + ScriptFile.beside(ClusterFiles.class, "without-secrets.pl");
 
     /** The timeout limits how long a hung pmxcfs delays the result; a healthy one needs milliseconds. */
     public static final Probe<ClusterFiles> PROBE = Probe.any(

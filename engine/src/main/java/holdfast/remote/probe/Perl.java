@@ -13,7 +13,10 @@ import java.util.stream.Stream;
 public final class Perl {
 
     /** The functions that all scripts share. */
-    public static final String COMMON = ScriptFile.beside(Perl.class, "sections.pl");
+    public static final String COMMON = Stream.of(
+                    "sections", "files", "programs", "clocks", "inputs", "processes", "name-service", "own-addresses")
+            .map(name -> ScriptFile.beside(Perl.class, "library/" + name + ".pl"))
+            .collect(Collectors.joining());
 
     /** The command prefix that starts a script. */
     private static final String START =

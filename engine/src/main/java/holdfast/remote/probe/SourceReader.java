@@ -13,6 +13,7 @@ public enum SourceReader {
     APT("apt-query"),
     COROSYNC_KEY("corosync-key"),
     DATACENTER("datacenter"),
+    ETC_PVE("etc-pve", "storages"),
     INTERFACES("interfaces"),
     KEY_FILES("key-files"),
     LINES("lines"),
@@ -37,7 +38,7 @@ public enum SourceReader {
         return Stream.of(readers)
                 .flatMap(reader -> reader.files.stream())
                 .distinct()
-                .map(name -> ScriptFile.beside(SourceReader.class, "readers/" + name + ".pl"))
+                .map(name -> ScriptFile.beside(SourceReader.class, "library/" + name + ".pl"))
                 .collect(Collectors.joining());
     }
 }

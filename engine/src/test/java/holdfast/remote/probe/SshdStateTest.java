@@ -29,7 +29,7 @@ final class SshdStateTest {
                 .replace("/run/", root + "/")
                 .replace("/proc/", root + "/");
         ProcessBuilder perl =
-                new ProcessBuilder("perl", "-e", ScriptFile.beside(SourceReader.class, "sections.pl") + reader + code);
+                new ProcessBuilder("perl", "-e", Perl.COMMON + reader + code);
         perl.environment().put("PATH", root + ":" + System.getenv("PATH"));
         Process process = perl.redirectErrorStream(true).start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

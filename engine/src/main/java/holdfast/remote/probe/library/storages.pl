@@ -1,18 +1,5 @@
-# Parts of /etc/pve that may leave a node. Given: sections.pl.
-sub mounted { -e "/etc/pve/local" or give_up("/etc/pve is not mounted: pve-cluster is not running", 45) }
-# A corosync.conf without its secret: "key" may hold the members' common one. corosync allows spaces, tabs and the byte A0
-# around a key, and a comment may hold an old one (exec/coroparse.c).
-sub conf { my ($name, $file) = @_; contents($name, $file, sub { join "\n", map { s/((?:^|[^A-Za-z0-9_])key[^A-Za-z0-9_]*:).*/$1 (not shown)/r } split /\n/, $_[0], -1 }) }
-# Extracts the certificates of a file: a key stored with them never leaves the node.
-sub certificates {
-    my $inside = 0;
-    return join "", map {
-        $inside = /-----BEGIN CERTIFICATE-----/ if /-----BEGIN /;
-        my $printed = $inside ? "$_\n" : "";
-        $inside = 0 if /-----END /;
-        $printed
-    } split /\n/, $_[0];
-}
+# Reads storage.cfg.
+
 # The enabled storages of storage.cfg, with their options. "local" gets its defaults unless it is the standard directory
 # (pve-storage, PVE/Storage/Plugin.pm, parse_config).
 sub storages {
@@ -27,6 +14,7 @@ sub storages {
         if !$local || $local->{type} ne "dir" || ($local->{path} // "/var/lib/vz") ne "/var/lib/vz";
     return map { ($_ => $all{$_}) } grep { !$all{$_}{disable} } keys %all;
 }
+
 # Those that may hold backups. Without a "content" option, only a Proxmox Backup Server does.
 sub backup_storages {
     my %all = storages(@_);

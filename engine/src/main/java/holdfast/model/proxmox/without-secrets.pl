@@ -1,0 +1,16 @@
+# Reduces files of the cluster to the parts that may leave a node.
+
+# A corosync.conf without its secret: "key" may hold the members' common one. corosync allows spaces, tabs and the byte A0
+# around a key, and a comment may hold an old one (exec/coroparse.c).
+sub conf { my ($name, $file) = @_; contents($name, $file, sub { join "\n", map { s/((?:^|[^A-Za-z0-9_])key[^A-Za-z0-9_]*:).*/$1 (not shown)/r } split /\n/, $_[0], -1 }) }
+
+# Extracts the certificates of a file: a key stored with them never leaves the node.
+sub certificates {
+    my $inside = 0;
+    return join "", map {
+        $inside = /-----BEGIN CERTIFICATE-----/ if /-----BEGIN /;
+        my $printed = $inside ? "$_\n" : "";
+        $inside = 0 if /-----END /;
+        $printed
+    } split /\n/, $_[0];
+}
