@@ -1,7 +1,7 @@
 # Reads files.
 
 # Returns the raw bytes of a file, or nothing if it cannot be read.
-sub slurp { my ($file) = @_; open(my $in, "<:raw", $file) or return; local $/; my $text = <$in>; close($in) or return; return $text // "" }
+sub slurp { my ($file) = @_; open(my $in, "<:raw", $file) or return; local $/ = undef; my $text = <$in>; close($in) or return; return $text // "" }
 
 # Like slurp, but a missing file is empty and an unreadable one ends the script.
 sub needed { my ($file) = @_; return "" unless -e $file; return slurp($file) // give_up("$file: $!") }
@@ -12,5 +12,5 @@ sub contents {
     return absent($name) unless -e $file;
     my $text = slurp($file);
     return section($name, "$file: $!", 1) unless defined $text;
-    section($name, $reduced ? eval { $reduced->($text) } // return section($name, $@, 1) : $text);
+    return section($name, $reduced ? eval { $reduced->($text) } // return section($name, $@, 1) : $text);
 }

@@ -4,19 +4,17 @@ sub installed { my ($program) = @_; return grep { -x "$_/$program" } split /:/, 
 
 # Returns the combined output and status of a program, or of a function run in a child process. After $time_limit seconds
 # the child is killed and not waited for: a process on a hung file system cannot exit.
-our $time_limit;
+our $time_limit;    ## no critic (ProhibitPackageVars)
 sub output {
     my @command = @_;
     pipe(my $in, my $out) or give_up("cannot create a pipe: $!");
     my $child = fork() // give_up("cannot fork: $!");
     if (!$child) {
         close($in);
-        open(STDOUT, ">&", $out);
-        open(STDERR, ">&", $out);
+        open(STDOUT, ">&", $out) or exit 127;
+        open(STDERR, ">&", $out) or exit 127;
         if (ref $command[0]) { $command[0]->(); exit 0 }
-        no warnings "exec";
-        exec { $command[0] } @command;
-        print "$command[0]: not found\n";
+        exec { $command[0] } @command or print "$command[0]: not found\n";
         exit 127;
     }
     close($out);
@@ -33,4 +31,4 @@ sub output {
 }
 
 # Prints a program's output as a section.
-sub command_section { my ($name, @command) = @_; section($name, output(@command)) }
+sub command_section { my ($name, @command) = @_; return section($name, output(@command)) }
