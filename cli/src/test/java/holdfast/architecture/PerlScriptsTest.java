@@ -32,7 +32,7 @@ final class PerlScriptsTest {
 
     /** Scripts that are sent after others, which they continue. */
     private static final Map<String, List<String>> PREDECESSORS = Map.of(
-            "checks/sshd/keys.pl", List.of("effective.pl"),
+            "checks/sshd/keys.pl", List.of("effective.pl", "key-marks.pl"),
             "checks/host/fail2ban.pl", List.of("ban-actions.pl"),
             "model/proxmox/config-runs.pl", List.of("config-cluster.pl", "config-system.pl"));
 

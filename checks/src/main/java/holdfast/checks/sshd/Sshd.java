@@ -330,7 +330,7 @@ record Sshd(
                     SourceReader.LOGIN_AGENTS,
                     SourceReader.TCP_WRAPPERS,
                     SourceReader.KEY_FILES)
-            + Stream.of("effective.pl", "keys.pl")
+            + Stream.of("effective.pl", "key-marks.pl", "keys.pl")
                     .map(name -> ScriptFile.beside(Sshd.class, name))
                     .collect(Collectors.joining());
 
