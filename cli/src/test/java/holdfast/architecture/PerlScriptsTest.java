@@ -2,17 +2,16 @@ package holdfast.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.model.proxmox.ClusterFiles;
-import holdfast.remote.probe.Perl;
-import holdfast.remote.probe.SourceReader;
+import holdfast.remote.probe.InlineScript;
+import holdfast.remote.probe.PerlScript;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -21,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Lints the Perl scripts that run as root on nodes. Nodes run them without {@code strict} and {@code warnings}, which take
@@ -28,13 +28,23 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 final class PerlScriptsTest {
 
-    private static final Path ROWS = Path.of("../engine/src/main/java/holdfast/model/fact/rows.pl");
+    private static final Path LIBRARY = Path.of("../engine/src/main/java/holdfast/remote/probe/library");
 
-    /** Scripts that are sent after others, which they continue. */
-    private static final Map<String, List<String>> PREDECESSORS = Map.of(
-            "checks/sshd/keys.pl", List.of("effective.pl", "key-marks.pl"),
-            "checks/host/fail2ban.pl", List.of("ban-actions.pl"),
-            "model/proxmox/config-runs.pl", List.of("config-cluster.pl", "config-system.pl"));
+    /**
+     * Perl notices an undefined function only when the call runs. Compiling the call already adds the name to the symbol
+     * table, though, where it then has no code, variable or file handle.
+     */
+    private static final String REPORT_UNDEFINED_FUNCTIONS = """
+            CHECK {
+                require B;
+                for my $name (sort grep { /^[a-z]\\w+\\z/ } keys %main::) {
+                    next if defined &$name;
+                    my $symbol = B::svref_2object(\\$main::{$name});
+                    my @values = grep { !$_->isa("B::SPECIAL") } map { $symbol->$_ } qw(SV AV HV IO);
+                    print STDERR "undefined function $name\\n" if !@values || exists &$name;
+                }
+            }
+            """;
 
     /** Scripts that are older than the Perl::Critic profile. Do not add to this list. */
     private static final List<String> EXEMPT = List.of(
@@ -68,14 +78,19 @@ final class PerlScriptsTest {
     @TempDir
     private Path directory;
 
-    static List<Path> scripts() throws IOException {
+    private static List<Path> mainFiles(String extension) throws IOException {
         try (Stream<Path> engine = Files.walk(Path.of("../engine/src/main"));
-                Stream<Path> checks = Files.walk(Path.of("../checks/src/main"))) {
-            return Stream.concat(engine, checks)
-                    .filter(path -> path.toString().endsWith(".pl"))
-                    .filter(path -> !(Perl.COMMON + ClusterFiles.COMMON).contains(read(path)))
+                Stream<Path> checks = Files.walk(Path.of("../checks/src/main"));
+                Stream<Path> cli = Files.walk(Path.of("src/main"))) {
+            return Stream.of(engine, checks, cli)
+                    .flatMap(files -> files)
+                    .filter(path -> path.toString().endsWith(extension))
                     .toList();
         }
+    }
+
+    static List<Path> scripts() throws IOException {
+        return mainFiles(".pl");
     }
 
     private static String read(Path file) {
@@ -90,14 +105,11 @@ final class PerlScriptsTest {
         return script.toString().replaceFirst(".*/src/main/java/holdfast/", "");
     }
 
-    /** Writes the script after the shared code, as a node receives it. Messages name the script's own file and line. */
+    /** Loads the script as a node receives it. Messages name the script's own file and line. */
     private String assembled(Path script) throws IOException {
-        String before = PREDECESSORS.getOrDefault(name(script), List.of()).stream()
-                .map(predecessor -> read(script.resolveSibling(predecessor)))
-                .collect(Collectors.joining());
-        String rows = script.endsWith("rows.pl") || !read(script).contains("subject(") ? "" : read(ROWS);
-        String readers = name(script).contains("/library/") ? "" : SourceReader.code(SourceReader.values());
-        return written(script, Perl.COMMON + readers + rows + before);
+        String text =
+                PerlScript.beside(PerlScript.class, "/holdfast/" + name(script)).text();
+        return written(script, text.substring(0, text.length() - read(script).length()));
     }
 
     private String written(Path script, String before) throws IOException {
@@ -113,14 +125,21 @@ final class PerlScriptsTest {
         return new Result(process.waitFor(), output);
     }
 
-    private Result compile(Path script) throws IOException, InterruptedException {
+    private Result compile(String file) throws IOException, InterruptedException {
         // Only nodes have these modules.
         for (String module : List.of("Net/SSLeay.pm", "PVE/APIServer/Utils.pm")) {
-            Path file = directory.resolve(module);
-            Files.createDirectories(file.getParent());
-            Files.writeString(file, "1;\n");
+            Path stub = directory.resolve(module);
+            Files.createDirectories(stub.getParent());
+            Files.writeString(stub, "1;\n");
         }
-        return run("perl", "-I" + directory, "-Mstrict", "-wc", assembled(script));
+        Files.writeString(Path.of(file), REPORT_UNDEFINED_FUNCTIONS, StandardOpenOption.APPEND);
+        return run("perl", "-I" + directory, "-Mstrict", "-wc", file);
+    }
+
+    private Result compileInline(String code) throws IOException, InterruptedException {
+        return compile(Files.writeString(
+                        directory.resolve("inline.pl"), InlineScript.of(code).text())
+                .toString());
     }
 
     /** Lints each script without the shared code, which would otherwise be most of the input. */
@@ -131,7 +150,7 @@ final class PerlScriptsTest {
                 "--profile-strictness=fatal",
                 "--verbose=%f:%l: %m [%p]\\n"));
         for (Path script : scripts) {
-            command.add(written(script, ""));
+            command.add(script.toString());
         }
         Result result = run(command.toArray(String[]::new));
         // 2 means that there are violations; any other failure means that nothing was linted.
@@ -144,16 +163,64 @@ final class PerlScriptsTest {
 
     @ParameterizedTest
     @MethodSource("scripts")
-    void perlHasNoWarning(Path script) throws IOException, InterruptedException {
-        assertThat(compile(script)).isEqualTo(new Result(0, directory.resolve(assembledName(script)) + " syntax OK\n"));
+    void scriptHasNoWarningAndRequiresEachFunctionThatItCalls(Path script) throws IOException, InterruptedException {
+        String file = assembled(script);
+
+        assertThat(compile(file)).isEqualTo(new Result(0, file + " syntax OK\n"));
     }
 
     @Test
     void undeclaredVariableFailsCompilation() throws IOException, InterruptedException {
-        Result result = compile(Files.writeString(directory.resolve("bad.pl"), "section('name', $typo);\n"));
+        Path script = Files.writeString(directory.resolve("bad.pl"), "section('name', $typo);\n");
+
+        Result result = compile(written(script, ""));
 
         assertThat(result.status()).isNotZero();
         assertThat(result.output()).contains("$typo", "bad.pl line 1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "section('name', slurp('/etc/hostname'));",
+                "sub rarely { return slurp(@_) }",
+                "my $later = sub { print map { slurp($_) } @ARGV };",
+                "my %readers = (text => \\&slurp);",
+                "print $ARGV[0] =~ s/(.+)/slurp($1)/er;"
+            })
+    void functionThatIsNotRequiredIsReported(String code) throws IOException, InterruptedException {
+        assertThat(compileInline("# requires: sections\n" + code + "\n").output())
+                .contains("undefined function slurp\n");
+        assertThat(compileInline("# requires: sections files\n" + code + "\n").output())
+                .doesNotContain("undefined function");
+    }
+
+    /** Only the loader reads the first line. It accepts no text from main code, so each probe's script is a linted file. */
+    @Test
+    void everyScriptIsAFileThatTheLoaderReads() throws IOException {
+        Pattern bypass = Pattern.compile("ScriptFile\\.beside\\([^)]*\\.pl\"|new PerlScript\\(");
+
+        assertThat(mainFiles(".java"))
+                .filteredOn(file -> bypass.matcher(read(file)).find())
+                .map(PerlScriptsTest::name)
+                .containsExactly("remote/probe/PerlScript.java");
+    }
+
+    /** A scan compiles the parts of all its probes in one interpreter, before it forks. */
+    @Test
+    void partsOfTheLibraryHaveOnlyDefinitionsWithDistinctNames() throws IOException, InterruptedException {
+        List<Path> parts =
+                scripts().stream().filter(script -> script.startsWith(LIBRARY)).toList();
+        String names = parts.stream()
+                .map(part -> part.getFileName().toString().replace(".pl", ""))
+                .collect(Collectors.joining(" "));
+        String runner = PerlScript.beside(PerlScript.class, "/holdfast/remote/session/scripts.pl")
+                .body();
+
+        assertThat(parts.stream().flatMap(part -> read(part).lines()))
+                .allMatch(line -> line.matches("|[ #}].*|sub .*|(?:my|our) [^=]*"));
+        assertThat(compileInline("# requires: %s\n%s".formatted(names, runner)))
+                .isEqualTo(new Result(0, directory.resolve("inline.pl") + " syntax OK\n"));
     }
 
     @Test

@@ -1,15 +1,14 @@
 package holdfast.checks.backup;
 
-import holdfast.model.proxmox.ClusterFiles;
 import holdfast.model.proxmox.Guest;
 import holdfast.model.proxmox.SectionConfig;
 import holdfast.model.proxmox.SectionConfig.Section;
 import holdfast.remote.probe.ExpectedLines;
 import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.RowFormat;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import java.time.Duration;
 import java.util.HashMap;
@@ -42,7 +41,7 @@ record BackupJobs(
     static final Probe<BackupJobs> PROBE = ExpectedLines.of(
             Probe.command(
                             NAME,
-                            Perl.command(ClusterFiles.COMMON + ScriptFile.beside(BackupJobs.class, "jobs.pl")),
+                            Perl.command(PerlScript.beside(BackupJobs.class, "jobs.pl")),
                             Duration.ofSeconds(8),
                             output -> parse(Sections.parse(output.stdout()).finished()))
                     .withSources("Backup jobs: `jobs.cfg`, `vzdump.cron` and `storage.cfg` in `/etc/pve`,"

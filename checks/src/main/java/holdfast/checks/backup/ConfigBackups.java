@@ -3,10 +3,10 @@ package holdfast.checks.backup;
 import holdfast.remote.probe.ExpectedLines;
 import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.RowFormat;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import java.time.Duration;
 import java.time.Instant;
@@ -127,7 +127,7 @@ record ConfigBackups(
 
     private static final Probe<ConfigBackups> COMMAND = Probe.any(
                     "backup.copies",
-                    Perl.command(ScriptFile.beside(ConfigBackups.class, "copies.pl"), ExposedBackups.SCRIPT),
+                    Perl.command(PerlScript.beside(ConfigBackups.class, "copies.pl"), ExposedBackups.SCRIPT),
                     Duration.ofSeconds(40),
                     output -> output.ok()
                             ? of(Sections.parse(output.stdout()).finished())

@@ -12,9 +12,9 @@ import holdfast.base.text.Clean;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.Partial;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Remedy;
@@ -61,7 +61,7 @@ public final class PmxcfsLog implements Check.OfNode<PmxcfsLog.OpenFiles> {
 
     static final Probe<OpenFiles> PROBE = Probe.any(
                     "backup.pmxcfs-log",
-                    Perl.command(ScriptFile.beside(PmxcfsLog.class, "pmxcfs-log.pl")),
+                    Perl.command(PerlScript.beside(PmxcfsLog.class, "pmxcfs-log.pl")),
                     Duration.ofSeconds(10),
                     output -> output.ok()
                             ? Sections.parse(output.stdout())

@@ -13,9 +13,9 @@ import holdfast.base.text.BackupTarget;
 import holdfast.base.text.Recipient;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Remedy;
@@ -47,7 +47,7 @@ public final class Script implements Check.OfNode<Optional<Script.Installed>> {
     /** Empty if no script is installed. */
     static final Probe<Optional<Installed>> PROBE = Probe.any(
                     "backup.script",
-                    Perl.command(ScriptFile.beside(Script.class, "script.pl"), BACKUP_SCRIPT.marker()),
+                    Perl.command(PerlScript.beside(Script.class, "script.pl"), BACKUP_SCRIPT.marker()),
                     Duration.ofSeconds(10),
                     output -> output.ok()
                             ? Sections.parse(output.stdout())

@@ -1,16 +1,15 @@
 package holdfast.checks.backup;
 
-import holdfast.model.proxmox.ClusterFiles;
 import holdfast.remote.probe.CacheMode;
 import holdfast.remote.probe.ExpectedLines;
 import holdfast.remote.probe.FieldFlag;
 import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.KeywordLine;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.RowFormat;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import java.time.Duration;
 import java.time.Instant;
@@ -184,9 +183,7 @@ record StoredBackups(
     static final Probe<StoredBackups> COMMAND = Probe.recalling(
             Probe.any(
                             "backup.stored",
-                            Perl.command(ClusterFiles.COMMON
-                                    + ScriptFile.beside(StoredBackups.class, "archive-owner.pl")
-                                    + ScriptFile.beside(StoredBackups.class, "stored-backups.pl")),
+                            Perl.command(PerlScript.beside(StoredBackups.class, "stored-backups.pl")),
                             Duration.ofSeconds(30),
                             output -> output.ok()
                                     ? read(Sections.parse(output.stdout()).finished())

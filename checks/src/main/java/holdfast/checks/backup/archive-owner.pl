@@ -1,5 +1,5 @@
+# requires: files programs
 # Determines whether a backup belongs to another guest with the same ID, such as that of a second host on the same share.
-# Requires sections.pl.
 
 # The node's backup tasks, each guest's latest creation, restore or destruction, and the start of the oldest task.
 my (@backup_tasks, %guest_event, $first_task);

@@ -1,5 +1,6 @@
+# requires: sections files programs
 # Reads the record of the last configuration backup, checks that its file still exists, lists the backups that other users
-# can read, and looks for other backup jobs. The argument is exposed-backups.sh. Requires sections.pl.
+# can read, and looks for other backup jobs. The argument is exposed-backups.sh.
 my ($list_exposed) = @ARGV;
 my $state = "/var/lib/holdfast-backup";
 my $last = needed("$state/last");

@@ -1,4 +1,5 @@
-# Prints the backup jobs, their retention settings and their last results on this node. Given: sections.pl, etc-pve.pl.
+# requires: sections files etc-pve storages
+# Prints the backup jobs, their retention settings and their last results on this node.
 mounted();
 my $wanted = join "|", qw(enabled all exclude vmid pool node storage dumpdir prune-backups maxfiles remove);
 my $jobs = join "", grep { /^(?:[\w-]+:\s*\S+\s*|\s+(?:$wanted)(?:\s.*)?|\s*)$/ } split /^/, needed("/etc/pve/jobs.cfg");

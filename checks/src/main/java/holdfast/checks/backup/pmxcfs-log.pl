@@ -1,4 +1,5 @@
-# Lists the database files that pmxcfs has open, as the kernel names them. Requires sections.pl.
+# requires: sections files
+# Lists the database files that pmxcfs has open, as the kernel names them.
 my ($pid) = (slurp("/run/pve-cluster.pid") // "") =~ /^(\d+)/ or give_up("pve-cluster is not running");
 opendir(my $open, "/proc/$pid/fd") or give_up("pve-cluster is not running");
 my %files = map { (readlink("/proc/$pid/fd/$_") // "") =~ m{/(config\.db[^/]*)\z} ? ("$1\n" => 1) : () } readdir $open;

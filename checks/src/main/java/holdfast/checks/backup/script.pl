@@ -1,5 +1,6 @@
+# requires: sections files
 # Reads the settings of the installed backup script, whether it omits pinned interface names, and whether it is the
-# withdrawn version. The argument is the text that identifies that version. Requires sections.pl.
+# withdrawn version. The argument is the text that identifies that version.
 my ($marker) = @ARGV;
 # Proxmox VE pins the names of network interfaces in this directory.
 my $pins = "usr/local/lib/systemd/network";

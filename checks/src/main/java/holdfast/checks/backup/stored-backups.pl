@@ -1,5 +1,5 @@
-# Lists the newest backup of each guest on each storage, as Proxmox VE reports them. Requires sections.pl,
-# etc-pve.pl and archive-owner.pl.
+# requires: sections files programs etc-pve inputs own-addresses storages ./archive-owner
+# Lists the newest backup of each guest on each storage, as Proxmox VE reports them.
 # StoredBackups.java describes the rows.
 mounted();
 my ($node) = (readlink("/etc/pve/local") // "") =~ m{^nodes/([A-Za-z0-9-]+)$} or give_up("/etc/pve/local does not name the node");

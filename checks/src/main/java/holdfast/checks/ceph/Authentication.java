@@ -15,8 +15,8 @@ import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyKeys;
 import holdfast.model.proxmox.CephStatus;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -85,7 +85,7 @@ public final class Authentication implements Check.OfCluster<Authentication.Fact
             Probe.command(
                             "ceph.settings",
                             Perl.command(
-                                    ScriptFile.beside(Authentication.class, "settings.pl"),
+                                    PerlScript.beside(Authentication.class, "settings.pl"),
                                     KEYS.toArray(String[]::new)),
                             Duration.ofSeconds(8),
                             output -> parse(output.stdout()))

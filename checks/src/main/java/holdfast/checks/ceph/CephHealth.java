@@ -11,11 +11,10 @@ import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
 import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.CephStatus;
-import holdfast.model.proxmox.ClusterFiles;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -64,7 +63,7 @@ public final class CephHealth implements Check.OfCluster<Optional<CephHealth.Fac
 
     static final Probe<Optional<Facts>> PROBE = Probe.command(
                     "ceph.state",
-                    Perl.command(ClusterFiles.COMMON + ScriptFile.beside(CephHealth.class, "health.pl")),
+                    Perl.command(PerlScript.beside(CephHealth.class, "health.pl")),
                     Duration.ofSeconds(8),
                     output -> parse(Sections.parse(output.stdout()).finished()))
             .withSources("Ceph: `/etc/pve/ceph.conf`, and the monitors' responses to `health` and `osd pool ls"

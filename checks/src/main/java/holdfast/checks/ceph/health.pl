@@ -1,4 +1,5 @@
-# Prints Ceph's health and pools, and the state of this node's monitor. Given: sections.pl, etc-pve.pl.
+# requires: sections files programs etc-pve
+# Prints Ceph's health and pools, and the state of this node's monitor.
 $time_limit = 5;
 # The library that the ceph command uses costs a ninth of two calls of that command.
 my $query = <<'END';

@@ -1,4 +1,5 @@
-# Queries each running Ceph daemon of this node for the settings that are named as arguments. Requires sections.pl.
+# requires: sections programs
+# Queries each running Ceph daemon of this node for the settings that are named as arguments.
 # The ceph command would cost 0.2 s for each query, so this speaks the protocol of the admin socket: a JSON command that
 # ends with a zero byte, and a response after its length (Ceph, src/common/admin_socket.cc).
 my @keys = @ARGV;

@@ -7,11 +7,10 @@ import holdfast.model.proxmox.Certificates;
 import holdfast.model.proxmox.Certificates.Certificate;
 import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.RowFormat;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
-import holdfast.remote.probe.SourceReader;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -54,8 +53,7 @@ record ReverseProxy(String port, String program, String unit, List<Handshake> ha
 
     static final Probe<List<ReverseProxy>> PROBE = Probe.command(
                     "proxmox.reverse-proxies",
-                    Perl.command(SourceReader.code(SourceReader.ROOT_CAS)
-                            + ScriptFile.beside(ReverseProxy.class, "proxies.pl")),
+                    Perl.command(PerlScript.beside(ReverseProxy.class, "proxies.pl")),
                     Duration.ofSeconds(30),
                     output -> parse(Sections.parse(output.stdout())))
             .withSources("Reverse proxies on the node: `ss`, `openssl s_client`, and the ports and server names in"

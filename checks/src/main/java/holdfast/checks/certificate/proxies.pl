@@ -1,4 +1,5 @@
-# Reads the certificates that reverse proxies on the node serve. Requires sections.pl and root-cas.pl.
+# requires: sections files programs processes root-cas
+# Reads the certificates that reverse proxies on the node serve.
 # Other ports are left alone: a connection can end a migration, take a console, or be forwarded to a guest's database.
 local $time_limit = 2;
 my $programs = "nginx|openresty|haproxy|apache2|caddy|traefik|lighttpd|stunnel4?|hitch|pound|envoy|proxmox-backup-";

@@ -8,13 +8,12 @@ import holdfast.audit.check.Verdict;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Shell;
 import holdfast.model.policy.Policy;
-import holdfast.model.proxmox.ClusterFiles;
 import holdfast.model.proxmox.Membership;
 import holdfast.remote.probe.ExpectedLines;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Sections;
-import holdfast.remote.probe.SourceReader;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Edit;
 import holdfast.remote.remedy.Remedy;
@@ -75,10 +74,7 @@ public final class MigrationEncryption implements Check.OfCluster<MigrationEncry
     private static final String KNOWN_LINES =
             "(?:migration|replication):\\s*%s(?:,%s)?|migration_unsecure:\\s*[01]".formatted(PART, PART);
 
-    private static final String SCRIPT = ClusterFiles.COMMON + SourceReader.code(SourceReader.DATACENTER) + """
-            mounted();
-            section("settings", datacenter_lines(needed("/etc/pve/datacenter.cfg"), qr/^(?:migration|replication$)/));
-            """;
+    private static final PerlScript SCRIPT = PerlScript.beside(MigrationEncryption.class, "migration-settings.pl");
 
     private static final Probe<Map<String, String>> SETTINGS = Probe.command(
                     NAME,

@@ -4,8 +4,8 @@ import holdfast.remote.cached.ConfigItem;
 import holdfast.remote.cached.ConfigSnapshot;
 import holdfast.remote.probe.CacheMode;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -32,7 +32,7 @@ record ApiChange(Instant at, String user, String address, String method, String 
     static final Probe<List<ApiChange>> PROBE = Probe.recalling(
             Probe.command(
                             "config.calls",
-                            Perl.command(ScriptFile.beside(ApiChange.class, "calls.pl")),
+                            Perl.command(PerlScript.beside(ApiChange.class, "calls.pl")),
                             Duration.ofSeconds(10),
                             output -> part(output.stdout(), "calls")
                                     .lines()

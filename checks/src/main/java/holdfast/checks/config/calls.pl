@@ -1,5 +1,6 @@
+# requires: sections
 # Prints the API calls that can change the watched configuration, from the position of the previous scan on. Query strings
-# stay on the node. Given: sections.pl.
+# stay on the node.
 my ($inode, $offset) = ($ENV{before} // "") =~ /^(\d+) (\d+)$/;
 my $chunk = 4 * 2**20;
 my $watched = join "|", "access/(?:users|groups|roles|acl|domains|tfa/)", "pools", "storage", "cluster/(?:firewall|backup|jobs|options|notifications)",

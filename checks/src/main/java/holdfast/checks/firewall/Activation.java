@@ -3,7 +3,7 @@ package holdfast.checks.firewall;
 import holdfast.base.text.Plural;
 import holdfast.model.netfilter.ProxmoxChains;
 import holdfast.remote.probe.Perl;
-import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Edit;
 import holdfast.remote.remedy.Effect;
@@ -50,7 +50,7 @@ record Activation(Enabled.Facts facts, RequiredAccess access) {
 
     /** The checks do not examine every rule that a fix adds, and can pass before a daemon has read the files. */
     static final Change.Verify LOADED =
-            new Change.Verify(Perl.command(Enabled.DAEMON + ScriptFile.beside(Activation.class, "loaded.pl")));
+            new Change.Verify(Perl.command(PerlScript.beside(Activation.class, "loaded.pl")));
 
     /** As {@link #activated}, for a firewall that filters already. */
     Remedy.Steps reloaded(List<Change> edits) throws FirewallRefusal {

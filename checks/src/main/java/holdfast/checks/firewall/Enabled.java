@@ -16,17 +16,15 @@ import holdfast.model.netfilter.ProxmoxChains;
 import holdfast.model.policy.InputPolicy;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyKeys;
-import holdfast.model.proxmox.ClusterFiles;
 import holdfast.model.proxmox.MemberAddresses;
 import holdfast.model.proxmox.Membership;
 import holdfast.model.proxmox.ServiceState;
 import holdfast.remote.probe.CacheMode;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
-import holdfast.remote.probe.SourceReader;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -220,13 +218,7 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
         }
     }
 
-    static final String DAEMON = ScriptFile.beside(Enabled.class, "daemon.pl");
-
-    private static final String STATE_SCRIPT = ClusterFiles.COMMON
-            + SourceReader.code(SourceReader.DATACENTER)
-            + DAEMON
-            + ScriptFile.beside(Enabled.class, "ignored.pl")
-            + ScriptFile.beside(Enabled.class, "state.pl");
+    private static final PerlScript STATE_SCRIPT = PerlScript.beside(Enabled.class, "state.pl");
 
     /** The script receives the ignored lines that its previous run has found. */
     private static final Probe<Sections> FILES = Probe.recalling(

@@ -13,8 +13,8 @@ import holdfast.model.netfilter.FirewallPreview;
 import holdfast.model.policy.InputPolicy;
 import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.RowFormat;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import holdfast.remote.remedy.Change;
 import java.util.LinkedHashMap;
@@ -32,7 +32,7 @@ record GuestTraffic(RequiredAccess access, FirewallPreview preview, TrafficFindi
 
     private static final int MAX_TESTED_BRIDGES = 20;
 
-    static final String GUESTS = ScriptFile.beside(GuestTraffic.class, "guests.pl");
+    static final PerlScript GUESTS = PerlScript.beside(GuestTraffic.class, "guests.pl");
 
     private enum BridgeUse {
         USED,

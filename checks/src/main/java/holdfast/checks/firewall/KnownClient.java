@@ -8,8 +8,8 @@ import holdfast.model.netfilter.AddressSet;
 import holdfast.remote.probe.FieldFlag;
 import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.RowFormat;
-import holdfast.remote.probe.ScriptFile;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -32,7 +32,7 @@ record KnownClient(
     /** This text is compared with a saved plan, so its limit must not change. */
     private static final int SAVED_PLAN_CLIENT_LENGTH = 80;
 
-    static final String QUERY = Perl.command(ScriptFile.beside(KnownClient.class, "clients.pl"));
+    static final String QUERY = Perl.command(PerlScript.beside(KnownClient.class, "clients.pl"));
 
     /** The ports for which the query can find clients, apart from those that the NFS configuration sets. */
     static final Set<Integer> PORTS = Set.of(25, 53, 111, 123, 161, 445, 514, 873, 2049, 4949, 5666, 10_050);

@@ -9,7 +9,7 @@ import holdfast.model.netfilter.AddressSet;
 import holdfast.model.netfilter.PacketFilter;
 import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Perl;
-import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Sections;
 import holdfast.remote.remedy.Advice;
 import java.util.List;
@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
  */
 record Tunnels(RequiredAccess access, ReachModel after, Routes routes, FirewallObstacles obstacles) {
 
-    static final String QUERY = Perl.command(ScriptFile.beside(Tunnels.class, "tunnels.pl"));
+    static final String QUERY = Perl.command(PerlScript.beside(Tunnels.class, "tunnels.pl"));
 
     /** The name that the query reports in place of a tunnel if a program on the node relays the login. */
     private static final String LOCAL_PROGRAM = "login";

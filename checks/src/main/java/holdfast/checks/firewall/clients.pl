@@ -1,6 +1,6 @@
+# requires: sections files programs own-addresses processes
 # Lists the clients of the node's services. Each line has "allowed" (by the service's configuration) or "seen"
 # (by the service), the protocol, the port, the client and the origin. A client that is no network is printed as written.
-# Requires sections.pl.
 $time_limit = 3;
 my %rows;
 

@@ -1,5 +1,6 @@
+# requires: sections files programs
 # Observes the firewall's daemons, which report errors only in the journal. proxmox-firewall loads its files every five
-# seconds, and is never run: before version 1.1.0 it ignores its arguments and starts a second daemon. Requires sections.pl.
+# seconds, and is never run: before version 1.1.0 it ignores its arguments and starts a second daemon.
 sub uses_nftables {
     my @values = needed("/etc/pve/local/host.fw") =~ /^[ \t]*nftables:[ \t]*(\d+)/mgi;
     return @values && $values[-1] == 1 && -x "/usr/libexec/proxmox/proxmox-firewall";

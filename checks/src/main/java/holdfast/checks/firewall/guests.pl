@@ -1,5 +1,6 @@
+# requires: files
 # Lists this node's guests whose own firewall starts to filter with the datacenter's, and what stays open. With the
-# argument "unconfigured", only those that accept nothing and have no input policy. Requires sections.pl.
+# argument "unconfigured", only those that accept nothing and have no input policy.
 my $unconfigured = @ARGV && $ARGV[0] eq "unconfigured";
 sub lines_under {
     my ($header, $text) = @_;

@@ -1,5 +1,5 @@
-# Queries the parser of pve-firewall for the lines that it ignores; the daemon discards most of its warnings. Requires
-# sections.pl and daemon.pl.
+# requires: sections files programs ./daemon
+# Queries the parser of pve-firewall for the lines that it ignores; the daemon discards most of its warnings.
 
 # Returns the type and the rules of each guest of this node that has its firewall enabled.
 sub guest_files {

@@ -1,4 +1,5 @@
-# Fails unless the node's rules in the kernel are those of the present files. Requires sections.pl and daemon.pl.
+# requires: sections files programs ./daemon
+# Fails unless the node's rules in the kernel are those of the present files.
 sub verify_nftables {
     # An update that is in progress may have read the previous files.
     sleep 2;

@@ -1,5 +1,5 @@
-# Reads the firewall's files and the data that its fix needs. Requires sections.pl, etc-pve.pl, daemon.pl and
-# ignored.pl.
+# requires: sections files programs clocks datacenter etc-pve ./daemon ./ignored
+# Reads the firewall's files and the data that its fix needs.
 mounted();
 contents("cluster.fw", "/etc/pve/firewall/cluster.fw");
 contents("host.fw", "/etc/pve/local/host.fw");

@@ -1,6 +1,7 @@
+# requires: sections files programs own-addresses processes
 # Lists the sockets at which the node's tunnels end. Each line has the tunnel, its need, the protocol, the port, the program
 # and the peers, separated by tabs. A tunnel is an interface, the remote network of an IPsec policy, or "login" for a
-# local program that relays this login. Requires sections.pl. No key and no command line is printed.
+# local program that relays this login. No key and no command line is printed.
 #
 # The needs: "needed" (peers connect to this port), "possible", "outward" (the node connects), "idle" (the node connects
 # from a random port, but only when it has something to send), "unsaved" (needed, but possibly random) and "unknown"

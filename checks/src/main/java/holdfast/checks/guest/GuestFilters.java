@@ -2,12 +2,11 @@ package holdfast.checks.guest;
 
 import holdfast.base.text.Clean;
 import holdfast.base.text.TextSize;
-import holdfast.model.proxmox.ClusterFiles;
 import holdfast.model.proxmox.GuestSettings;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.RowFormat;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import holdfast.remote.remedy.Advice;
 import java.time.Duration;
@@ -48,7 +47,7 @@ record GuestFilters(
             GuestSettings.PROBE,
             Probe.command(
                             "guest.filters",
-                            Perl.command(ClusterFiles.COMMON + ScriptFile.beside(GuestFilters.class, "filters.pl")),
+                            Perl.command(PerlScript.beside(GuestFilters.class, "filters.pl")),
                             Duration.ofSeconds(10),
                             output -> Sections.parse(output.stdout()).finished())
                     .withSources("The guests' firewalls: `/etc/pve/firewall/ID.fw`, `iptables-save` and `nft`"),

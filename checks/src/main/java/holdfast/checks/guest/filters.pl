@@ -1,5 +1,5 @@
+# requires: sections files programs etc-pve
 # Prints which interfaces of running guests the kernel filters, and the firewall options of this node's guests.
-# Given: sections.pl, etc-pve.pl.
 mounted();
 sub options { my ($text) = @_; return $text =~ /^\s*\[options\][^\n]*\n(.*?)(?:^\s*\[|\z)/msi ? $1 : "" }
 sub enabled { my ($key, $text) = @_; my @values = options($text) =~ /^\s*$key:\s*(\d+)\s*(?:#.*)?$/mgi; return @values && $values[-1] > 0 }

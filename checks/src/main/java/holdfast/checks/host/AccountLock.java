@@ -4,11 +4,10 @@ import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
 import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.RowFormat;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
-import holdfast.remote.probe.SourceReader;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -35,8 +34,7 @@ record AccountLock(String user, Optional<Duration> remaining, String directory) 
 
     static final Probe<List<AccountLock>> PROBE = Probe.command(
                     "host.faillock",
-                    Perl.command(
-                            SourceReader.code(SourceReader.PAM) + ScriptFile.beside(AccountLock.class, "faillock.pl")),
+                    Perl.command(PerlScript.beside(AccountLock.class, "faillock.pl")),
                     Duration.ofSeconds(40),
                     output -> parse(output.stdout()))
             .withSources("Locked accounts: the records of pam_faillock, `/etc/pam.d` and"

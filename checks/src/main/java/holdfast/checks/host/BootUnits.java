@@ -5,10 +5,9 @@ import holdfast.base.text.TextSize;
 import holdfast.remote.probe.FieldFlag;
 import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
-import holdfast.remote.probe.SourceReader;
 import java.time.Duration;
 import java.util.List;
 
@@ -135,11 +134,7 @@ record BootUnits(String target, List<Unit> services, List<Fault> faults) {
 
     static final Probe<BootUnits> PROBE = Probe.command(
                     "host.units",
-                    Perl.command(
-                            SourceReader.code(SourceReader.UNITS)
-                                    + ScriptFile.beside(BootUnits.class, "unit-graph.pl")
-                                    + ScriptFile.beside(BootUnits.class, "boot-units.pl"),
-                            SERVICES.toArray(String[]::new)),
+                    Perl.command(PerlScript.beside(BootUnits.class, "boot-units.pl"), SERVICES.toArray(String[]::new)),
                     Duration.ofSeconds(20),
                     output -> of(Sections.parse(output.stdout()).finished()))
             .withSources("The services of the next boot: `systemctl show`, `systemd-analyze verify`,"

@@ -4,11 +4,10 @@ import holdfast.base.text.Shell;
 import holdfast.remote.probe.FieldFlag;
 import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.RowFormat;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
-import holdfast.remote.probe.SourceReader;
 import holdfast.remote.remedy.Advice;
 import java.time.Duration;
 import java.time.LocalDate;
@@ -38,8 +37,7 @@ record ExpiredPassword(String user, Kind kind, LocalDate day, boolean isLocked) 
 
     static final Probe<List<ExpiredPassword>> PROBE = Probe.command(
                     "host.expired-passwords",
-                    Perl.command(SourceReader.code(SourceReader.ACCOUNT_FILES)
-                            + ScriptFile.beside(ExpiredPassword.class, "expired-passwords.pl")),
+                    Perl.command(PerlScript.beside(ExpiredPassword.class, "expired-passwords.pl")),
                     Duration.ofSeconds(40),
                     output -> parse(output.stdout()))
             .withSources(

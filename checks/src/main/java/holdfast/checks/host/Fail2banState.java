@@ -9,11 +9,10 @@ import holdfast.model.proxmox.UnitProperties;
 import holdfast.remote.probe.ExpectedLines;
 import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.RowFormat;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
-import holdfast.remote.probe.SourceReader;
 import holdfast.remote.remedy.ServiceUnit;
 import java.time.Duration;
 import java.time.Instant;
@@ -110,9 +109,7 @@ record Fail2banState(
         return Probe.command(
                         "host.fail2ban",
                         Perl.command(
-                                SourceReader.code(SourceReader.UNITS, SourceReader.DATACENTER, SourceReader.SSHD)
-                                        + ScriptFile.beside(Fail2banState.class, "ban-actions.pl")
-                                        + ScriptFile.beside(Fail2banState.class, "fail2ban.pl"),
+                                PerlScript.beside(Fail2banState.class, "fail2ban.pl"),
                                 Stream.concat(
                                                 Stream.of(Fail2ban.JAIL, required, Fail2ban.TRIAL, ApiProxies.QUERY),
                                                 OUTDATED.stream())

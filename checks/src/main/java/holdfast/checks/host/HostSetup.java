@@ -6,11 +6,10 @@ import holdfast.remote.probe.FieldFlag;
 import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Partial;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.RowFormat;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
-import holdfast.remote.probe.SourceReader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -104,10 +103,6 @@ record HostSetup(
     /** The value in {@link #rings} for an address that the node does not have now. */
     static final String NO_INTERFACE = "-";
 
-    /** Prints the sections, without ending the output. */
-    static final String SCRIPT = SourceReader.code(SourceReader.INTERFACES, SourceReader.COROSYNC_KEY)
-            + ScriptFile.beside(HostSetup.class, "host-setup.pl");
-
     /** The lines of the sections other than {@code fstab}, for {@link ExpectedLines}. */
     static final Map<String, String> LINES = Map.of(
             "container", "\\S+",
@@ -120,7 +115,7 @@ record HostSetup(
     /** For the quorum gate. A scan reads the same as a part of {@link Startup}. */
     static final Probe<HostSetup> PROBE = Probe.command(
             "host.setup",
-            Perl.command(SCRIPT + "section(\"finished\");\n"),
+            Perl.command(PerlScript.beside(HostSetup.class, "setup-only.pl")),
             Duration.ofSeconds(10),
             output -> of(Sections.parse(output.stdout()).finished()));
 

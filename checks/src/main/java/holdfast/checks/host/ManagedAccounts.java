@@ -1,6 +1,7 @@
 package holdfast.checks.host;
 
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Sections;
 import java.time.Duration;
@@ -19,11 +20,7 @@ public record ManagedAccounts(Set<String> created, Set<String> withRule) {
 
     public static final Probe<ManagedAccounts> PROBE = Probe.command(
             "host.managed-accounts",
-            Perl.command("""
-                    section("created", join "\\n", needed("/etc/passwd") =~ /^([^:\\n]+):(?:[^:\\n]*:){3}holdfast administrator[:,]/mg);
-                    opendir(my $rules, "/etc/sudoers.d") or !-e "/etc/sudoers.d" or give_up("/etc/sudoers.d: $!");
-                    section("rules", join "\\n", map { /^holdfast-([^.]+)$/ } -d "/etc/sudoers.d" ? readdir $rules : ());
-                    """),
+            Perl.command(PerlScript.beside(ManagedAccounts.class, "managed-accounts.pl")),
             Duration.ofSeconds(5),
             output -> new ManagedAccounts(names(output.stdout(), "created"), names(output.stdout(), "rules")));
 

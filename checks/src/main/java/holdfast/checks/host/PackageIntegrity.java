@@ -14,8 +14,8 @@ import holdfast.model.policy.Policy;
 import holdfast.remote.probe.CacheMode;
 import holdfast.remote.probe.Partial;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -114,7 +114,7 @@ public final class PackageIntegrity implements Check.OfNode<PackageIntegrity.Fac
     private static final Probe<Facts> PROBE = Probe.recalling(
             Probe.command(
                             "host.packages",
-                            Perl.command(ScriptFile.beside(PackageIntegrity.class, "packages.pl")),
+                            Perl.command(PerlScript.beside(PackageIntegrity.class, "packages.pl")),
                             Duration.ofMinutes(2),
                             output -> Facts.parse(output.stdout()))
                     .withSources("Installed programs: `dpkg --verify`"),

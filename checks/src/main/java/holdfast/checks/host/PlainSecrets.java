@@ -9,12 +9,11 @@ import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
 import holdfast.model.policy.Policy;
-import holdfast.model.proxmox.ClusterFiles;
 import holdfast.remote.probe.CacheMode;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.RowFormat;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import holdfast.remote.remedy.Advice;
 import java.time.Duration;
@@ -44,8 +43,7 @@ public final class PlainSecrets implements Check.OfNode<PlainSecrets.Facts> {
     private static final Probe<Facts> PROBE = Probe.recalling(
             Probe.command(
                             "host.plain-secrets",
-                            Perl.command(
-                                    ClusterFiles.COMMON + ScriptFile.beside(PlainSecrets.class, "plain-secrets.pl")),
+                            Perl.command(PerlScript.beside(PlainSecrets.class, "plain-secrets.pl")),
                             Duration.ofSeconds(60),
                             output -> parse(output.stdout()))
                     .withSources(

@@ -3,12 +3,11 @@ package holdfast.checks.host;
 import holdfast.remote.probe.ExpectedLines;
 import holdfast.remote.probe.Partial;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.RowFormat;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
-import holdfast.remote.probe.SourceReader;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -66,9 +65,7 @@ record Startup(
                     ExpectedLines.of(
                             Probe.command(
                                             "host.startup",
-                                            Perl.command(SourceReader.code(SourceReader.SSHD)
-                                                    + HostSetup.SCRIPT
-                                                    + ScriptFile.beside(Startup.class, "startup.pl")),
+                                            Perl.command(PerlScript.beside(Startup.class, "startup.pl")),
                                             Duration.ofSeconds(20),
                                             output -> of(Sections.parse(output.stdout())
                                                     .finished()))

@@ -1,4 +1,5 @@
-# Examines fail2ban's ban actions without running them. Requires sections.pl.
+# requires: files programs
+# Examines fail2ban's ban actions without running them.
 # An action's commands can contain API keys, so only names of actions, programs and chains are printed.
 
 # The actions that fail2ban ships to send mail, report an address, or block it somewhere else than on this node.

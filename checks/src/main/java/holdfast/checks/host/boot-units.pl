@@ -1,5 +1,6 @@
+# requires: sections files programs units ./unit-graph
 # Prints whether a boot would start the services in @ARGV. BootUnits.java describes the rows. Only names and paths leave
-# the node, because a unit's arguments and environment can have secrets. Given: sections.pl, units.pl, unit-graph.pl.
+# the node, because a unit's arguments and environment can have secrets.
 $time_limit = 8;
 my %has_boot_job;
 

@@ -1,5 +1,6 @@
-# Lists root and the enabled pam administrators whose password PAM would reject as expired (shadow(5)). Requires
-# sections.pl and the reader account-files.pl. No password hash leaves the node.
+# requires: sections files programs account-files
+# Lists root and the enabled pam administrators whose password PAM would reject as expired (shadow(5)).
+# No password hash leaves the node.
 $time_limit = 15;
 my $today = int(time / 86_400);
 # The PAM of Debian 12 accepts a password one day longer than later versions do.

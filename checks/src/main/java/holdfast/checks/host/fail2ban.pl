@@ -1,5 +1,6 @@
+# requires: sections files programs datacenter sshd-state units ./ban-actions
 # Reads fail2ban's state. Arguments: holdfast's jail file, whether the policy requires fail2ban, the texts of fail2ban-trial.sh
-# and api-clients.sh, then the files of earlier versions. Requires sections.pl, ban-actions.pl and sshd-state.pl.
+# and api-clients.sh, then the files of earlier versions.
 # Only names, addresses and ports leave the node: the configuration can contain API keys.
 my ($file, $required, $trial, $api_clients, @outdated) = @ARGV;
 my @own_jails = ("sshd", "holdfast-proxmox");

@@ -1,4 +1,5 @@
-# Lists the administrators whom pam_faillock has locked out. Requires sections.pl and the reader pam.pl.
+# requires: sections files programs pam
+# Lists the administrators whom pam_faillock has locked out.
 # The module counts an attempt whenever it is asked, so this applies its rules to its records (pam_faillock(8)).
 $time_limit = 15;
 my %locks;

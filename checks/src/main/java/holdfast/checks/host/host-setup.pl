@@ -1,4 +1,5 @@
-# Reads the host name, mounts and network that the next boot sets up. Given: sections.pl, interfaces.pl.
+# requires: sections files programs corosync-key interfaces own-addresses
+# Reads the host name, mounts and network that the next boot sets up.
 $time_limit = 3;
 sub first_line { my ($file) = @_; return ((slurp($file) // "") =~ /^([^\n]*)/)[0] // "" }
 

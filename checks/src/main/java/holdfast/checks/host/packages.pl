@@ -1,4 +1,5 @@
-# Lists the programs that differ from dpkg's checksums. Requires sections.pl.
+# requires: sections files programs inputs
+# Lists the programs that differ from dpkg's checksums.
 my @schedules = ("/etc/apt/apt.conf.d", "/var/spool/cron/crontabs", map { "/etc/cron.$_" } qw(d hourly daily weekly monthly));
 my @interface = qw(/usr/share/javascript/proxmox-widget-toolkit/proxmoxlib.js /usr/share/pve-manager/js/pvemanagerlib.js);
 inputs("/var/lib/dpkg/status", "/var/lib/dpkg/diversions", "/usr/bin", "/usr/sbin", @interface, "/etc/crontab", @schedules);

@@ -1,5 +1,6 @@
+# requires: sections files programs etc-pve inputs storages
 # Searches scripts, snippets, cron jobs, shell histories, logs and the journal for the secrets of live API tokens. Only a
-# token's id and a file's name are printed. Given: sections.pl, etc-pve.pl.
+# token's id and a file's name are printed.
 # The search has a long time limit, which a hung /etc/pve must not use up.
 alarm 8 * ($ENV{HOLDFAST_TIME_FACTOR} // 1);
 mounted();

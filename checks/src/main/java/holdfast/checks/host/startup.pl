@@ -1,5 +1,6 @@
+# requires: sections files programs own-addresses sshd-state ./host-setup
 # Reads the boot loader, the kernels and sshd for the next boot. A boot partition is read from its raw device, because
-# mounting it would change the node. Given: sections.pl, host-setup.pl.
+# mounting it would change the node.
 
 # Lists the boot-related files of a FAT32 file system with their sizes. Names are in lower case, because FAT ignores
 # case.

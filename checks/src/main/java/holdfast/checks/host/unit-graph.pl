@@ -1,4 +1,5 @@
-# Lets "systemd-analyze verify" load units from their files and plan a boot. It starts nothing. Given: sections.pl.
+# requires: sections programs
+# Lets "systemd-analyze verify" load units from their files and plan a boot. It starts nothing.
 
 # The directories that a boot reads. Those for runtime changes are left out, because a reboot empties them. The units that
 # were generated from /etc/fstab are used as they are, because running the generators again could change the node.

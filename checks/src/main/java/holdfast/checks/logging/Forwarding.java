@@ -22,12 +22,11 @@ import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.probe.ExpectedLines;
 import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.ProbeCommand;
 import holdfast.remote.probe.Reading;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
-import holdfast.remote.probe.SourceReader;
 import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Remedy;
 import holdfast.remote.remedy.Service;
@@ -91,8 +90,7 @@ public final class Forwarding implements Check.WithFiles<Forwarding.Facts> {
         }
     }
 
-    private static final String SCRIPT =
-            SourceReader.code(SourceReader.UNITS) + ScriptFile.beside(Forwarding.class, "forwarding.pl");
+    private static final PerlScript SCRIPT = PerlScript.beside(Forwarding.class, "forwarding.pl");
 
     private static final String LINES =
             "rsyslog [a-z-]+ [a-z-]+( [a-z-]+)?|linked|driver|inputs|late-module|own-input /\\S+|through-syslog|drop-in (current|other)"

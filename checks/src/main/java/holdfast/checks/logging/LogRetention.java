@@ -23,9 +23,9 @@ import holdfast.model.retention.HigherRetention;
 import holdfast.remote.probe.CacheMode;
 import holdfast.remote.probe.ExpectedLines;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Change;
@@ -73,16 +73,16 @@ public final class LogRetention implements Check.WithFiles<LogRetention.Facts> {
 
     private record Logs(KeywordRows rows, long now) {}
 
-    private static final String SCRIPT = ScriptFile.beside(LogRetention.class, "retention.pl");
+    private static final PerlScript SCRIPT = PerlScript.beside(LogRetention.class, "retention.pl");
 
-    private static final String EXPIRING = ScriptFile.beside(LogRetention.class, "expiring.pl");
+    private static final PerlScript EXPIRING = PerlScript.beside(LogRetention.class, "expiring.pl");
     private static final String LINES = "stored (disk|memory)|short( \\d+){6}|rotated \\d+ \\d+|tasks \\d+";
 
     private static final Probe<Optional<AccessLogRotation>> ROTATION = ExpectedLines.of(
             Probe.recalling(
                     Probe.command(
                                     "logging.logrotate",
-                                    Perl.command(ScriptFile.beside(LogRetention.class, "logrotate.pl")),
+                                    Perl.command(PerlScript.beside(LogRetention.class, "logrotate.pl")),
                                     Duration.ofSeconds(15),
                                     output -> AccessLogRotation.of(KeywordRows.parse(
                                             text(Sections.parse(output.stdout()).finished(), "state"))))

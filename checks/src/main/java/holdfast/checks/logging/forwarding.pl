@@ -1,6 +1,7 @@
+# requires: sections files programs units
 # Reads whether a forwarder sends logs to another host. Arguments: the collector's host and port, or two empty words;
 # the transport; and whether to write the marked line even if no known forwarder runs.
-# Only states and peer addresses leave the node: a forwarder's configuration can contain credentials. Requires sections.pl.
+# Only states and peer addresses leave the node: a forwarder's configuration can contain credentials.
 my ($host, $port, $transport, $always) = @ARGV;
 my $stamp = "/run/holdfast-log-marker";
 my $drop_in = "/etc/rsyslog.d/00-holdfast-forward.conf";

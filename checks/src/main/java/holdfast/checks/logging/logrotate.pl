@@ -1,4 +1,5 @@
-# Reads what logrotate would do with the API access log. Requires sections.pl.
+# requires: sections files programs inputs
+# Reads what logrotate would do with the API access log.
 my $log = "/var/log/pveproxy/access.log";
 my @files = ("/etc/logrotate.conf");
 if (opendir(my $all, "/etc/logrotate.d")) { push @files, map { "/etc/logrotate.d/$_" } sort grep { !/^[.]/ } readdir $all }

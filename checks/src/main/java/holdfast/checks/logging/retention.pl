@@ -1,5 +1,5 @@
+# requires: sections files programs clocks
 # Reads how far back the logs reach. No log line leaves the node. Argument: the required days.
-# Requires sections.pl.
 my ($days) = @ARGV;
 
 sub names {

@@ -3,15 +3,13 @@ package holdfast.checks.network;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
 import holdfast.base.text.TextSize;
-import holdfast.model.proxmox.ClusterFiles;
 import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.RowFormat;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
-import holdfast.remote.probe.SourceReader;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -77,9 +75,7 @@ record Devices(List<Address> addresses, List<Bond> bonds, Reading<Map<String, Li
 
     static final Probe<Devices> PROBE = Probe.command(
                     "network.devices",
-                    Perl.command(ClusterFiles.COMMON
-                            + SourceReader.code(SourceReader.LINES, SourceReader.DATACENTER, SourceReader.INTERFACES)
-                            + ScriptFile.beside(Devices.class, "devices.pl")),
+                    Perl.command(PerlScript.beside(Devices.class, "devices.pl")),
                     Duration.ofSeconds(10),
                     output -> parse(output.stdout()))
             .withSources("Interfaces: `/sys/class/net`, `ip addr`, `ovs-appctl`, `/etc/network/interfaces`, and"

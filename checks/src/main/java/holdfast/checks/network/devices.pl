@@ -1,5 +1,5 @@
+# requires: sections files programs datacenter etc-pve interfaces lines
 # Reads the node's addresses with their MTU, its bonds, and the networks of migration and Ceph.
-# Requires sections.pl, etc-pve.pl, lines.pl, datacenter.pl and interfaces.pl.
 local $time_limit = 3;
 my $net = "/sys/class/net";
 sub value { my ($file) = @_; return (slurp("$net/$file") // "") =~ s/\s+\z//r }

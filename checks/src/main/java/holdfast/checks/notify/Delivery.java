@@ -16,12 +16,11 @@ import holdfast.base.text.Shell;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.ExpectedLines;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.RowFormat;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
-import holdfast.remote.probe.SourceReader;
 import holdfast.remote.remedy.Advice;
 import java.time.Duration;
 import java.util.List;
@@ -149,8 +148,7 @@ public final class Delivery implements Check.OfNode<Delivery.Facts> {
     private static final Probe<Facts> PROBE = ExpectedLines.of(
             Probe.any(
                             NAME,
-                            Perl.command(SourceReader.code(SourceReader.UNITS)
-                                    + ScriptFile.beside(Delivery.class, "delivery.pl")),
+                            Perl.command(PerlScript.beside(Delivery.class, "delivery.pl")),
                             Duration.ofSeconds(10),
                             output -> output.ok()
                                     ? parse(output.stdout())

@@ -1,5 +1,7 @@
+# requires: sections files programs units
 # Reads the notification targets, determines which of them receive each kind of error, finds failed deliveries, and
-# counts old mail in the queue of Postfix. Requires sections.pl and units.pl. Addresses, URLs, headers, rules, comments and the contents of mail stay on the node.
+# counts old mail in the queue of Postfix.
+# Addresses, URLs, headers, rules, comments and the contents of mail stay on the node.
 -l "/etc/pve/local" or give_up("/etc/pve is not mounted");
 my $node = readlink("/etc/pve/local") =~ s{.*/}{}r;
 # Returns the source of a module that every node has.

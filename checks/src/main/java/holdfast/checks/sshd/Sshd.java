@@ -11,11 +11,10 @@ import holdfast.model.policy.RootLogin;
 import holdfast.remote.probe.LoginUsed;
 import holdfast.remote.probe.Partial;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
-import holdfast.remote.probe.SourceReader;
 import holdfast.remote.remedy.Remedy;
 import holdfast.remote.remedy.Service;
 import holdfast.remote.remedy.ServiceLoads;
@@ -323,16 +322,7 @@ record Sshd(
      * connection that those blocks distinguish. Without Match blocks, one query covers all. Finally, it reads the keys
      * that sshd accepts.
      */
-    private static final String SCRIPT = SourceReader.code(
-                    SourceReader.UNITS,
-                    SourceReader.DATACENTER,
-                    SourceReader.SSHD,
-                    SourceReader.LOGIN_AGENTS,
-                    SourceReader.TCP_WRAPPERS,
-                    SourceReader.KEY_FILES)
-            + Stream.of("effective.pl", "key-marks.pl", "keys.pl")
-                    .map(name -> ScriptFile.beside(Sshd.class, name))
-                    .collect(Collectors.joining());
+    private static final PerlScript SCRIPT = PerlScript.beside(Sshd.class, "keys.pl");
 
     /** The settings that the checks need. The probe reads their effective values and their configuration lines. */
     static final List<String> KEYWORDS = List.of(

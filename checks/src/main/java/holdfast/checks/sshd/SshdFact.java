@@ -10,12 +10,11 @@ import holdfast.model.fact.ValueOrigin;
 import holdfast.model.fact.ValueType;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.ProbeCommand;
 import holdfast.remote.probe.Reading;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
-import holdfast.remote.probe.SourceReader;
 import holdfast.remote.remedy.Remedy;
 import java.time.Duration;
 import java.util.Collection;
@@ -29,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The effective value of an sshd keyword for each type of connection. */
 public final class SshdFact implements Fact<SshdFact.State> {
@@ -53,11 +53,7 @@ public final class SshdFact implements Fact<SshdFact.State> {
     private static final Set<String> OPTIONAL =
             Set.of("allowusers", "allowgroups", "denyusers", "denygroups", "acceptenv", "hostcertificate", "subsystem");
 
-    /** The subjects become the keywords of effective.pl. With UsePAM, no connection's settings are empty. */
-    private static final String SCRIPT = "splice @ARGV, 3, @ARGV, join '|', 'usepam', @ARGV[3 .. $#ARGV];\n"
-            + SourceReader.code(SourceReader.UNITS, SourceReader.DATACENTER, SourceReader.SSHD)
-            + ScriptFile.beside(Sshd.class, "effective.pl")
-            + "section('finished');\n";
+    private static final PerlScript SCRIPT = PerlScript.beside(SshdFact.class, "settings-only.pl");
 
     private static final LoginKeys NO_KEYS =
             new LoginKeys(Map.of(), Map.of(), List.of(), Optional.empty(), /* isComplete= */ false);
@@ -104,10 +100,12 @@ public final class SshdFact implements Fact<SshdFact.State> {
                 (state, _) -> state);
     }
 
-    private static Probe.Command<State> command(List<String> arguments) {
+    /** The subjects follow as further keywords. With UsePAM, no connection's settings are empty. */
+    private static Probe.Command<State> command(List<String> callers) {
+        String[] arguments =
+                Stream.concat(callers.stream(), Stream.of("usepam")).toArray(String[]::new);
         return new Probe.Command<>(
-                new ProbeCommand(
-                        "fact.sshd", Perl.command(SCRIPT, arguments.toArray(String[]::new)), Duration.ofSeconds(25)),
+                new ProbeCommand("fact.sshd", Perl.command(SCRIPT, arguments), Duration.ofSeconds(25)),
                 output -> output.ok()
                         ? SshdParser.parse(Sections.parse(output.stdout()), _ -> NO_KEYS)
                                 .map(State::new)

@@ -1,10 +1,11 @@
+# requires: sections files programs datacenter name-service processes sshd-state
 # Queries sshd's effective settings for each type of connection. Arguments: addresses in the admin networks, break-glass
-# users, outside addresses (each list separated by spaces), and the relevant keywords (separated by |). Requires
-# sections.pl and sshd-state.pl; keys.pl runs next.
+# users, outside addresses (each list separated by spaces), and then the relevant keywords, singly or separated by |.
 #
 # sshd takes ten times as long to start as anything else here, so connections that no Match block distinguishes share
 # one query.
-my ($admins, $glass, $outside, $keywords) = @ARGV;
+my ($admins, $glass, $outside, @keywords) = @ARGV;
+my $keywords = join "|", @keywords;
 # No Match block can change these.
 my $algorithms = "kexalgorithms|ciphers|macs|hostkeyalgorithms";
 installed("sshd") or give_up("sshd is not installed", 127);

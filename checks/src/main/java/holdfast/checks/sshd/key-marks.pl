@@ -1,3 +1,4 @@
+# requires: ./effective
 # Evaluates the options of an authorized key.
 
 # What a key's options mean for a login from these addresses.

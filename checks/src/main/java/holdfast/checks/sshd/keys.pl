@@ -1,6 +1,6 @@
-
+# requires: sections files programs key-files login-agents name-service sshd-state tcp-wrappers ./effective ./key-marks
 # Lists the host keys, and the keys that sshd accepts for root, the break-glass users and every account with a shell.
-# Requires effective.pl and key-files.pl. Only fingerprints leave the node.
+# Only fingerprints leave the node.
 
 # Use a short timeout: a directory service that is down, or a hung /etc/pve, does not respond.
 $time_limit = 4;

@@ -9,9 +9,9 @@ import holdfast.remote.probe.CacheMode;
 import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Partial;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.RowFormat;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import java.time.Duration;
 import java.util.List;
@@ -39,12 +39,10 @@ record DiskHealth(int healthy, int unreported, StorageFaults smart) implements P
             @FieldSyntax("\\d{1,3}") int status,
             @FieldSyntax("\\S{0,40}") String attribute) {}
 
-    static final String LOCAL_DISKS = ScriptFile.beside(DiskHealth.class, "local-disks.pl");
-
     static final Probe<DiskHealth> PROBE = Probe.recalling(
             Probe.command(
                             "storage.disks",
-                            Perl.command(LOCAL_DISKS + ScriptFile.beside(DiskHealth.class, "disks.pl")),
+                            Perl.command(PerlScript.beside(DiskHealth.class, "disks.pl")),
                             Duration.ofSeconds(30),
                             output -> of(output.stdout()))
                     .withSources("Disk health: `smartctl -H`"),

@@ -5,11 +5,10 @@ import holdfast.audit.check.Severity;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
 import holdfast.base.text.TextSize;
-import holdfast.model.proxmox.ClusterFiles;
 import holdfast.remote.probe.Partial;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,7 +42,7 @@ record StorageState(
 
     static final Probe<StorageState> PROBE = Probe.command(
                     "storage.state",
-                    Perl.command(ClusterFiles.COMMON + ScriptFile.beside(StorageState.class, "state.pl")),
+                    Perl.command(PerlScript.beside(StorageState.class, "state.pl")),
                     Duration.ofSeconds(15),
                     output -> of(Sections.parse(output.stdout()).finished()))
             .withSources("Arrays and free space: `/proc/mdstat`, `/proc/spl/kstat/zfs`, `/sys/fs/btrfs`,"

@@ -14,8 +14,8 @@ import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.probe.CacheMode;
 import holdfast.remote.probe.Partial;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import java.time.Duration;
 import java.time.Instant;
@@ -114,8 +114,7 @@ public final class Wear implements Check.OfNode<Wear.Facts> {
                     Probe.recalling(
                             Probe.command(
                                             "storage.wear",
-                                            Perl.command(
-                                                    DiskHealth.LOCAL_DISKS + ScriptFile.beside(Wear.class, "wear.pl")),
+                                            Perl.command(PerlScript.beside(Wear.class, "wear.pl")),
                                             Duration.ofSeconds(30),
                                             output -> ssds(output.stdout()))
                                     .withSources("Disk wear: `smartctl -A -l ssd`"),

@@ -2,8 +2,8 @@ package holdfast.checks.storage;
 
 import holdfast.remote.probe.Partial;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,7 +22,7 @@ record ZfsPools(Map<String, ZfsPool> all, List<String> unrecognized) implements 
 
     static final Probe<ZfsPools> PROBE = Probe.command(
                     "storage.zfs",
-                    Perl.command(DiskHealth.LOCAL_DISKS + ScriptFile.beside(ZfsPools.class, "zfs.pl")),
+                    Perl.command(PerlScript.beside(ZfsPools.class, "zfs.pl")),
                     Duration.ofSeconds(30),
                     output -> of(Sections.parse(output.stdout()).finished()))
             .withSources("ZFS pools: `zpool status` and `zfs list`");

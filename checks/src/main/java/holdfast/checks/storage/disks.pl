@@ -1,4 +1,5 @@
-# Reads the SMART status of disks. Requires sections.pl and local-disks.pl.
+# requires: sections files programs inputs ./local-disks
+# Reads the SMART status of disks.
 $time_limit = 8;
 my @disks = local_disks();
 my @states = ("/proc/sys/kernel/random/boot_id", map({ ("/sys/block/$_/diskseq", "/sys/block/$_/device/state") } @disks));

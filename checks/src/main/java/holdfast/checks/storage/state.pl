@@ -1,4 +1,5 @@
-# Reads the state of arrays, pools, file systems and storages. Requires sections.pl and etc-pve.pl.
+# requires: sections files programs etc-pve storages
+# Reads the state of arrays, pools, file systems and storages.
 $time_limit = 3;
 sub entries { opendir(my $all, $_[0]) or return; return grep { !/^\./ } sort readdir $all }
 sub value { return (slurp($_[0]) // give_up("$_[0]: $!")) =~ s/\s+$//r }

@@ -1,4 +1,5 @@
-# Reads the wear of SSDs. Requires sections.pl and local-disks.pl.
+# requires: sections files programs inputs ./local-disks
+# Reads the wear of SSDs.
 local $time_limit = 8;
 
 # The normalized value of these ATA attributes counts down from 100 (smartmontools, drivedb.h). The order is that of Proxmox VE.

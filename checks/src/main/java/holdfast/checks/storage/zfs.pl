@@ -1,4 +1,5 @@
-# Reads the status and the space of each ZFS pool. Requires sections.pl and local-disks.pl.
+# requires: sections programs ./local-disks
+# Reads the status and the space of each ZFS pool.
 local $time_limit = 8;
 local $ENV{TZ} = "UTC";
 my $kstat = "/proc/spl/kstat/zfs";

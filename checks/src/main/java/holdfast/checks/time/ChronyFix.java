@@ -8,6 +8,7 @@ import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.probe.ClockOffset;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.remedy.AptLock;
@@ -90,7 +91,7 @@ public final class ChronyFix {
 
     private static final String QUERIES = "sntp() (\n%s)\n%s"
             .formatted(
-                    Perl.command(ScriptFile.beside(ChronyFix.class, "sntp.pl")),
+                    Perl.command(PerlScript.beside(ChronyFix.class, "sntp.pl")),
                     ScriptFile.beside(ChronyFix.class, "clock.sh"));
 
     private static final Duration SOURCE_WAIT = Duration.ofSeconds(60);

@@ -2,10 +2,9 @@ package holdfast.checks.time;
 
 import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
-import holdfast.remote.probe.SourceReader;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -57,9 +56,7 @@ record TimeSources(
         }
         return Probe.command(
                 "time.sources",
-                Perl.command(
-                        SourceReader.code(SourceReader.UNITS) + ScriptFile.beside(TimeSources.class, "sources.pl"),
-                        servers.toArray(String[]::new)),
+                Perl.command(PerlScript.beside(TimeSources.class, "sources.pl"), servers.toArray(String[]::new)),
                 Duration.ofSeconds(60),
                 output -> parse(Sections.parse(output.stdout()).finished()));
     }

@@ -5,12 +5,11 @@ import holdfast.model.proxmox.UnitProperties;
 import holdfast.remote.probe.ExpectedLines;
 import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.RowFormat;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
-import holdfast.remote.probe.SourceReader;
 import holdfast.remote.remedy.ServiceUnit;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -89,9 +88,7 @@ record TimeState(
 
     private static final Probe<TimeState> STATE = Probe.command(
                     "time.state",
-                    Perl.command(SourceReader.code(SourceReader.UNITS, SourceReader.SYSTEMD_SETTINGS)
-                            + ScriptFile.beside(TimeState.class, "former-servers.pl")
-                            + ScriptFile.beside(TimeState.class, "state.pl")),
+                    Perl.command(PerlScript.beside(TimeState.class, "state.pl")),
                     Duration.ofSeconds(15),
                     output -> parse(Sections.parse(output.stdout())))
             .withSources("The time daemons: their configuration files, `systemctl show`, and `chronyc`,"

@@ -1,4 +1,5 @@
-# Reads the servers of the time daemons that chrony replaces. Requires sections.pl and systemd-settings.pl.
+# requires: programs lines systemd-settings
+# Reads the servers of the time daemons that chrony replaces.
 
 # Assignments accumulate, and an empty one resets the list (timesyncd.conf(5)).
 sub timesyncd_servers {

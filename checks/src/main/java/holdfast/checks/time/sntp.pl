@@ -1,5 +1,6 @@
+# requires: programs
 # Measures the clock's offset with SNTP (RFC 4330), and prints the result as "chronyd -Q" does.
-# Standard input has chrony's "server" and "pool" lines. Requires sections.pl.
+# Standard input has chrony's "server" and "pool" lines.
 $time_limit = 2;
 my (%sockets, @targets);
 while (my $line = readline STDIN) {

@@ -1,5 +1,5 @@
+# requires: sections files programs units
 # Lists the names and addresses of the running time daemon's sources, and the addresses of the servers in the arguments.
-# Requires sections.pl and units.pl.
 $time_limit = 7;
 sub queried {
     my @command = @_;

@@ -1,5 +1,6 @@
+# requires: sections files programs processes units ./former-servers
 # Reads the state of the time daemons. Only running daemons are queried, because the tools of the others would fail to
-# connect. Requires sections.pl and former-servers.pl.
+# connect.
 installed("systemctl") or give_up("systemctl is not installed: the time daemons cannot be listed", 127);
 # Data for the fix. "chronyd -p" prints the merged configuration and exits (chronyd(8)).
 $time_limit = 4;

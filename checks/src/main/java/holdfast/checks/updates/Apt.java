@@ -4,11 +4,10 @@ import holdfast.remote.probe.CacheMode;
 import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Output;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
-import holdfast.remote.probe.SourceReader;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -85,9 +84,7 @@ record Apt(
         return Probe.recalling(
                 Probe.any(
                                 "updates.apt",
-                                Perl.command(SourceReader.code(SourceReader.APT)
-                                        + ScriptFile.beside(Apt.class, "apt-hooks.pl")
-                                        + ScriptFile.beside(Apt.class, "apt.pl")),
+                                Perl.command(PerlScript.beside(Apt.class, "apt.pl")),
                                 Duration.ofSeconds(60),
                                 parser)
                         .withSources(

@@ -18,10 +18,10 @@ import holdfast.remote.probe.CacheMode;
 import holdfast.remote.probe.FieldFlag;
 import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.RowFormat;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Service;
@@ -80,7 +80,7 @@ public final class Running implements Check.OfNode<Running.Facts> {
     static final Probe<List<Stale>> PROCESSES = Probe.recalling(
             Probe.command(
                             "updates.processes",
-                            Perl.command(ScriptFile.beside(Running.class, "processes.pl")),
+                            Perl.command(PerlScript.beside(Running.class, "processes.pl")),
                             Duration.ofSeconds(20),
                             output -> parse(output.stdout()))
                     .withSources(

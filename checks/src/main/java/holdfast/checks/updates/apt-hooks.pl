@@ -1,4 +1,5 @@
-# Finds the hooks of apt that must fail, without running them. Requires sections.pl.
+# requires: files programs
+# Finds the hooks of apt that must fail, without running them.
 
 # The missing file, if a program cannot be started.
 sub missing_program {

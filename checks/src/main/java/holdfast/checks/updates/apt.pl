@@ -1,5 +1,6 @@
+# requires: sections files programs apt-query inputs ./apt-hooks
 # Reads apt's repositories, their keys and priorities, when each last responded, and the pending updates. Changes none of
-# apt's state. Requires sections.pl, apt-query.pl and apt-hooks.pl.
+# apt's state.
 my $lists = "/var/lib/apt/lists";
 
 sub entries { my ($directory) = @_; opendir(my $all, $directory) or return; return map { "$directory/$_" } sort grep { !/^\./ } readdir $all }

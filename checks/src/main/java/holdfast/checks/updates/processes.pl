@@ -1,4 +1,5 @@
-# Lists the services and VMs that still map a deleted program or library. Requires sections.pl.
+# requires: sections files inputs
+# Lists the services and VMs that still map a deleted program or library.
 sub cgroup { my ($pid) = @_; return ((slurp("/proc/$pid/cgroup") // "") =~ m{^(?:0:|\d+:name=systemd):(/.+)}m)[0] // "" }
 
 # The file of the first executable mapping that was deleted. Shared memory and temporary files have other paths.

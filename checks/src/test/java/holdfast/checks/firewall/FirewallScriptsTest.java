@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.checks.Queries;
 import holdfast.checks.guest.Firewall;
-import holdfast.model.proxmox.ClusterFiles;
+import holdfast.remote.probe.InlineScript;
 import holdfast.remote.probe.Output;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.ProbeCommand;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.testkit.ScriptNode;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class FirewallScriptsTest {
 
     private static final String ERROR = "error updating firewall rules: invalid section";
-    private static final String REJECTION = Perl.command(Enabled.DAEMON + "print rejection()");
+    private static final String REJECTION = afterDaemon("print rejection()");
 
     @TempDir
     private Path root;
@@ -48,6 +48,10 @@ final class FirewallScriptsTest {
 
     private void logs(String time, String message) {
         node.program("journalctl", "echo %s 'pve1 daemon[7]: %s'".formatted(time, message));
+    }
+
+    private static String afterDaemon(String code) {
+        return Perl.command(InlineScript.beside(Enabled.class, "# requires: ./daemon\n" + code));
     }
 
     /** Runs a script on a simulated clock. */
@@ -78,7 +82,7 @@ final class FirewallScriptsTest {
 
     @Test
     void errorOfPveFirewallCountsOnlyIfItIsRepeated() {
-        String loadError = Perl.command(Enabled.DAEMON + "print load_error()");
+        String loadError = afterDaemon("print load_error()");
         String message = "pve1 pve-firewall[7]: status update error: ipset_restore_cmdlist: Hash is full";
         node.program("journalctl", "echo %d.0 '%s'".formatted(Instant.now().getEpochSecond(), message));
         assertThat(run(loadError).stdout()).isEmpty();
@@ -103,7 +107,7 @@ final class FirewallScriptsTest {
                         "journalctl",
                         "echo >>@ROOT@/queries; printf '%s.0 ' $(($(date +%s) + $(wc -l <@ROOT@/queries))); cat @ROOT@/message");
 
-        assertThat(run(Perl.command(Enabled.DAEMON + "print load_error()")).stdout())
+        assertThat(run(afterDaemon("print load_error()")).stdout())
                 .isEqualTo("iptables-restore v1.8.11 (legacy): Couldn't load target `standard'");
     }
 
@@ -140,7 +144,7 @@ final class FirewallScriptsTest {
 
     @Test
     void ipSetAloneIsAnIpFilterOnlyWithIptables() {
-        String filters = Perl.command(ClusterFiles.COMMON + ScriptFile.beside(Firewall.class, "filters.pl"));
+        String filters = Perl.command(PerlScript.beside(Firewall.class, "filters.pl"));
         node.file("/sys/class/net/lo", "")
                 .file("/etc/pve/firewall/100.fw", "[OPTIONS]\nenable: 1\n[IPSET ipfilter-net0]\n");
         assertThat(run(filters).stdout().lines()).contains("100 net0");

@@ -3,9 +3,10 @@ package holdfast.checks.firewall;
 import static holdfast.testkit.SectionOutput.section;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.remote.probe.InlineScript;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.ProbeCommand;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import holdfast.testkit.ScriptNode;
 import java.nio.file.Path;
@@ -138,8 +139,10 @@ final class IgnoredLineTest {
     }
 
     private static String run(ScriptNode files, String before, String warnings) {
-        String script = Enabled.DAEMON + ScriptFile.beside(Enabled.class, "ignored.pl")
-                + "$ENV{before} = $ARGV[0]; *output = sub { ($ARGV[1], 0) }; ignored_lines();";
+        PerlScript script = InlineScript.beside(Enabled.class, """
+                # requires: ./ignored
+                $ENV{before} = $ARGV[0]; *output = sub { ($ARGV[1], 0) }; ignored_lines();
+                """);
         return Sections.parse(files.run(new ProbeCommand(
                                 "ignored", Perl.command(script, before, warnings), Duration.ofSeconds(60)))
                         .stdout())

@@ -2,10 +2,8 @@ package holdfast.checks.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.remote.probe.Perl;
-import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Sections;
-import holdfast.remote.probe.SourceReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -44,9 +42,7 @@ final class FaillockScriptTest {
                     .putLong(start + 56, Instant.now().getEpochSecond() - age);
         }
         Files.write(root.resolve("root"), records.array());
-        String script = Perl.COMMON
-                + SourceReader.code(SourceReader.PAM)
-                + ScriptFile.beside(AccountLock.class, "faillock.pl");
+        String script = PerlScript.beside(AccountLock.class, "faillock.pl").text();
 
         Process perl =
                 new ProcessBuilder("perl", "-e", script.replaceAll("/etc/(pam\\.d|security)", root.toString())).start();

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import holdfast.base.text.Digests;
 import holdfast.cli.replay.Recording.Output;
 import holdfast.remote.node.Command;
+import holdfast.remote.probe.InlineScript;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -19,6 +20,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 
 /**
@@ -32,6 +35,8 @@ record CollectProtocol(String nonce, Map<String, String> keys) {
 
     /** A script's first line follows its opening quote. */
     private static final Pattern COMMENT = Pattern.compile("(?m)(^'*|-e ')[ \\t]*#(?: .*)?\\n");
+
+    private static final Pattern REQUIRES = Pattern.compile("(?m)^'?# requires: (.*)");
 
     private static final Pattern WORD = Pattern.compile("(?:'[^']*+'|\\\\'|[^\\s'\\\\]++)++");
 
@@ -54,16 +59,28 @@ record CollectProtocol(String nonce, Map<String, String> keys) {
             String text = words.get(at + 2).replaceFirst("^'before=\\$before_\\d+\nexport before\n", "'");
             keys.put(words.get(at + 1), key(words.get(at + 1), text));
         }
-        // scripts RUNNER COMMON (NAME SECONDS BEFORE TEXT -- ARGUMENT... "$N")...
-        for (int next = at + 3; next < words.size(); ) {
+        // scripts RUNNER (NAME SECONDS BEFORE BODY -- ARGUMENT... "$N")...
+        for (int next = at + 2; next < words.size(); ) {
             int end = next + words.subList(next, words.size()).indexOf("\"$N\"");
             // The policy's logins follow the scope, and matter only if sshd has not loaded its files.
             int last = words.get(next).equals("service.sshd") ? next + 6 : end;
-            String text = words.get(at + 2) + String.join(" ", words.subList(next + 3, last));
+            String text = library(words.get(next + 3)) + String.join(" ", words.subList(next + 3, last));
             keys.put(words.get(next), key(words.get(next), text));
             next = end + 1;
         }
         return Optional.of(new CollectProtocol(input.substring(0, input.indexOf('\n')), keys));
+    }
+
+    /** The parts of the library that a probe's body requires. The runner also has those of all other probes. */
+    static String library(String body) {
+        String parts = REQUIRES.matcher(body)
+                .results()
+                .flatMap(header -> Stream.of(header.group(1).split(" ")))
+                .filter(name -> !name.startsWith("./"))
+                .collect(Collectors.joining(" "));
+        return parts.isEmpty()
+                ? ""
+                : InlineScript.of("# requires: %s\n".formatted(parts)).text();
     }
 
     /**

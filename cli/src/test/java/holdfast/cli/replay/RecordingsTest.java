@@ -3,6 +3,7 @@ package holdfast.cli.replay;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import holdfast.base.text.Shell;
 import holdfast.cli.GoldenTest;
 import holdfast.cli.Invocation;
 import java.io.IOException;
@@ -110,6 +111,15 @@ final class RecordingsTest {
     void unmarkedOriginMustNameTheRelease(String origin) {
         assertThatThrownBy(() -> Recording.requireOrigin(Replay.PVE9, origin))
                 .hasMessageContainingAll("Proxmox VE 9", origin, "lab/record --lab");
+    }
+
+    @Test
+    void recordingDependsOnlyOnThePartsOfTheLibraryThatItsProbeRequires() {
+        String body = "# requires: files ./neighbor\n# requires: units\nprint 1;\n";
+
+        assertThat(CollectProtocol.library(Shell.quote(body)))
+                .contains("sub slurp ", "sub section ", "sub show_units ", "sub output ")
+                .doesNotContain("sub own_addresses ");
     }
 
     @Test

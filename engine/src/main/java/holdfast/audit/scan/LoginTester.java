@@ -17,10 +17,10 @@ import holdfast.remote.probe.LoginTest.Outcome;
 import holdfast.remote.probe.LoginTest.Result;
 import holdfast.remote.probe.Output;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.ProbeCommand;
 import holdfast.remote.probe.Reading;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.session.Readings;
 import java.time.Duration;
 import java.time.Instant;
@@ -40,7 +40,7 @@ final class LoginTester {
 
     private static final ProbeCommand RECENT_REFUSALS = new ProbeCommand(
             "refused-logins",
-            Perl.command(ScriptFile.beside(LoginTester.class, "refused-logins.pl")),
+            Perl.command(PerlScript.beside(LoginTester.class, "refused-logins.pl")),
             Duration.ofSeconds(10));
 
     private static final String MARKER = "holdfast-login";

@@ -32,7 +32,7 @@ final class NodeProbeCache {
     /** Longer outputs are not cached, because those of an entire fleet must fit in the history database. */
     private static final int MAX_CACHED_LENGTH = 64 * 1024;
 
-    /** The signature that {@code inputs} of {@code sections.pl} prints. */
+    /** The signature that {@code inputs.pl} prints. */
     private static final Pattern INPUTS = Pattern.compile("#: inputs\n(\\d{1,18})\n");
 
     /** Command digests, cached because all nodes with the same policy run the same commands. */

@@ -1,4 +1,5 @@
-# Counts the SSH logins from the controller's address that sshd refused recently. Requires sections.pl.
+# requires: sections programs processes
+# Counts the SSH logins from the controller's address that sshd refused recently.
 my ($address) = split ' ', $ENV{SSH_CONNECTION} // "";
 # sshd's own penalties (PerSourcePenalties) expire within seconds. These tools count failures for ten minutes by
 # default.

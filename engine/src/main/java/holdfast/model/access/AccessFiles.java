@@ -1,15 +1,13 @@
 package holdfast.model.access;
 
-import holdfast.model.proxmox.ClusterFiles;
 import holdfast.model.proxmox.Guest;
 import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.RowFormat;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
-import holdfast.remote.probe.SourceReader;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -85,10 +83,7 @@ public record AccessFiles(
     public static final Probe<AccessFiles> PROBE = Probe.any(
                     "access.files",
                     Perl.command(
-                            ClusterFiles.COMMON
-                                    + SourceReader.code(
-                                            SourceReader.DATACENTER, SourceReader.ACCOUNT_FILES, SourceReader.PAM)
-                                    + ScriptFile.beside(AccessFiles.class, "files.pl"),
+                            PerlScript.beside(AccessFiles.class, "files.pl"),
                             String.join(" ", Realm.COLLECTED_OPTIONS),
                             String.join(" ", Realm.TYPES)),
                     Duration.ofSeconds(8),

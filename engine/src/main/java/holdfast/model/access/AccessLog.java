@@ -4,9 +4,9 @@ import holdfast.remote.probe.CacheMode;
 import holdfast.remote.probe.ExpectedLines;
 import holdfast.remote.probe.KeywordLine;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
-import holdfast.remote.probe.ScriptFile;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.LocalDate;
@@ -96,7 +96,7 @@ public record AccessLog(
     private static final Probe<AccessLog> COUNT = Probe.recalling(
             Probe.any(
                             "access.log",
-                            Perl.command(ScriptFile.beside(AccessLog.class, "log.pl"), "" + MAX_ROWS, "" + MAX_BYTES),
+                            Perl.command(PerlScript.beside(AccessLog.class, "log.pl"), "" + MAX_ROWS, "" + MAX_BYTES),
                             Duration.ofSeconds(20),
                             output ->
                                     output.ok() ? parse(output.stdout()) : Reading.unknown("%s", output.errorMessage()))

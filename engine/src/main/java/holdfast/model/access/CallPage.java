@@ -2,9 +2,9 @@ package holdfast.model.access;
 
 import holdfast.remote.probe.KeywordLine;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
-import holdfast.remote.probe.ScriptFile;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -34,7 +34,7 @@ public record CallPage(
         }
     }
 
-    private static final String SCRIPT = ScriptFile.beside(CallPage.class, "calls.pl");
+    private static final PerlScript SCRIPT = PerlScript.beside(CallPage.class, "calls.pl");
 
     /** Small, because the first pages of all nodes are in memory together. */
     private static final int FIRST_BYTES = 64_000;

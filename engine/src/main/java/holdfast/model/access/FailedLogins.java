@@ -2,9 +2,9 @@ package holdfast.model.access;
 
 import holdfast.remote.probe.ExpectedLines;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.RowFormat;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import java.time.Duration;
 import java.time.Instant;
@@ -81,7 +81,7 @@ public record FailedLogins(
      */
     public record Guesser(LoginMethod method, String address, Instant since) {}
 
-    private static final String SCRIPT = ScriptFile.beside(FailedLogins.class, "failed-logins.pl");
+    private static final PerlScript SCRIPT = PerlScript.beside(FailedLogins.class, "failed-logins.pl");
 
     public FailedLogins {
         failures = List.copyOf(failures);

@@ -2,12 +2,11 @@ package holdfast.model.access;
 
 import holdfast.remote.probe.ExpectedLines;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.RowFormat;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
-import holdfast.remote.probe.SourceReader;
 import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Service;
 import java.time.Duration;
@@ -58,8 +57,7 @@ public record LogPath(Map<String, List<String>> rows, String login, String acces
     public static final Probe<LogPath> PROBE = ExpectedLines.of(
             Probe.command(
                             NAME,
-                            Perl.command(SourceReader.code(SourceReader.SYSTEMD_SETTINGS)
-                                    + ScriptFile.beside(LogPath.class, "log-path.pl")),
+                            Perl.command(PerlScript.beside(LogPath.class, "log-path.pl")),
                             Duration.ofSeconds(20),
                             output -> parse(Sections.parse(output.stdout()).finished()))
                     .withSources(

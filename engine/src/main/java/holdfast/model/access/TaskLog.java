@@ -2,9 +2,9 @@ package holdfast.model.access;
 
 import holdfast.remote.probe.KeywordLine;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
-import holdfast.remote.probe.ScriptFile;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -25,7 +25,7 @@ public record TaskLog(Map<List<String>, Activity> entries, Optional<Instant> beg
 
     public static final Probe<TaskLog> PROBE = Probe.any(
             "access.tasks",
-            Perl.command(ScriptFile.beside(TaskLog.class, "tasks.pl")),
+            Perl.command(PerlScript.beside(TaskLog.class, "tasks.pl")),
             Duration.ofSeconds(30),
             output -> output.ok() ? parse(output.stdout()) : Reading.unknown("%s", output.errorMessage()));
 

@@ -1,3 +1,4 @@
+# requires: sections own-addresses
 # Prints one page of the authenticated API calls in the access log, oldest first, and the cursor of the next page.
 # A cursor identifies a file by the checksum of its first line, which survives rotation and compression.
 my ($bytes, $period, $cursor, $reads, $by, $from, $pattern) = @ARGV;

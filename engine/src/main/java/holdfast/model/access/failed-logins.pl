@@ -1,5 +1,5 @@
+# requires: sections files programs
 # Counts failed SSH and Proxmox VE API logins in the journal. Arguments: the number of hours, and an address to ignore.
-# Requires sections.pl.
 # A password may have been typed as a user name, so only the names of existing users leave the node.
 my ($hours, $test_address) = @ARGV;
 my ($most, $many) = (1_000_000, 100);

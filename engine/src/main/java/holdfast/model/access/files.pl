@@ -1,5 +1,6 @@
+# requires: sections files programs account-files datacenter etc-pve pam storages
 # Prints the access configuration in /etc/pve, without secrets. Arguments: the non-secret realm options, and the realm
-# types (both space-separated). Requires sections.pl, etc-pve.pl, account-files.pl and pam.pl.
+# types (both space-separated).
 my ($reported_options, $types) = map { { map { $_ => 1 } split ' ' } } @ARGV;
 
 # Proxmox VE reads each byte of its files as one character, and the output preserves that: see Spelling.

@@ -1,4 +1,5 @@
-# Reads whether logins and API requests are recorded, and where. No log line leaves the node. Requires sections.pl.
+# requires: sections files programs lines systemd-settings
+# Reads whether logins and API requests are recorded, and where. No log line leaves the node.
 
 # Returns journald's settings, and the file of each.
 sub settings {

@@ -1,3 +1,4 @@
+# requires: sections files own-addresses
 # Counts API usage by account, address and day. A node may have a million lines, so a line is fully parsed only if its
 # prefix before the hour is new. The two newest files are always read (of an oversized one, the last four times $bytes),
 # and older files until the total reaches $bytes.

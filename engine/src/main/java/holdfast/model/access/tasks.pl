@@ -1,3 +1,4 @@
+# requires: files programs
 # Prints the node's tasks and the cluster log. Error messages and the values of options can contain secrets, so they stay
 # on the node.
 sub row {

@@ -4,12 +4,11 @@ import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.RowFormat;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
-import holdfast.remote.probe.SourceReader;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -34,9 +33,7 @@ public record Accounts(
         List<String> nologin,
         SudoRules sudo) {
 
-    private static final String SCRIPT = SourceReader.code(SourceReader.ACCOUNT_FILES, SourceReader.PAM)
-            + ScriptFile.beside(Accounts.class, "pam.pl")
-            + ScriptFile.beside(Accounts.class, "accounts.pl");
+    private static final PerlScript SCRIPT = PerlScript.beside(Accounts.class, "accounts.pl");
 
     /**
      * A PAM module that may refuse a user.

@@ -6,10 +6,9 @@ import holdfast.remote.probe.DashIfEmpty;
 import holdfast.remote.probe.FieldFlag;
 import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
-import holdfast.remote.probe.SourceReader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -30,8 +29,7 @@ public record KeyEntries(List<Entry> entries, Set<String> unread, Set<String> ex
 
     public static final KeyEntries NONE = new KeyEntries(List.of(), Set.of(), Set.of());
 
-    private static final String SCRIPT = SourceReader.code(SourceReader.SSHD, SourceReader.KEY_FILES)
-            + ScriptFile.beside(KeyEntries.class, "key-options.pl");
+    private static final PerlScript SCRIPT = PerlScript.beside(KeyEntries.class, "key-options.pl");
 
     /**
      * A line of a key file.

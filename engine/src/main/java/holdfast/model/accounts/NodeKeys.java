@@ -4,10 +4,9 @@ import holdfast.base.text.Clean;
 import holdfast.base.text.TextSize;
 import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
-import holdfast.remote.probe.SourceReader;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -29,8 +28,7 @@ public record NodeKeys(
         List<String> limits,
         List<String> agents) {
 
-    private static final String SCRIPT = SourceReader.code(SourceReader.LOGIN_AGENTS, SourceReader.SSHD)
-            + ScriptFile.beside(NodeKeys.class, "node-keys.pl");
+    private static final PerlScript SCRIPT = PerlScript.beside(NodeKeys.class, "node-keys.pl");
     static final String FINGERPRINT = "SHA256:[A-Za-z0-9+/]{43}";
 
     public enum Kind {

@@ -5,8 +5,8 @@ import holdfast.base.text.Plural;
 import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.LoginUsed;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.RowFormat;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -83,7 +83,7 @@ public record NodeUse(
             Search.ENDED_EARLY,
             false,
             false);
-    public static final String LOGINS = ScriptFile.beside(NodeUse.class, "logins.pl");
+    public static final PerlScript LOGINS = PerlScript.beside(NodeUse.class, "logins.pl");
 
     /** Five weeks include a monthly job. */
     public static final String ACCEPTED = Perl.command(LOGINS, "accepted", "35", "25");
@@ -93,7 +93,7 @@ public record NodeUse(
         return "(%s); (%s)"
                 .formatted(
                         Perl.command(
-                                ScriptFile.beside(NodeUse.class, "clients.pl"),
+                                PerlScript.beside(NodeUse.class, "clients.pl"),
                                 services(change).keySet().toArray(String[]::new)),
                         ACCEPTED);
     }

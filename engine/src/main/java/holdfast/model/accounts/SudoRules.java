@@ -4,12 +4,12 @@ import holdfast.remote.probe.CacheMode;
 import holdfast.remote.probe.DashIfEmpty;
 import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.RowFormat;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
-import holdfast.remote.probe.SourceReader;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -23,8 +23,7 @@ import java.util.stream.Stream;
  */
 public record SudoRules(Set<String> listed, List<Rule> rules) {
 
-    private static final String SCRIPT =
-            SourceReader.code(SourceReader.SUDOERS) + ScriptFile.beside(SudoRules.class, "sudo.pl");
+    private static final PerlScript SCRIPT = PerlScript.beside(SudoRules.class, "sudo.pl");
     private static final String HARMLESS = ScriptFile.beside(SudoRules.class, "harmless-commands.txt");
 
     private static final CacheMode DAILY =

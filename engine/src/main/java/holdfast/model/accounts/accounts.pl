@@ -1,5 +1,6 @@
+# requires: sections files programs account-files name-service ./pam
 # Lists all accounts. Arguments: users that are looked up individually, because a directory may not list them.
-# Requires sections.pl and pam.pl. No password hash leaves the node.
+# No password hash leaves the node.
 
 # A lookup can hang indefinitely if the directory service is down.
 $time_limit = 4;

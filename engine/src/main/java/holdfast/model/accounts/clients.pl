@@ -1,4 +1,5 @@
-# Lists the open connections and the recent clients of the API, and looks for traces of Ansible. Given: sections.pl.
+# requires: sections programs own-addresses
+# Lists the open connections and the recent clients of the API, and looks for traces of Ansible.
 $time_limit = 10;
 section("own", join "\n", own_addresses());
 section("controller", $ENV{SSH_CONNECTION});

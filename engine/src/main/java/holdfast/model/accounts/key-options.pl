@@ -1,5 +1,6 @@
+# requires: sections programs key-files sshd-state
 # Lists the public keys that sshd reads for some accounts, with the options that restrict them.
-# Requires sections.pl, sshd-state.pl and key-files.pl. Arguments: the accounts.
+# Arguments: the accounts.
 # Commands, environment variables and unknown options stay on the node, because they can contain a password.
 $time_limit = 4;
 my ($source, undef, $local, $port) = map { s/%.*//r } split ' ', $ENV{SSH_CONNECTION} // "127.0.0.1 0 127.0.0.1 22";

@@ -1,5 +1,6 @@
+# requires: sections programs
 # Summarizes sshd's recent logins. Arguments: "accepted" or "refused", the number of days, and the seconds that reading may
-# take. Given: sections.pl. Only the names of accounts that have logged in leave the node.
+# take. Only the names of accounts that have logged in leave the node.
 my ($kind, $days, $seconds) = @ARGV;
 my @journal = (qw(journalctl -q --no-pager -o short-unix --since), "-${days}d");
 my ($pattern, $most_lines, $most_logins) = ($kind eq "accepted" ? "^Accepted " : "^ROOT LOGIN REFUSED ", 400_000, 5000);

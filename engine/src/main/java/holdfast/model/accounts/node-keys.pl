@@ -1,4 +1,5 @@
-# Lists the SSH keys of all accounts, and the keys of the open SSH sessions. Requires sections.pl and login-agents.pl.
+# requires: sections files programs login-agents name-service processes sshd-state
+# Lists the SSH keys of all accounts, and the keys of the open SSH sessions.
 # Argument: the accounts whose own key pairs are listed too (space-separated).
 # Only fingerprints and comments leave the node: a key's options can contain a password.
 my ($accounts) = @ARGV;

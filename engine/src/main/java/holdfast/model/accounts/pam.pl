@@ -1,4 +1,5 @@
-# Finds what may refuse a login without holdfast being able to predict it. Requires sections.pl; accounts.pl calls it.
+# requires: files pam
+# Finds what may refuse a login without holdfast being able to predict it.
 
 # "SERVICE TYPE MODULE" for each PAM module that can refuse a user and is not part of Debian's default configuration.
 sub pam_modules {

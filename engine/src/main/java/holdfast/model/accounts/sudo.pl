@@ -1,5 +1,6 @@
+# requires: sections files programs inputs name-service sudoers
 # Lists what sudo allows each account. Arguments: the table of harmless commands, the commands that the policy accepts (one per line),
-# and users that a directory may not list. Requires sections.pl.
+# and users that a directory may not list.
 # A command's arguments may contain a password, so only its program is printed.
 my ($harmless, $accepted, @named) = @ARGV;
 my %sudoers;

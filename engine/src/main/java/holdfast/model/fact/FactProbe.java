@@ -5,7 +5,6 @@ import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.ProbeCommand;
 import holdfast.remote.probe.Reading;
-import holdfast.remote.probe.ScriptFile;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -13,13 +12,11 @@ import java.util.function.Function;
 
 /**
  * The reader of one kind of fact: a Perl script that receives the subjects of all selected checks as its arguments, and
- * prints rows for each with the functions of {@code rows.pl}.
+ * prints rows for each with the functions of {@code fact-rows.pl}.
  *
  * @param <S> the parsed output
  */
 public final class FactProbe<S> {
-
-    private static final String ROWS = ScriptFile.beside(FactProbe.class, "rows.pl");
 
     private final Probe.Command<S> all;
     private final BiFunction<S, List<String>, S> subset;
@@ -27,10 +24,11 @@ public final class FactProbe<S> {
     /**
      * Creates a reader whose checks all see the entire output.
      *
+     * @param command a result of {@link Perl#command}
      * @param parse runs once for each node
      */
-    public FactProbe(String kind, String script, Duration limit, CacheMode recall, Function<Rows, S> parse) {
-        this(kind, script, limit, recall, parse, (state, subjects) -> state);
+    public FactProbe(String kind, String command, Duration limit, CacheMode recall, Function<Rows, S> parse) {
+        this(kind, command, limit, recall, parse, (state, subjects) -> state);
     }
 
     /**
@@ -40,7 +38,7 @@ public final class FactProbe<S> {
      */
     public FactProbe(
             String kind,
-            String script,
+            String command,
             Duration limit,
             CacheMode recall,
             Function<Rows, S> parse,
@@ -48,7 +46,7 @@ public final class FactProbe<S> {
         this.subset = subset;
         String name = "fact." + kind;
         all = new Probe.Command<>(
-                new ProbeCommand(name, Perl.command(ROWS + script), limit, recall, ""),
+                new ProbeCommand(name, command, limit, recall, ""),
                 output -> output.ok()
                         ? Reading.known(parse.apply(Rows.parse(output.stdout())))
                         : Reading.unknown("%s: %s", name, output.errorMessage()));
@@ -65,8 +63,8 @@ public final class FactProbe<S> {
     }
 
     /** Creates a reader whose checks see only the rows of their own subjects. */
-    public static FactProbe<Rows> bySubject(String kind, String script, Duration limit) {
-        return new FactProbe<>(kind, script, limit, CacheMode.NOTHING, rows -> rows, Rows::only);
+    public static FactProbe<Rows> bySubject(String kind, String command, Duration limit) {
+        return new FactProbe<>(kind, command, limit, CacheMode.NOTHING, rows -> rows, Rows::only);
     }
 
     /** Returns a probe for these subjects. Its value may omit all others. */

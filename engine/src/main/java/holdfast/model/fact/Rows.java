@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The output of {@code rows.pl}: rows of fields for each subject. */
+/** The output of {@code fact-rows.pl}: rows of fields for each subject. */
 public final class Rows {
 
     private static final char ROW = '\t';

@@ -2,8 +2,8 @@ package holdfast.model.netfilter;
 
 import holdfast.base.text.Shell;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Reading;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -106,15 +106,15 @@ public final class FirewallPreview {
                 .collect(Collectors.joining(" "));
         return "perl -MPVE::Firewall -e %s -- %s && (%s) && (%s) && (%s)"
                 .formatted(
-                        Shell.quote(Perl.COMMON + script("preview.pl")),
+                        Shell.quote(script("preview.pl").text()),
                         arguments,
                         Perl.command(script("paths.pl")),
                         TrafficObservation.QUERY,
                         Perl.command(KernelRules.SCRIPT));
     }
 
-    private static String script(String name) {
-        return ScriptFile.beside(FirewallPreview.class, name);
+    private static PerlScript script(String name) {
+        return PerlScript.beside(FirewallPreview.class, name);
     }
 
     /**

@@ -1,11 +1,10 @@
 package holdfast.model.netfilter;
 
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
-import holdfast.remote.probe.SourceReader;
 import java.lang.ref.WeakReference;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -17,8 +16,7 @@ import java.util.regex.Pattern;
 /** The kernel's rules for incoming packets, as its own tools list them. */
 public final class KernelRules {
 
-    static final String SCRIPT = SourceReader.code(SourceReader.TCP_WRAPPERS, SourceReader.SSHD)
-            + ScriptFile.beside(KernelRules.class, "rules.pl");
+    static final PerlScript SCRIPT = PerlScript.beside(KernelRules.class, "rules.pl");
 
     public static final Probe<KernelRules> PROBE = probe();
 

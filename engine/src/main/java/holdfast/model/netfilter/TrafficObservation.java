@@ -3,9 +3,9 @@ package holdfast.model.netfilter;
 import holdfast.base.text.Cidr;
 import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.RowFormat;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import java.net.InetAddress;
 import java.time.Instant;
@@ -38,7 +38,7 @@ public record TrafficObservation(
 
     /** The read-only shell command whose output {@link #byRun} takes. */
     public static final String QUERY =
-            Perl.command(ScriptFile.beside(TrafficObservation.class, "observations.pl"), PREFIX);
+            Perl.command(PerlScript.beside(TrafficObservation.class, "observations.pl"), PREFIX);
 
     private static final Pattern SECTION = Pattern.compile("(?<state>counting|counted) (?<run>[\\w-]{1,64})");
 

@@ -1,5 +1,5 @@
+# requires: files
 # Prints the counts of the latest runs of "holdfast firewall observe". The argument is the prefix of their directories.
-# Requires sections.pl.
 my ($prefix) = @ARGV;
 opendir(my $all, "/var/lib") or exit 0;
 my @runs = reverse sort map { /^\Q$prefix\E([\w-]+)$/ } readdir $all;

@@ -1,6 +1,7 @@
+# requires: sections files programs
 # Prints the rules that pve-firewall would load for edited files, as iptables-save would list them. It loads nothing.
 # The arguments describe cluster.fw and, after "host", host.fw: "=3-7" copies these lines of the present file, and
-# "+TEXT" is a new line. Requires sections.pl and PVE::Firewall.
+# "+TEXT" is a new line. The caller loads PVE::Firewall.
 # The validation of the fix reports invalid lines.
 local $SIG{__WARN__} = sub { };
 my @open;

@@ -1,6 +1,7 @@
+# requires: sections files programs own-addresses sshd-state tcp-wrappers
 # The kernel's rules for packets that are addressed to the node or routed by it; guests have thousands of others. Only what is
-# loaded is queried, because listing a missing table would load its module. Given: sections.pl, tcp-wrappers.pl. The optional argument is an
-# address to look up in the sets that are too large to transfer.
+# loaded is queried, because listing a missing table would load its module.
+# The optional argument is an address to look up in the sets that are too large to transfer.
 my ($caller) = @ARGV;
 # The small sections come first, since the output is limited. bash evaluates pveproxy's file: of any line that is not a plain
 # assignment, only the number is printed.

@@ -1,9 +1,9 @@
 package holdfast.model.proxmox;
 
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import java.time.Duration;
 import java.util.List;
@@ -22,7 +22,7 @@ public record CertificateKeys(Key node, Key custom, Key authority, boolean usesK
 
     static final Probe<Sections> PROBE = Probe.command(
                     "proxmox.certificate-keys",
-                    Perl.command(ScriptFile.beside(CertificateKeys.class, "certificate-keys.pl")),
+                    Perl.command(PerlScript.beside(CertificateKeys.class, "certificate-keys.pl")),
                     Duration.ofSeconds(8),
                     output -> complete(Sections.parse(output.stdout())))
             .withSources("Whether each key matches its certificate: `openssl pkey` on `pve-ssl.key`,"

@@ -4,11 +4,10 @@ import holdfast.base.text.Cidr;
 import holdfast.base.text.Digests;
 import holdfast.remote.probe.Output;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
-import holdfast.remote.probe.SourceReader;
 import java.io.ByteArrayInputStream;
 import java.net.InetAddress;
 import java.security.GeneralSecurityException;
@@ -64,9 +63,7 @@ public record Certificates(
     /** Shared with {@link AcmeOrders}, so that the command runs once for both. */
     static final String NAME = "proxmox.certificates";
 
-    static final String COMMAND = Perl.command(ClusterFiles.COMMON
-            + SourceReader.code(SourceReader.ROOT_CAS)
-            + ScriptFile.beside(Certificates.class, "certificates.pl"));
+    static final String COMMAND = Perl.command(PerlScript.beside(Certificates.class, "certificates.pl"));
     static final Duration LIMIT = Duration.ofSeconds(8);
 
     /** {@code /etc/pve/local} is missing while pmxcfs is not mounted; the result is then unknown. */

@@ -1,11 +1,10 @@
 package holdfast.model.proxmox;
 
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
-import holdfast.remote.probe.SourceReader;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -27,14 +26,10 @@ public record ClusterFiles(
         Reading<AuthorityCertificate> authority,
         Reading<Long> now) {
 
-    /** Perl functions for reading {@code /etc/pve}: {@code mounted}, {@code conf}, {@code certificates}. */
-    public static final String COMMON =
-            SourceReader.code(SourceReader.ETC_PVE) + ScriptFile.beside(ClusterFiles.class, "without-secrets.pl");
-
     /** The timeout limits how long a hung pmxcfs delays the result; a healthy one needs milliseconds. */
     public static final Probe<ClusterFiles> PROBE = Probe.any(
                     "cluster.files",
-                    Perl.command(COMMON + ScriptFile.beside(ClusterFiles.class, "cluster-files.pl")),
+                    Perl.command(PerlScript.beside(ClusterFiles.class, "cluster-files.pl")),
                     Duration.ofSeconds(4),
                     output -> output.ok()
                             ? Reading.known(of(Sections.parse(output.stdout()).finished()))

@@ -7,10 +7,9 @@ import holdfast.remote.cached.KeyedDigests;
 import holdfast.remote.probe.CacheMode;
 import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
-import holdfast.remote.probe.SourceReader;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
@@ -40,11 +39,8 @@ public record ConfigFiles(
         Set<String> ownGuests,
         Set<String> all) {
 
-    private static final String SCRIPT = ClusterFiles.COMMON
-            + SourceReader.code(SourceReader.ACCOUNT_FILES, SourceReader.APT, SourceReader.DATACENTER)
-            + Stream.of("files", "cluster", "logins", "packages", "sshd", "system", "runs")
-                    .map(part -> ScriptFile.beside(ConfigFiles.class, "config-" + part + ".pl"))
-                    .collect(Collectors.joining());
+    /** The last of the {@code config-*.pl} scripts, which requires all others. */
+    private static final PerlScript SCRIPT = PerlScript.beside(ConfigFiles.class, "config-runs.pl");
 
     /** The script receives apt's last result, and queries apt again only if the packages have changed. */
     private static final Probe<Sections> FILES = Probe.recalling(

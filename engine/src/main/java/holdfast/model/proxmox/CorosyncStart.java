@@ -4,13 +4,12 @@ import holdfast.base.text.Clean;
 import holdfast.base.text.TextSize;
 import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.ProbeCommand;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.RowFormat;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
-import holdfast.remote.probe.SourceReader;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -71,8 +70,7 @@ public record CorosyncStart(
     /** New for each run, so that a digest cannot be related to that of another run. */
     private static final String SALT = UUID.randomUUID().toString();
 
-    private static final String SCRIPT =
-            SourceReader.code(SourceReader.COROSYNC_KEY) + ScriptFile.beside(CorosyncStart.class, "corosync-start.pl");
+    private static final PerlScript SCRIPT = PerlScript.beside(CorosyncStart.class, "corosync-start.pl");
 
     public static final Probe<CorosyncStart> PROBE = new Probe.Command<CorosyncStart>(
                     new ProbeCommand(NAME, Perl.command(SCRIPT), Duration.ofSeconds(15)).given(SALT),

@@ -4,9 +4,9 @@ import holdfast.base.text.Clean;
 import holdfast.base.text.TextSize;
 import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.RowFormat;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -72,7 +72,7 @@ public record GuestSettings(
     /** The guests of the node that is read. */
     public static final Probe<List<GuestSettings>> PROBE = Probe.command(
                     "guest.settings",
-                    Perl.command(ClusterFiles.COMMON + ScriptFile.beside(GuestSettings.class, "guest-settings.pl")),
+                    Perl.command(PerlScript.beside(GuestSettings.class, "guest-settings.pl")),
                     Duration.ofSeconds(8),
                     output -> parse(Sections.parse(output.stdout()).finished()))
             .withSources("The guests' configuration: `qemu-server` and `lxc` in `/etc/pve/local`, and the bridges"

@@ -4,8 +4,8 @@ import holdfast.base.text.Clean;
 import holdfast.base.text.TextSize;
 import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,7 +47,7 @@ public record GuestStarts(
                 .toArray(String[]::new);
         return Probe.command(
                 "guest.start",
-                Perl.command(ScriptFile.beside(GuestStarts.class, "guest-start.pl"), arguments),
+                Perl.command(PerlScript.beside(GuestStarts.class, "guest-start.pl"), arguments),
                 Duration.ofSeconds(90),
                 output -> parse(Sections.parse(output.stdout()).finished()));
     }

@@ -4,10 +4,9 @@ import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
-import holdfast.remote.probe.SourceReader;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -30,8 +29,7 @@ public record MemberAddresses(List<Member> read) {
 
     private static final Probe<Sections> OWN = Probe.command(
                     "network.addresses",
-                    Perl.command(SourceReader.code(SourceReader.INTERFACES)
-                            + ScriptFile.beside(MemberAddresses.class, "member-addresses.pl")),
+                    Perl.command(PerlScript.beside(MemberAddresses.class, "member-addresses.pl")),
                     Duration.ofSeconds(10),
                     output -> Sections.parse(output.stdout()).finished())
             .withSources("Each member's addresses: `ip addr` and `/etc/network/interfaces`");

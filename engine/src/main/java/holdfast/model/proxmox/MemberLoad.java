@@ -2,9 +2,9 @@ package holdfast.model.proxmox;
 
 import holdfast.remote.probe.Output;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -56,7 +56,7 @@ public record MemberLoad(
     /** A hung {@code /etc/pve} hides the guests, not Ceph's daemons. */
     public static final Probe<MemberLoad> PROBE = Probe.any(
                     "cluster.member-load",
-                    Perl.command(ClusterFiles.COMMON + ScriptFile.beside(MemberLoad.class, "member-load.pl")),
+                    Perl.command(PerlScript.beside(MemberLoad.class, "member-load.pl")),
                     Duration.ofSeconds(4),
                     output -> {
                         Sections sections = Sections.parse(output.stdout());

@@ -6,11 +6,11 @@ import holdfast.remote.probe.CacheMode;
 import holdfast.remote.probe.FieldFlag;
 import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.RowFormat;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
-import holdfast.remote.probe.SourceReader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -98,8 +98,11 @@ public record MemberLogins(
 
     private static final String MIGRATION_SSH = "tunnel_source=%s\ntunnel_target=%s\n%s%s"
             .formatted(
-                    Shell.quote(ScriptFile.beside(MemberLogins.class, "tunnel-source.pl")),
-                    Shell.quote("perl -e " + Shell.quote(ScriptFile.beside(MemberLogins.class, "tunnel-target.pl"))),
+                    Shell.quote(PerlScript.beside(MemberLogins.class, "tunnel-source.pl")
+                            .text()),
+                    Shell.quote("perl -e "
+                            + Shell.quote(PerlScript.beside(MemberLogins.class, "tunnel-target.pl")
+                                    .text())),
                     NETWORK_SSH,
                     ScriptFile.beside(MemberLogins.class, "migration-ssh.sh"));
 
@@ -107,12 +110,7 @@ public record MemberLogins(
     public static final Probe<MemberLogins> PROBE = Probe.recalling(
             Probe.command(
                             "cluster.member-logins",
-                            Perl.command(
-                                    ClusterFiles.COMMON
-                                            + SourceReader.code(SourceReader.DATACENTER)
-                                            + ScriptFile.beside(MemberLogins.class, "member-ssh-settings.pl")
-                                            + ScriptFile.beside(MemberLogins.class, "member-logins.pl"),
-                                    MIGRATION_SSH),
+                            Perl.command(PerlScript.beside(MemberLogins.class, "member-logins.pl"), MIGRATION_SSH),
                             Duration.ofSeconds(25),
                             output -> of(Sections.parse(output.stdout()).finished()))
                     .withSources("Logins between members: `ssh` as root, `/etc/pve/priv/authorized_keys` and"

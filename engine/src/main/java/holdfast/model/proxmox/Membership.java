@@ -1,6 +1,7 @@
 package holdfast.model.proxmox;
 
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Sections;
@@ -34,10 +35,7 @@ public record Membership(
      */
     public static final String IS_PROXMOX = "[ -e /usr/bin/pmxcfs ]";
 
-    private static final String FILES = Perl.command(ClusterFiles.COMMON + """
-            if (-e "/usr/bin/pmxcfs") { conf("corosync.conf", "/etc/corosync/corosync.conf") } else { absent("corosync.conf") }
-            contents("nodename", "/proc/sys/kernel/hostname");
-            """);
+    private static final String FILES = Perl.command(PerlScript.beside(Membership.class, "membership.pl"));
 
     private static final String FILES_NAME = "cluster.corosync-conf";
     private static final Duration FILES_LIMIT = Duration.ofSeconds(5);

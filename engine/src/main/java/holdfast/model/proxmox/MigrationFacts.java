@@ -2,9 +2,9 @@ package holdfast.model.proxmox;
 
 import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.RowFormat;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,7 +38,7 @@ public record MigrationFacts(String cpu, Map<String, String> paths, Map<String, 
 
     public static final Probe<MigrationFacts> PROBE = Probe.command(
             "cluster.guest-needs",
-            Perl.command(ClusterFiles.COMMON + ScriptFile.beside(MigrationFacts.class, "migration.pl")),
+            Perl.command(PerlScript.beside(MigrationFacts.class, "migration.pl")),
             Duration.ofSeconds(4),
             output -> parse(Sections.parse(output.stdout()).finished()));
 

@@ -3,10 +3,9 @@ package holdfast.model.proxmox;
 import holdfast.base.text.Clean;
 import holdfast.base.text.TextSize;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
-import holdfast.remote.probe.SourceReader;
 import holdfast.remote.remedy.Remedy;
 import java.time.Duration;
 import java.util.List;
@@ -33,7 +32,7 @@ public record Pmxcfs(State state, String refusal, Optional<PmxcfsDiagnosis> diag
 
     public static final Probe<Pmxcfs> PROBE = Probe.command(
                     PROBE_NAME,
-                    Perl.command(SourceReader.code(SourceReader.UNITS) + ScriptFile.beside(Pmxcfs.class, "pmxcfs.pl")),
+                    Perl.command(PerlScript.beside(Pmxcfs.class, "pmxcfs.pl")),
                     Duration.ofSeconds(30),
                     output -> parse(Sections.parse(output.stdout()).finished()))
             .withSources("Whether `/etc/pve` responds and accepts requests for changes. After a failure:"

@@ -3,11 +3,10 @@ package holdfast.model.proxmox;
 import holdfast.model.proxmox.Certificates.Certificate;
 import holdfast.remote.probe.CacheMode;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
-import holdfast.remote.probe.SourceReader;
 import holdfast.remote.remedy.ServiceUnit;
 import java.time.Duration;
 import java.time.Instant;
@@ -42,8 +41,7 @@ public record RenewalRules(
     public static final Probe<RenewalRules> PROBE = Probe.recalling(
             Probe.command(
                             PROBE_NAME,
-                            Perl.command(SourceReader.code(SourceReader.UNITS)
-                                    + ScriptFile.beside(RenewalRules.class, "certificate-renewal.pl")),
+                            Perl.command(PerlScript.beside(RenewalRules.class, "certificate-renewal.pl")),
                             Duration.ofSeconds(15),
                             output -> of(Sections.parse(output.stdout()).finished()))
                     .withSources(

@@ -3,9 +3,9 @@ package holdfast.model.proxmox;
 import holdfast.base.yaml.Value;
 import holdfast.remote.probe.ExpectedLines;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.RowFormat;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import java.time.Duration;
 import java.time.Instant;
@@ -37,8 +37,7 @@ public record ReplicationJob(
     public static final Probe<List<ReplicationJob>> PROBE = ExpectedLines.of(
             Probe.command(
                             "storage.replication",
-                            Perl.command(
-                                    ClusterFiles.COMMON + ScriptFile.beside(ReplicationJob.class, "replication.pl")),
+                            Perl.command(PerlScript.beside(ReplicationJob.class, "replication.pl")),
                             Duration.ofSeconds(8),
                             output -> parse(Sections.parse(output.stdout()).finished()))
                     .withSources("Replication: `/etc/pve/replication.cfg` and"

@@ -1,9 +1,9 @@
 package holdfast.model.proxmox;
 
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import java.time.Duration;
 import java.util.Map;
@@ -41,9 +41,7 @@ public enum SystemState {
     /** The state of the other online members by name, read over root's SSH login. Members that cannot be read are omitted. */
     public static final Probe<Map<String, SystemState>> OF_PEERS = Probe.command(
             "cluster.peer-states",
-            Perl.command(
-                    ClusterFiles.COMMON + ScriptFile.beside(SystemState.class, "peer-states.pl"),
-                    MemberLogins.PEER_SSH),
+            Perl.command(PerlScript.beside(SystemState.class, "peer-states.pl"), MemberLogins.PEER_SSH),
             Duration.ofSeconds(20),
             output -> peers(Sections.parse(output.stdout()).finished()));
 

@@ -1,4 +1,5 @@
-# Compares each private key with its certificate, and prints only the result. Given: sections.pl.
+# requires: sections files programs
+# Compares each private key with its certificate, and prints only the result.
 -e "/etc/pve/local" or give_up("/etc/pve is not mounted: pve-cluster is not running", 45);
 
 # The bytes of the first PEM block with this label. Perl has a decoder for uuencode, which only has another alphabet.

@@ -1,4 +1,5 @@
-# When and how the installed Proxmox VE renews certificates. Given: sections.pl, units.pl.
+# requires: sections files programs inputs units
+# When and how the installed Proxmox VE renews certificates.
 local $time_limit = 6;
 my @programs = ("/usr/bin/pveupdate", "/usr/share/perl5/PVE/Cluster/Setup.pm", "/usr/share/perl5/PVE/CLI/pvecm.pm");
 my ($authority, $custom) = ("/etc/pve/pve-root-ca.pem", "/etc/pve/local/pveproxy-ssl.pem");

@@ -1,4 +1,5 @@
-# The certificates that a node may serve. Given: sections.pl, etc-pve.pl, root-cas.pl.
+# requires: sections files etc-pve root-cas ./without-secrets
+# The certificates that a node may serve.
 mounted();
 my $folder = readlink "/etc/pve/local";
 section("local", $folder, defined $folder ? 0 : 1);

@@ -1,4 +1,5 @@
-# Prints the cluster data in /etc/pve. Given: sections.pl, etc-pve.pl.
+# requires: sections files etc-pve ./without-secrets
+# Prints the cluster data in /etc/pve.
 mounted();
 conf("corosync.conf", "/etc/pve/corosync.conf");
 contents("vmlist", "/etc/pve/.vmlist");

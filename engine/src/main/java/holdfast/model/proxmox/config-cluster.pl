@@ -1,4 +1,5 @@
-# Prints the cluster's realms, second factors, jobs, notification targets and options. Given: config-files.pl, datacenter.pl.
+# requires: sections files datacenter ./config-files
+# Prints the cluster's realms, second factors, jobs, notification targets and options.
 
 # Proxmox VE writes lists and property strings in random order.
 sub ordered { my ($value) = @_; return join ",", sort split /,/, $value }

@@ -1,5 +1,6 @@
+# requires: sections files etc-pve
 # Prints the configuration that is compared with the approved run: each file's path, then its lines after a tab. Only
-# allowed parts of allowed files are printed, and the rest as digests. Given: sections.pl, etc-pve.pl.
+# allowed parts of allowed files are printed, and the rest as digests.
 mounted();
 require Digest::SHA;
 # The digests are keyed, so that they cannot be used to guess a password. The key is the same on all members.

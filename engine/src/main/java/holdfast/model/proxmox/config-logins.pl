@@ -1,4 +1,5 @@
-# Prints the Linux accounts that can log in, and reduces PAM files. Given: config-files.pl, account-files.pl.
+# requires: sections files account-files ./config-files
+# Prints the Linux accounts that can log in, and reduces PAM files.
 
 sub key_lines { my ($text) = @_; my @keys = sort map { "key " . hidden($_) } grep { !/^#/ } lines($text); return @keys }
 

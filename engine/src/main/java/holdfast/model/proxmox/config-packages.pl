@@ -1,4 +1,5 @@
-# Reads which package ships a file, and where a package is from. Given: config-files.pl, apt-query.pl.
+# requires: sections files programs apt-query ./config-files
+# Reads which package ships a file, and where a package is from.
 require Digest::MD5;
 
 sub in_usr { my ($path) = @_; return $path =~ s{^/lib/}{/usr/lib/}r }

@@ -1,5 +1,6 @@
+# requires: sections files ./config-files ./config-cluster ./config-sshd ./config-system
 # Prints the watched files as holdfast's latest runs found and left them, reduced like the present ones. FileWrite.java
-# describes the names. Given: config-files.pl, config-cluster.pl, config-sshd.pl, config-system.pl.
+# describes the names.
 
 # Returns the function that reduces a file's text, if the file is watched.
 sub reducer {

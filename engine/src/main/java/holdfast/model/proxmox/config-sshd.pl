@@ -1,4 +1,5 @@
-# Finds and reduces the configuration of sshd. Given: config-files.pl.
+# requires: sections files ./config-files
+# Finds and reduces the configuration of sshd.
 
 # Returns the main file, the drop-ins, and every file that one of them includes.
 sub sshd_files {

@@ -1,5 +1,5 @@
+# requires: sections files ./config-files ./config-logins ./config-packages ./config-sshd
 # Prints the configuration of PAM, systemd, apt and sshd, and the origin of each file as ConfigOrigins reads it.
-# Given: config-files.pl, config-logins.pl, config-packages.pl, config-sshd.pl.
 my @systemd = qw(system user system.conf system.conf.d user.conf.d logind.conf.d journald.conf.d system.control system.attached
     system-preset system-generators system-environment-generators user-generators system-shutdown system-sleep);
 my @roots = (

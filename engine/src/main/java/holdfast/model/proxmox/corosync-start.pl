@@ -1,5 +1,6 @@
-# Tests whether corosync would start, and reads what must equal that of the other members. Given: sections.pl,
-# corosync-key.pl, and a salt in $ENV{before}.
+# requires: sections files programs corosync-key
+# Tests whether corosync would start, and reads what must equal that of the other members.
+# $ENV{before} is a salt.
 $time_limit = 3;
 my ($local_file, $shared_file) = ("/etc/corosync/corosync.conf", "/etc/pve/corosync.conf");
 

@@ -1,5 +1,6 @@
+# requires: sections files etc-pve storages
 # Prints one line for each guest of this node: its size, its network devices and the names of the options that give it access
-# to the host. The values of those options stay on the node, apart from a 16-bit checksum. Given: sections.pl, etc-pve.pl.
+# to the host. The values of those options stay on the node, apart from a 16-bit checksum.
 mounted();
 my %mib = (K => 1 / 1024, M => 1, G => 1024, T => 1024**2, "" => 1 / 1024**2);
 # Raw LXC options that do not weaken a container (lxc.container.conf(5)).

@@ -1,5 +1,5 @@
+# requires: sections files programs
 # Prints what would keep guests from starting on this member. GuestStarts.java describes the arguments and the rows.
-# Given: sections.pl.
 #
 # The functions that are called here only read. These activate a storage or a volume, and must not be used: "qm showcmd",
 # and storage_info, vdisk_list, volume_list and abs_filesystem_path of PVE::Storage.

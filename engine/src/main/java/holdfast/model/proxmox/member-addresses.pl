@@ -1,4 +1,5 @@
-# A member's configured and present addresses. Given: sections.pl, interfaces.pl.
+# requires: sections programs interfaces
+# A member's configured and present addresses.
 my (@configured, @present);
 if (-e "/etc/corosync/corosync.conf") {
     @configured = interface_lines("/etc/network/interfaces", 0) =~ /^address ([0-9a-fA-F.:]+)/mg;

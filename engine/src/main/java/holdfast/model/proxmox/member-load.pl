@@ -1,4 +1,5 @@
-# Prints what a member runs and what it could take over. Given: sections.pl, etc-pve.pl.
+# requires: sections files programs etc-pve
+# Prints what a member runs and what it could take over.
 sub names { my ($directory) = @_; opendir(my $in, $directory) or return; return sort grep { !/^\.\.?$/ } readdir $in }
 my @sockets = split /\n/, slurp("/proc/net/unix") // give_up("/proc/net/unix: $!");
 # A running Ceph daemon listens on a socket; a configured one has a directory. The socket file remains after a crash.

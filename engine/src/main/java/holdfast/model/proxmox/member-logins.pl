@@ -1,5 +1,6 @@
+# requires: sections files programs datacenter etc-pve inputs own-addresses ./member-ssh-settings
 # Root's logins and migration tunnels to the other members, all at once, and then from each of them back to this one.
-# Given: sections.pl, etc-pve.pl, datacenter.pl, member-ssh-settings.pl, and migration-ssh.sh with all that it needs as an argument.
+# The argument is migration-ssh.sh with all that it needs.
 my ($function) = @ARGV;
 my $factor = $ENV{HOLDFAST_TIME_FACTOR} // 1;
 mounted();

@@ -1,4 +1,5 @@
-# Prints the settings of sshd and ssh that can explain why a login between members fails. Given: sections.pl.
+# requires: sections files programs
+# Prints the settings of sshd and ssh that can explain why a login between members fails.
 # MemberSshSettings.java describes the sections. None of these keywords has a secret value.
 my %ssh_keywords = (
     server => join("|", qw(port listenaddress addressfamily hostkey permitrootlogin authenticationmethods authorizedkeysfile),

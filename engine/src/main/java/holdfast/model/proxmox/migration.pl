@@ -1,4 +1,5 @@
-# Prints what ties a guest to this member's hardware and mounts, and how its guests start. Given: sections.pl, etc-pve.pl.
+# requires: sections files programs etc-pve
+# Prints what ties a guest to this member's hardware and mounts, and how its guests start.
 my ($processor) = split /\n\n/, needed("/proc/cpuinfo");
 my %cpu = ($processor // "") =~ /^(\w+(?: \w+)?)[ \t]*: (.*)/mg;
 section("model", join " ", map { $cpu{$_} // () } "vendor_id", "cpu family", "model", "CPU implementer", "CPU part");

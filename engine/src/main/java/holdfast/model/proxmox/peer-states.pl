@@ -1,4 +1,5 @@
-# systemd's state on every other online member, read in parallel. Given: sections.pl, etc-pve.pl, and peer-ssh.sh as an argument.
+# requires: sections files programs etc-pve
+# systemd's state on every other online member, read in parallel. The argument is peer-ssh.sh.
 my ($function) = @ARGV;
 mounted();
 my $members = needed("/etc/pve/.members");

@@ -1,5 +1,5 @@
+# requires: sections files programs units
 # Tests whether pmxcfs serves /etc/pve and accepts writes. Only after a failure does it look for the cause.
-# Requires sections.pl and units.pl.
 my $state = test();
 if ($state =~ /^(?:refuses|hung)/) {
     # After a change of the membership, or on a busy disk, requests fail or stall for a moment.

@@ -1,5 +1,6 @@
+# requires: sections files etc-pve
 # Prints the replication jobs of this node's guests and their state (pve-guest-common, PVE/ReplicationState.pm). Error
-# messages stay on the node. Given: sections.pl, etc-pve.pl.
+# messages stay on the node.
 mounted();
 my $jobs = "";
 for my $job (split /\n\n+/, needed("/etc/pve/replication.cfg") =~ s/^\s*#.*\n//mgr =~ s/^\s+//r) {

@@ -1,3 +1,4 @@
+# requires: files
 # Reduces files of the cluster to the parts that may leave a node.
 
 # A corosync.conf without its secret: "key" may hold the members' common one. corosync allows spaces, tabs and the byte A0

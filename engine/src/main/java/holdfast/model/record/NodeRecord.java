@@ -6,9 +6,9 @@ import holdfast.base.text.Shell;
 import holdfast.base.text.TextSize;
 import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.RowFormat;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import java.time.Duration;
 import java.time.Instant;
@@ -100,7 +100,7 @@ public record NodeRecord(
 
     private static final String ID = "\\d{8}T\\d{6}Z-[0-9a-f]{6}";
     private static final Pattern NAME = Pattern.compile("(" + ID + ")(|-account|-cluster)");
-    private static final String SCRIPT = ScriptFile.beside(NodeRecord.class, "runs.pl");
+    private static final PerlScript SCRIPT = PerlScript.beside(NodeRecord.class, "runs.pl");
 
     /** The latest 2,000 records, without files, and without the notes that only repeat a run. */
     public static final Probe<List<NodeRecord>> PROBE = detailed((records, details) -> records);

@@ -1,4 +1,5 @@
-# Prints one line for each of the latest runs that this node has a record of. Given: sections.pl.
+# requires: sections files programs
+# Prints one line for each of the latest runs that this node has a record of.
 # Arguments: how many, and the files and directories to examine for changes that were made during a run.
 # Without any files, it prints the details for AccessHistory.java instead.
 my ($most, @watched) = @ARGV;

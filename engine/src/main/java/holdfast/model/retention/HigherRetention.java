@@ -6,8 +6,7 @@ import holdfast.model.retention.RetentionSetting.Location;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Phase;
 import holdfast.remote.probe.Perl;
-import holdfast.remote.probe.ScriptFile;
-import holdfast.remote.probe.SourceReader;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.session.RootSession;
 import java.time.Duration;
 import java.util.List;
@@ -23,8 +22,8 @@ import java.util.stream.Collectors;
 public record HigherRetention(String path, String defaults) {
 
     /** Prints the defaults of journald's drop-in. */
-    public static final String OTHER_JOURNAL_LIMITS = Perl.command(SourceReader.code(SourceReader.SYSTEMD_SETTINGS)
-            + ScriptFile.beside(HigherRetention.class, "other-limits.pl"));
+    public static final String OTHER_JOURNAL_LIMITS =
+            Perl.command(PerlScript.beside(HigherRetention.class, "other-limits.pl"));
 
     private static final String FRAME_OF_DROP_IN = "#.*|\\[Journal]|Storage=persistent";
 

@@ -1,4 +1,5 @@
-# Prints the limits that journald would have without holdfast's drop-in. Requires the function systemd_settings.
+# requires: programs systemd-settings
+# Prints the limits that journald would have without holdfast's drop-in.
 my %limit = map { $_->[0] => $_->[5] }
     grep { defined $_->[0] && $_->[2] !~ /zz-holdfast-retention/ } systemd_settings("/etc/systemd/journald.conf", "Journal");
 

@@ -3,11 +3,10 @@ package holdfast.model.service;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.Output;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
-import holdfast.remote.probe.SourceReader;
 import holdfast.remote.remedy.Service;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,17 +17,14 @@ import java.util.Locale;
 public final class ServiceProbe {
 
     private static final Duration LIMIT = Duration.ofSeconds(40);
-    private static final String COMMON =
-            SourceReader.code(SourceReader.UNITS, SourceReader.DATACENTER) + script("load.pl");
-    private static final String SSHD_SCRIPT =
-            COMMON + SourceReader.code(SourceReader.KEY_FILES, SourceReader.SSHD) + script("sshd.pl");
-    private static final String PROXY_SCRIPT = COMMON + script("pveproxy.pl");
-    private static final String PROXY_TRIAL = script("pveproxy-trial.pl");
+    private static final PerlScript SSHD_SCRIPT = script("sshd.pl");
+    private static final PerlScript PROXY_SCRIPT = script("pveproxy.pl");
+    private static final String PROXY_TRIAL = script("pveproxy-trial.pl").text();
 
     private ServiceProbe() {}
 
-    private static String script(String name) {
-        return ScriptFile.beside(ServiceProbe.class, name);
+    private static PerlScript script(String name) {
+        return PerlScript.beside(ServiceProbe.class, name);
     }
 
     /** Returns the probe of a scan, whose value is the input of {@link NextLoad#of}. */
@@ -78,10 +74,10 @@ public final class ServiceProbe {
     private static String validator(Service service, String command, LoadScope scope) {
         List<String> arguments = new ArrayList<>(List.of(service.unit() + ".service", command));
         arguments.addAll(service.paths());
-        return perl(COMMON + script("validator.pl"), scope, arguments);
+        return perl(script("validator.pl"), scope, arguments);
     }
 
-    private static String perl(String script, LoadScope scope, List<String> others) {
+    private static String perl(PerlScript script, LoadScope scope, List<String> others) {
         List<String> arguments = new ArrayList<>(others);
         arguments.addFirst(scope.name().toLowerCase(Locale.ROOT));
         return Perl.command(script, arguments.toArray(String[]::new));

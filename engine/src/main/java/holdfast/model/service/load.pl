@@ -1,4 +1,5 @@
-# Functions for the scripts that examine a service's files. Requires sections.pl, units.pl and datacenter.pl.
+# requires: sections files programs units
+# Functions for the scripts that examine a service's files.
 
 # Ends the script. The state is "stopped", "loaded" or "examined".
 sub finish { my ($state) = @_; section("state", $state); exit 0 }

@@ -1,5 +1,6 @@
+# requires: sections ./load
 # Tries pveproxy's files, if they have changed since it loaded them. Arguments: the scope (see LoadScope.java), and the text of
-# pveproxy-trial.pl. Requires load.pl.
+# pveproxy-trial.pl.
 my ($scope, $trial) = @ARGV;
 my ($pid, @since) = running_unit("pveproxy.service") or finish("stopped");
 my @changed = found(["/etc/default/pveproxy"], $scope eq "all" ? () : @since);

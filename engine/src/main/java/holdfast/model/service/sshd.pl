@@ -1,5 +1,6 @@
+# requires: sections files programs datacenter key-files sshd-state ./load
 # Asks sshd what its files mean for each login, if they have changed since it loaded them. Arguments: the scope (see
-# LoadScope.java), then the policy's logins as USER/METHOD/ADDRESS. Requires load.pl, key-files.pl and sshd-state.pl.
+# LoadScope.java), then the policy's logins as USER/METHOD/ADDRESS.
 my ($scope, @listed) = @ARGV;
 my $keywords = join "|", qw(port listenaddress addressfamily hostkey hostcertificate hostkeyalgorithms kexalgorithms ciphers macs
     (?:allow|deny)(?:users|groups) usedns permitrootlogin \w+authentication authenticationmethods usepam maxauthtries maxsessions

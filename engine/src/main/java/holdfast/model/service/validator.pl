@@ -1,5 +1,6 @@
+# requires: sections programs ./load
 # Runs the validator of a running service. Arguments: the scope (see LoadScope.java), the unit, the validator, then the
-# service's files and directories. Requires load.pl.
+# service's files and directories.
 my ($scope, $unit, $validator, @paths) = @ARGV;
 my (undef, @since) = running_unit($unit) or finish("stopped");
 my @changed = found(\@paths, "!", "-type", "d", "!", "-name", ".*", @since);

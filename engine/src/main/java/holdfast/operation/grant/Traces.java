@@ -2,10 +2,9 @@ package holdfast.operation.grant;
 
 import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
-import holdfast.remote.probe.SourceReader;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -19,8 +18,7 @@ import java.util.List;
  */
 record Traces(List<Account> accounts, List<Use> uses, List<Running> processes, List<String> consoles) {
 
-    private static final String SCRIPT =
-            SourceReader.code(SourceReader.ACCOUNT_FILES) + ScriptFile.beside(Traces.class, "traces.pl");
+    private static final PerlScript SCRIPT = PerlScript.beside(Traces.class, "traces.pl");
     private static final int FIRST_PERSONAL_UID = 1000;
 
     /**

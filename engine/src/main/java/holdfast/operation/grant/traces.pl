@@ -1,4 +1,5 @@
-# Finds the accounts, jobs and processes of a departing user on this node. Requires sections.pl.
+# requires: sections files programs account-files processes
+# Finds the accounts, jobs and processes of a departing user on this node.
 # Arguments: the Proxmox VE user, and the Linux accounts (space-separated).
 my ($pve_user, $accounts) = @ARGV;
 $time_limit = 10;

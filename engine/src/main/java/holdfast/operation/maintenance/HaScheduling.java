@@ -1,10 +1,9 @@
 package holdfast.operation.maintenance;
 
-import holdfast.model.proxmox.ClusterFiles;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Sections;
-import holdfast.remote.probe.SourceReader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,10 +19,7 @@ public record HaScheduling(boolean balancesLoad, boolean rebalancesOnStart) {
 
     static final Probe<HaScheduling> PROBE = Probe.command(
             "maintenance.scheduling",
-            Perl.command(ClusterFiles.COMMON + SourceReader.code(SourceReader.DATACENTER) + """
-                    mounted();
-                    section("crs", datacenter_value(needed("/etc/pve/datacenter.cfg"), "crs"));
-                    """),
+            Perl.command(PerlScript.beside(HaScheduling.class, "ha-scheduling.pl")),
             Duration.ofSeconds(20),
             output -> parse(Sections.parse(output.stdout()).required("crs")));
 

@@ -3,8 +3,8 @@ package holdfast.operation.maintenance;
 import holdfast.remote.probe.FieldFlag;
 import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import java.time.Duration;
 import java.util.List;
@@ -34,7 +34,7 @@ public record MachineVersion(
     /** Its rows have the guest, the use, the type, and the word {@code deprecated} or {@code supported}. */
     static final Probe<List<MachineVersion>> PROBE = Probe.command(
             "maintenance.machine-versions",
-            Perl.command(ScriptFile.beside(MachineVersion.class, "machine-versions.pl")),
+            Perl.command(PerlScript.beside(MachineVersion.class, "machine-versions.pl")),
             Duration.ofSeconds(90),
             output -> Sections.parse(output.stdout()).finished().rows("machines", MachineVersion.class));
 }

@@ -1,13 +1,11 @@
 package holdfast.operation.maintenance;
 
-import holdfast.model.proxmox.ClusterFiles;
 import holdfast.remote.probe.FieldFlag;
 import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
-import holdfast.remote.probe.SourceReader;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
@@ -39,9 +37,7 @@ public record Mount(String point, boolean isMountedAtBoot, boolean responds, boo
      * and for the node's own exports.
      */
     static Probe<Map<String, Mount>> probe(Collection<String> paths) {
-        String script = ClusterFiles.COMMON
-                + SourceReader.code(SourceReader.UNITS)
-                + ScriptFile.beside(Mount.class, "mounts.pl");
+        PerlScript script = PerlScript.beside(Mount.class, "mounts.pl");
         return Probe.command(
                 "maintenance.mounts",
                 Perl.command(script, paths.toArray(String[]::new)),

@@ -5,6 +5,7 @@ import holdfast.model.proxmox.DiskFlush;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Phase;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.session.RootSession;
 import java.time.Duration;
@@ -31,7 +32,7 @@ record NodeShell(ClusterQueries clusters, String origin) {
 
     private static final String SPACE_TEST = "require_space() (\n%s \"$@\"\n)\n"
             .formatted(
-                    Perl.command(ScriptFile.beside(NodeShell.class, "space.pl")).stripTrailing());
+                    Perl.command(PerlScript.beside(NodeShell.class, "space.pl")).stripTrailing());
 
     static final String SCRIPT = DiskFlush.FUNCTIONS + SPACE_TEST + ScriptFile.beside(NodeShell.class, "maintain.sh");
 

@@ -1,8 +1,8 @@
 package holdfast.operation.maintenance;
 
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import java.time.Duration;
 import java.util.List;
@@ -23,7 +23,7 @@ public record OlderMember(String source, String member, String version, String r
 
     public static final Probe<List<OlderMember>> PROBE = Probe.command(
             "maintenance.older-members",
-            Perl.command(ScriptFile.beside(OlderMember.class, "older-members.pl")),
+            Perl.command(PerlScript.beside(OlderMember.class, "older-members.pl")),
             Duration.ofSeconds(20),
             output -> Sections.parse(output.stdout()).finished().rows("older", OlderMember.class));
 

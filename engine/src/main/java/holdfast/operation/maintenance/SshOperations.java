@@ -23,8 +23,8 @@ import holdfast.model.record.PendingChange;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Phase;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import holdfast.remote.session.Controller;
 import holdfast.remote.session.Sessions;
@@ -105,7 +105,7 @@ public final class SshOperations implements Operations {
     private static Probe<Set<String>> rows(String script, String section) {
         return Probe.command(
                 "maintenance." + script,
-                Perl.command(ScriptFile.beside(SshOperations.class, script + ".pl")),
+                Perl.command(PerlScript.beside(SshOperations.class, script + ".pl")),
                 Duration.ofSeconds(20),
                 output -> Sections.parse(output.stdout())
                         .finished()

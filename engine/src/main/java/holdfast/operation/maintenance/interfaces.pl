@@ -1,4 +1,5 @@
-# Prints what works among the interfaces that the network configuration names. Given: sections.pl.
+# requires: sections files programs
+# Prints what works among the interfaces that the network configuration names.
 # The interface names in an interfaces(5) file and in those that it includes.
 sub named {
     my ($file, $depth) = @_;

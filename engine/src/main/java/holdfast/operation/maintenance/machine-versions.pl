@@ -1,4 +1,5 @@
-# Prints the machine versions of this node's VMs. MachineVersion.java describes the rows. Given: sections.pl.
+# requires: sections programs
+# Prints the machine versions of this node's VMs. MachineVersion.java describes the rows.
 require PVE::QemuServer;
 require PVE::QemuConfig;
 $time_limit = 20;

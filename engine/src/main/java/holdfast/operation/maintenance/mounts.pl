@@ -1,6 +1,6 @@
+# requires: sections files programs etc-pve own-addresses storages units
 # Prints the mount behind each directory storage and behind each path in @ARGV, and the key behind each encrypted ZFS
 # storage. Mount.java describes the rows.
-# Given: sections.pl, etc-pve.pl, units.pl.
 $time_limit = 5;
 
 sub unescaped { my ($text) = @_; return $text =~ s/\\([0-7]{3})/chr oct $1/ger }

@@ -1,5 +1,5 @@
+# requires: sections files
 # Prints the members to which this one migrates no guest, because of their version. OlderMember.java describes the rows.
-# Given: sections.pl.
 sub older_members {
     return if needed("/usr/share/perl5/PVE/AbstractConfig.pm") !~ /PVE::GuestIdentity/;
     require PVE::GuestIdentity;

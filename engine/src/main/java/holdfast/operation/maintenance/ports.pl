@@ -1,4 +1,5 @@
-# Prints "PORT BRIDGE" for each port of a bridge or bond, if both are up. Given: sections.pl.
+# requires: sections programs
+# Prints "PORT BRIDGE" for each port of a bridge or bond, if both are up.
 my ($text, $status) = output("ip", "-o", "link");
 give_up("ip link failed: $text", 1) if $status;
 my (%up, %master);

@@ -1,4 +1,5 @@
-# Tests that an upgrade fits into each file system that it writes to, and otherwise prints why not. Given: sections.pl.
+# requires: files programs
+# Tests that an upgrade fits into each file system that it writes to, and otherwise prints why not.
 # Standard input: apt's simulation. Arguments: apt's options, which only a read-only simulation has.
 my @apt = ("apt-get", @ARGV);
 my $is_read_only = @ARGV;

@@ -11,7 +11,7 @@ import holdfast.model.proxmox.Membership;
 import holdfast.operation.fix.plan.PlannedCommand;
 import holdfast.operation.fix.plan.TargetPlan;
 import holdfast.operation.fix.planning.DirectPlans;
-import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.ScriptFile;
@@ -36,7 +36,7 @@ public record ObservationPlan(List<TargetPlan> targets, Map<String, String> coun
     public static final String COMMAND = "firewall observe";
 
     private static final String START = ScriptFile.beside(ObservationPlan.class, "start.sh");
-    private static final String SCRIPT = Perl.COMMON + ScriptFile.beside(ObservationPlan.class, "observe.pl");
+    private static final PerlScript SCRIPT = PerlScript.beside(ObservationPlan.class, "observe.pl");
 
     private record State(Membership membership, Optional<String> run) {}
 
@@ -79,7 +79,7 @@ public record ObservationPlan(List<TargetPlan> targets, Map<String, String> coun
                         .formatted(
                                 Shell.quote(START),
                                 Shell.word(name),
-                                Shell.quote(SCRIPT),
+                                Shell.quote(SCRIPT.text()),
                                 duration.toSeconds(),
                                 TrafficObservation.ENTRIES_PER_PORT,
                                 TrafficObservation.ENTRIES),

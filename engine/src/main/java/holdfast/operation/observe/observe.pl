@@ -1,6 +1,7 @@
+# requires: sections files own-addresses
 # Counts the TCP connection attempts, pings and UDP packets that are addressed to this node. Packet sockets get a copy of
 # the headers, so no packet is dropped or delayed, and netfilter is not involved. The arguments are the seconds to count,
-# and the limits for the entries of one port and of all ports. Requires sections.pl.
+# and the limits for the entries of one port and of all ports.
 my ($seconds, $port_limit, $limit) = @ARGV;
 # Unlike the time of day, the uptime is not moved by a clock step.
 sub uptime { return (slurp("/proc/uptime") // "") =~ /^([\d.]+)/ ? $1 : give_up("cannot read /proc/uptime") }

@@ -9,6 +9,7 @@ import holdfast.model.proxmox.Membership;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Target;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Sections;
 import holdfast.remote.probe.Source;
@@ -45,10 +46,7 @@ public record LocalRun(String machine, Map<String, Node> nodes, Set<Cidr> inside
     /** The host for this machine if it is not selected. No inventory name is empty. */
     private static final String THIS_MACHINE = "";
 
-    private static final String ADDRESSES = Perl.command("""
-            section("own", join "\\n", own_addresses());
-            section("connection", $ENV{SSH_CONNECTION});
-            """);
+    private static final String ADDRESSES = Perl.command(PerlScript.beside(LocalRun.class, "addresses.pl"));
 
     /**
      * One node.

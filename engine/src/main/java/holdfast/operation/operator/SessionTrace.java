@@ -7,8 +7,8 @@ import holdfast.operation.operator.OperatorSession.Kind;
 import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.KeywordLine;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.RowFormat;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -29,7 +29,7 @@ record SessionTrace(
         BiFunction<String, String, Optional<String>> run,
         BiFunction<String, Cidr, Optional<String>> hostAt,
         Predicate<Cidr> isInside) {
-    private static final String SCRIPT = ScriptFile.beside(SessionTrace.class, "operator-session.pl");
+    private static final PerlScript SCRIPT = PerlScript.beside(SessionTrace.class, "operator-session.pl");
     private static final int MAX_HOPS = 3;
 
     OperatorSession ofProcess(String host, long pid) {

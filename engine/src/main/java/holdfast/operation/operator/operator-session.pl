@@ -1,5 +1,6 @@
+# requires: sections files programs
 # Finds the login sessions that a process belongs to. Arguments: "pid" and its ID, or "port" and the local port of its TCP
-# connection. Requires sections.pl.
+# connection.
 my ($kind, $number) = @ARGV;
 $time_limit = 10;
 my (%accounts, @sessions);

@@ -3,8 +3,8 @@ package holdfast.operation.token;
 import holdfast.base.text.Shell;
 import holdfast.inventory.Assignment;
 import holdfast.remote.node.NodeException;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Reading;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.session.RootSession;
 import holdfast.remote.session.Sessions;
 import java.time.Duration;
@@ -16,7 +16,7 @@ import tools.jackson.databind.json.JsonMapper;
 /** Queries the permission schema of a node's API. No call is made. */
 public final class ApiSchema {
 
-    private static final String SCRIPT = ScriptFile.beside(ApiSchema.class, "schema.pl");
+    private static final PerlScript SCRIPT = PerlScript.beside(ApiSchema.class, "schema.pl");
 
     private ApiSchema() {}
 
@@ -25,7 +25,7 @@ public final class ApiSchema {
         try (RootSession session = sessions.open(node.target())) {
             RootSession.ScriptResult result = session.run(
                     "printf '%%s\\n' %s | perl -MPVE::API2 -MJSON -e %s"
-                            .formatted(Shell.quote(String.join("\n", calls)), Shell.quote(SCRIPT)),
+                            .formatted(Shell.quote(String.join("\n", calls)), Shell.quote(SCRIPT.text())),
                     Duration.ofMinutes(2),
                     32 << 20);
             return result.ok()

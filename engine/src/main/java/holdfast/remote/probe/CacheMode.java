@@ -24,7 +24,7 @@ public sealed interface CacheMode {
 
     /**
      * An expensive command, whose output is cached for the day (UTC). A script can name the files that its output depends
-     * on, with the function {@code inputs} of {@code sections.pl}. Every scan then starts it, and it exits with {@link
+     * on, with the function {@code inputs} of {@code inputs.pl}. Every scan then starts it, and it exits with {@link
      * #UNCHANGED} unless one of those files has changed.
      *
      * <p>Some checks must know how long a line has been in the output, such as a pending update. The script prints such

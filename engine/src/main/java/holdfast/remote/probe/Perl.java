@@ -1,8 +1,12 @@
 package holdfast.remote.probe;
 
 import holdfast.base.text.Shell;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -12,44 +16,51 @@ import java.util.stream.Stream;
  */
 public final class Perl {
 
-    /** The functions that all scripts share. */
-    public static final String COMMON = Stream.of(
-                    "sections", "files", "programs", "clocks", "inputs", "processes", "name-service", "own-addresses")
-            .map(name -> ScriptFile.beside(Perl.class, "library/" + name + ".pl"))
-            .collect(Collectors.joining());
-
-    /** The command prefix that starts a script. */
+    /** The command prefix that starts a script. Each part of the library follows as an option, and then the body. */
     private static final String START =
-            "command -v perl >/dev/null || { echo 'perl is not installed' >&2; exit 127; }\nexec perl -e "
-                    + Shell.quote(COMMON);
+            "command -v perl >/dev/null || { echo 'perl is not installed' >&2; exit 127; }\nexec perl -e ";
+
+    private static final String NEXT_OPTION = " -e ";
+
+    private static final Pattern LIBRARY_PART = Pattern.compile("((?:'[^']*+'|\\\\')++)" + NEXT_OPTION);
+
+    /**
+     * The shell-quoted words of a {@link #command}.
+     *
+     * @param library one word for each part of the library
+     * @param words the script's body, {@code --}, and its arguments
+     */
+    public record Call(List<String> library, String words) {}
 
     private Perl() {}
 
-    /**
-     * Returns a shell command that runs a script with the functions of {@code sections.pl} and exits with its status.
-     */
-    public static String command(String script, String... arguments) {
-        return START
-                + Shell.quote(script)
-                + Stream.of(arguments)
-                        .map(argument -> " " + Shell.quote(argument))
-                        .collect(Collectors.joining("", " --", "\n"));
+    /** Returns a shell command that runs a script and exits with its status. */
+    public static String command(PerlScript script, String... arguments) {
+        String program = Stream.concat(script.library().stream(), Stream.of(script.body()))
+                .map(Shell::quote)
+                .collect(Collectors.joining(NEXT_OPTION));
+        return withArguments(START + program + " --", List.of(arguments));
     }
 
-    /**
-     * Returns the shell-quoted words that were passed to {@link #command}: the script, {@code --}, and its arguments.
-     * Empty for any other command.
-     */
-    public static Optional<String> words(String command) {
-        return command.startsWith(START)
-                ? Optional.of(command.substring(START.length()).stripTrailing())
-                : Optional.empty();
+    /** Splits a result of {@link #command}. Empty for any other command. */
+    public static Optional<Call> parse(String command) {
+        if (!command.startsWith(START)) {
+            return Optional.empty();
+        }
+        List<String> library = new ArrayList<>();
+        Matcher part = LIBRARY_PART.matcher(command);
+        int position = START.length();
+        while (part.region(position, command.length()).lookingAt()) {
+            library.add(part.group(1));
+            position = part.end();
+        }
+        return Optional.of(new Call(library, command.substring(position).stripTrailing()));
     }
 
     /** Appends arguments to a result of {@link #command}. */
     static String withArguments(String command, Collection<String> arguments) {
         return arguments.stream()
-                .map(Shell::quote)
-                .collect(Collectors.joining(" ", command.stripTrailing() + " ", "\n"));
+                .map(argument -> " " + Shell.quote(argument))
+                .collect(Collectors.joining("", command.stripTrailing(), "\n"));
     }
 }

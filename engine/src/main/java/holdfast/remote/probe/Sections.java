@@ -92,7 +92,7 @@ public record Sections(Map<String, Section> all) {
     }
 
     /**
-     * Parses the output of a script that ends with {@code clocks} from {@code sections.pl}, whose sections are on
+     * Parses the output of a script that ends with {@code clocks} from {@code clocks.pl}, whose sections are on
      * standard error.
      */
     public static Sections withClocks(Output output) {

@@ -3,18 +3,22 @@ package holdfast.remote.session;
 import holdfast.base.text.Shell;
 import holdfast.remote.probe.CacheMode;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.ProbeCommand;
 import holdfast.remote.probe.ScriptFile;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 
 /**
  * The script that collects everything from a node in one round trip. It is read-only: its only files hold the probe
@@ -23,6 +27,8 @@ import java.util.concurrent.ConcurrentHashMap;
  * <p>All probes run in parallel, each with its own timeout and at most {@value #PROBE_OUTPUT_LIMIT} bytes of output
  * ({@code ulimit -f} terminates a command that prints more). A process that survives even KILL (possible with a hung
  * {@code /etc/pve}) does not block the others, because the wait is bounded.
+ *
+ * <p>The Perl probes run in forks of one interpreter, so each part of their library is sent and compiled once.
  *
  * <p>The node's output is not compressed, because that saves the controller no CPU time.
  *
@@ -35,7 +41,7 @@ record CollectScript(String nonce, List<ProbeCommand> commands, TimeFactor facto
 
     private static final String COLLECT = ScriptFile.beside(CollectScript.class, "collect.sh");
 
-    private static final String SCRIPTS = ScriptFile.beside(CollectScript.class, "scripts.pl");
+    private static final PerlScript SCRIPTS = PerlScript.beside(CollectScript.class, "scripts.pl");
 
     /** The reserved name of the process that runs all Perl probes. */
     private static final String PERL = "perl";
@@ -80,11 +86,19 @@ record CollectScript(String nonce, List<ProbeCommand> commands, TimeFactor facto
 
     /** Estimates the bytes that are sent for these commands. Compression leaves about a third. */
     static int estimatedSize(Collection<ProbeCommand> commands) {
-        int probes = ProbeCommand.merge(commands).stream()
-                .map(ProbeCommand::command)
-                .mapToInt(command -> Perl.words(command).orElse(command).length())
-                .sum();
-        return (COLLECT.length() + SCRIPTS.length() + Perl.COMMON.length() + probes) / 3;
+        Set<String> library = runnerLibrary();
+        int length = COLLECT.length() + SCRIPTS.body().length();
+        for (ProbeCommand probe : ProbeCommand.merge(commands)) {
+            Optional<Perl.Call> call = Perl.parse(probe.command());
+            call.map(Perl.Call::library).ifPresent(library::addAll);
+            length += call.map(Perl.Call::words).orElse(probe.command()).length();
+        }
+        return (length + library.stream().mapToInt(String::length).sum()) / 3;
+    }
+
+    /** Returns a new set with the quoted parts of the library that {@code scripts.pl} itself requires. */
+    private static Set<String> runnerLibrary() {
+        return SCRIPTS.library().stream().map(Shell::quote).collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
     /** The first bytes of the script's output. Their arrival time is used to measure the node's clock offset. */
@@ -164,19 +178,21 @@ record CollectScript(String nonce, List<ProbeCommand> commands, TimeFactor facto
                 .append(COLLECT)
                 .append("probes() {\n:\n");
         SortedMap<Duration, List<String>> deadlines = new TreeMap<>();
+        Set<String> library = runnerLibrary();
         StringBuilder scripts = new StringBuilder();
         StringBuilder repeats = new StringBuilder();
         Duration longest = Duration.ZERO;
         for (int i = 0; i < commands.size(); i++) {
             SharedCommand command = commands.get(i);
-            Optional<String> words = Perl.words(command.command());
-            if (words.isPresent()) {
+            Optional<Perl.Call> call = Perl.parse(command.command());
+            if (call.isPresent()) {
+                library.addAll(call.get().library());
                 scripts.append(" \\\n%s %d %s %s \"$N\""
                         .formatted(
                                 command.name(),
                                 command.limit().toSeconds(),
                                 command.hasBefore() ? "\"$%s\"".formatted(before(i)) : "''",
-                                words.get()));
+                                call.get().words()));
                 longest = longest.compareTo(command.limit()) < 0 ? command.limit() : longest;
             } else {
                 String before = command.hasBefore() ? "before=$%s\nexport before\n".formatted(before(i)) : "";
@@ -190,7 +206,9 @@ record CollectScript(String nonce, List<ProbeCommand> commands, TimeFactor facto
             }
         }
         if (!scripts.isEmpty()) {
-            text.append("scripts %s %s%s\n".formatted(Shell.quote(SCRIPTS), Shell.quote(Perl.COMMON), scripts));
+            // Adjacent quoted words are one word.
+            String runner = String.join("", library) + Shell.quote(SCRIPTS.body());
+            text.append("scripts %s%s\n".formatted(runner, scripts));
             deadlines
                     .computeIfAbsent(longest.plus(GRACE_PERIOD), limit -> new ArrayList<>())
                     .add(PERL);

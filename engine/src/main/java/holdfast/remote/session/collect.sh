@@ -84,14 +84,13 @@ again() {
     wait $! 2>/dev/null
 }
 
-# SCRIPT COMMON (NAME SECONDS BEFORE TEXT -- ARGUMENT… N)…: runs all Perl probes in one interpreter.
+# SCRIPT (NAME SECONDS BEFORE TEXT -- ARGUMENT… N)…: runs all Perl probes in one interpreter.
 scripts() {
     (
         ulimit -f "$BLOCKS"
         script=$1
         shift
         command -v perl >/dev/null || {
-            shift
             while [ $# -gt 0 ]; do
                 : >"$d/$1.o"
                 echo 'perl is not installed' >"$d/$1.e"

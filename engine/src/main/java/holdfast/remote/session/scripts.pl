@@ -1,10 +1,10 @@
+# requires: files programs
 # Runs the Perl probes in forks of one interpreter, because starting Perl costs a node more than most of the probes do.
-# Arguments: the output directory, the word that ends a script's arguments, the shared code; then for each script its
-# name, timeout in seconds, $before, text, "--", arguments, and that word. A script sees none of the variables below.
+# Arguments: the output directory, the word that ends a script's arguments; then for each script its name, timeout in
+# seconds, $before, body, "--", arguments, and that word. The parts of the library that the scripts require precede this
+# text. A script sees none of the variables below.
 sub run { eval $_[0]; if ($@) { print STDERR $@; exit 255 } exit 0 }
-sub common { eval "$_[0]\n1" or die $@ }
-my ($folder, $end, $common, @rest) = @ARGV;
-common($common);
+my ($folder, $end, @rest) = @ARGV;
 
 # A section on the script's standard error reports that a program reached its time limit, unless that is expected.
 my $errors;

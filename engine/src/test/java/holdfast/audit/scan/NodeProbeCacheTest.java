@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.remote.cached.CachedProbeResult;
 import holdfast.remote.probe.CacheMode;
+import holdfast.remote.probe.InlineScript;
 import holdfast.remote.probe.LoginUsed;
 import holdfast.remote.probe.Output;
-import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.ProbeCommand;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Sections;
@@ -151,7 +151,8 @@ class NodeProbeCacheTest {
     @Test
     void cachedOutputIsUsedUntilItsInputsChange(@TempDir Path directory) throws Exception {
         Path file = Files.writeString(directory.resolve("input"), "one");
-        String script = Perl.command("inputs(@ARGV); contents('file', @ARGV);", file.toString());
+        String script = InlineScript.command(
+                "# requires: files inputs\ninputs(@ARGV); contents('file', @ARGV);", file.toString());
         List<ProbeCommand> probe = List.of(new ProbeCommand("daily", script, LIMIT, CacheMode.DAILY, ""));
         NodeProbeCache first = new NodeProbeCache(probe, Map.of(), MORNING);
         Map<String, CachedProbeResult> kept = first.kept(run(first));

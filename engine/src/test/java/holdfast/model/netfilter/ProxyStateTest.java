@@ -3,7 +3,7 @@ package holdfast.model.netfilter;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.InlineScript;
 import holdfast.remote.probe.ProbeCommand;
 import holdfast.remote.probe.Sections;
 import holdfast.testkit.ScriptNode;
@@ -43,8 +43,8 @@ final class ProxyStateTest {
         Path file = root.resolve("etc/default/pveproxy");
         Files.setAttribute(file, "unix:gid", group);
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(mode));
-        String script = KernelRules.SCRIPT;
-        String command = Perl.command(script.substring(0, script.indexOf("command_section(\"addresses\"")));
+        String script = KernelRules.SCRIPT.body();
+        String command = InlineScript.command(script.substring(0, script.indexOf("command_section(\"addresses\"")));
 
         String output = node.run(new ProbeCommand("rules", command, Duration.ofSeconds(9)))
                 .stdout();

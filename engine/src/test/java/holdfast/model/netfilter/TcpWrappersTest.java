@@ -3,10 +3,9 @@ package holdfast.model.netfilter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.base.text.Cidr;
-import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.InlineScript;
 import holdfast.remote.probe.ProbeCommand;
 import holdfast.remote.probe.Sections;
-import holdfast.remote.probe.SourceReader;
 import holdfast.testkit.ScriptNode;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,11 +38,11 @@ final class TcpWrappersTest {
             sshd: [fd00:7::]/64;                           | ALL: ALL;               | fd00:8::20   | refused
             """)
     void firstMatchingRuleDecides(String allow, String deny, String client, String result, @TempDir Path root) {
-        String script = SourceReader.code(SourceReader.TCP_WRAPPERS) + "section('wrappers', tcp_wrappers());";
+        String script = "# requires: sections tcp-wrappers\nsection('wrappers', tcp_wrappers());";
         String output = new ScriptNode(root)
                 .file("/etc/hosts.allow", allow.replace(';', '\n'))
                 .file("/etc/hosts.deny", deny.replace(';', '\n'))
-                .run(new ProbeCommand("wrappers", Perl.command(script), Duration.ofSeconds(60)))
+                .run(new ProbeCommand("wrappers", InlineScript.command(script), Duration.ofSeconds(60)))
                 .stdout();
 
         assertThat(output).doesNotContain("secret");

@@ -4,8 +4,10 @@ import static holdfast.testkit.SectionOutput.absent;
 import static holdfast.testkit.SectionOutput.section;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.remote.probe.InlineScript;
 import holdfast.remote.probe.Output;
 import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Sections;
 import holdfast.testkit.FakeSource;
@@ -24,6 +26,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class ClusterFilesTest {
+
+    private static final PerlScript PRINT_CONF =
+            InlineScript.beside(ClusterFiles.class, "# requires: ./without-secrets\nconf('corosync.conf', $ARGV[0]);");
 
     private static final String SECRET = "7h3s3cr3t";
     private static final String CONF = Transcripts.corosync("quorate/corosync.conf");
@@ -123,8 +128,7 @@ final class ClusterFilesTest {
     private static byte[] conf(Path directory, byte[] text) {
         try {
             Path file = Files.write(directory.resolve("corosync.conf"), text);
-            return Sh.run(
-                    directory, Perl.command(ClusterFiles.COMMON + "conf('corosync.conf', $ARGV[0]);", file.toString()));
+            return Sh.run(directory, Perl.command(PRINT_CONF, file.toString()));
         } catch (IOException e) {
             throw new java.io.UncheckedIOException(e);
         }
@@ -167,8 +171,7 @@ final class ClusterFilesTest {
 
     @Test
     void missingFileIsReportedAsAbsent(@TempDir Path directory) {
-        String printed = Sh.text(
-                directory, Perl.command(ClusterFiles.COMMON + "conf('corosync.conf', $ARGV[0]);", directory + "/none"));
+        String printed = Sh.text(directory, Perl.command(PRINT_CONF, directory + "/none"));
         assertThat(Sections.parse(printed).file("corosync.conf")).isEqualTo(Reading.known(Optional.empty()));
     }
 

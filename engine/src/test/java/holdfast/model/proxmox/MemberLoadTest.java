@@ -2,8 +2,8 @@ package holdfast.model.proxmox;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.remote.probe.Perl;
-import holdfast.remote.probe.ScriptFile;
+import holdfast.base.text.Shell;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Sections;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,11 +35,12 @@ final class MemberLoadTest {
     }
 
     private String run(String before, String file) {
-        String script = (ClusterFiles.COMMON + before + ScriptFile.beside(MemberLoad.class, file))
+        PerlScript loaded = PerlScript.beside(MemberLoad.class, file);
+        String script = (String.join("", loaded.library()) + before + loaded.body())
                 .replace("/etc/pve", root + "/pve")
                 .replace("/run/qemu-server", root.toString())
                 .replace("$time_limit = 2", "$time_limit = 60");
-        return Sh.text(root, "exec 2>'%s/stderr'\n%s".formatted(root, Perl.command(script)));
+        return Sh.text(root, "exec 2>'%s/stderr'\n%s".formatted(root, "perl -e " + Shell.quote(script)));
     }
 
     @ParameterizedTest

@@ -2,8 +2,7 @@ package holdfast.operation.observe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.remote.probe.Perl;
-import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.probe.PerlScript;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +27,8 @@ final class ObserveScriptTest {
     @ParameterizedTest
     @ValueSource(ints = {-3600, 3600})
     void clockStepChangesNeitherTheEndNorTheReportedDuration(int step, @TempDir Path directory) throws Exception {
-        String script = STAND_INS + Perl.COMMON + ScriptFile.beside(ObservationPlan.class, "observe.pl");
+        String script = STAND_INS
+                + PerlScript.beside(ObservationPlan.class, "observe.pl").text();
         ProcessBuilder builder = new ProcessBuilder("perl", "-e", script, "1", "5", "100").redirectErrorStream(true);
         builder.environment().put("STEP", Integer.toString(step));
         builder.environment().put("STATE_DIRECTORY", directory.toString());

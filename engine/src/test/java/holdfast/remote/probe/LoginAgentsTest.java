@@ -39,7 +39,7 @@ final class LoginAgentsTest {
                 .program("tailscale", "cat @ROOT@/etc/teleport.yaml")
                 .run(new ProbeCommand(
                         "agents",
-                        Perl.command(SourceReader.code(SourceReader.LOGIN_AGENTS) + "login_agents();"),
+                        InlineScript.command("# requires: login-agents\nlogin_agents();"),
                         Duration.ofSeconds(9)));
 
         assertThat(output.ok()).isTrue();

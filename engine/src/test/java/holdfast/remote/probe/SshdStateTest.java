@@ -24,12 +24,12 @@ final class SshdStateTest {
         Path sshd = Files.writeString(
                 root.resolve("sshd"), "#!/bin/sh\nsed 1d '%s'\n".formatted(RECORDING.toAbsolutePath()));
         Files.setPosixFilePermissions(sshd, PosixFilePermissions.fromString("rwx------"));
-        String reader = SourceReader.code(SourceReader.UNITS, SourceReader.SSHD)
+        String reader = InlineScript.of("# requires: sshd-state\n")
+                .text()
                 .replace("/etc/default/", root + "/")
                 .replace("/run/", root + "/")
                 .replace("/proc/", root + "/");
-        ProcessBuilder perl =
-                new ProcessBuilder("perl", "-e", Perl.COMMON + reader + code);
+        ProcessBuilder perl = new ProcessBuilder("perl", "-e", reader + code);
         perl.environment().put("PATH", root + ":" + System.getenv("PATH"));
         Process process = perl.redirectErrorStream(true).start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

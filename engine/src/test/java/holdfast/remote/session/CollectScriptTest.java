@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 import holdfast.base.text.Shell;
 import holdfast.remote.probe.CacheMode;
+import holdfast.remote.probe.InlineScript;
 import holdfast.remote.probe.Output;
-import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.ProbeCommand;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Sections;
@@ -73,29 +73,41 @@ final class CollectScriptTest {
             command("l.no-newline", "printf 'last line without its end'", 5),
             command(
                     "p.perl",
-                    Perl.command(
+                    InlineScript.command(
                             "print \"$ARGV[0]|$ENV{before}|\", scalar(@ARGV); print STDERR 'oops'; exit 3",
                             AWKWARD,
                             "--"),
                     5),
-            command("q.dying", Perl.command("my $x = 1; print 'partly'; die \"no such thing\\n\""), 5),
+            command("q.dying", InlineScript.command("my $x = 1; print 'partly'; die \"no such thing\\n\""), 5),
             command(
                     "r.hanging",
-                    Perl.command("$| = 1; print 'begun'; system 'sleep 600; echo late'; print 'later'"),
+                    InlineScript.command("$| = 1; print 'begun'; system 'sleep 600; echo late'; print 'later'"),
                     1),
-            command("s.flood", Perl.command("print 'x' x 3000000"), 5),
-            command("t.own-variables", Perl.command("print defined $folder || @rest || %name ? 'seen' : 'none'"), 5),
-            command("x.inner-limit", Perl.command("$::time_limit = 1; output('sleep', 600); print 'went on'"), 20),
+            command("s.flood", InlineScript.command("print 'x' x 3000000"), 5),
+            command(
+                    "t.own-variables",
+                    InlineScript.command("print defined $folder || @rest || %name ? 'seen' : 'none'"),
+                    5),
+            command(
+                    "x.inner-limit",
+                    InlineScript.command(
+                            "# requires: programs\n$::time_limit = 1; output('sleep', 600); print 'went on'"),
+                    20),
             command(
                     "x.expected",
-                    Perl.command("$::time_limit = $ENV{HOLDFAST_EXPECTS_TIMEOUT} = 1; output('sleep', 600)"),
+                    InlineScript.command(
+                            "# requires: programs\n$::time_limit = $ENV{HOLDFAST_EXPECTS_TIMEOUT} = 1; output('sleep', 600)"),
                     20),
             command("y.section-limit", Sections.SHELL + "section slow timeout 1 sleep 600", 20),
             command("z.message", "echo 'it timed out'; echo 'it timed out' >&2; exit 1", 5),
-            command("u.wrong", Perl.command("print (;"), 5),
+            command("u.wrong", InlineScript.command("print (;"), 5),
             new ProbeCommand("v.before", "printf %s \"$before\"", Duration.ofSeconds(5), CacheMode.NOTHING, AWKWARD),
             new ProbeCommand(
-                    "w.before", Perl.command("print $ENV{before}"), Duration.ofSeconds(5), CacheMode.NOTHING, AWKWARD));
+                    "w.before",
+                    InlineScript.command("print $ENV{before}"),
+                    Duration.ofSeconds(5),
+                    CacheMode.NOTHING,
+                    AWKWARD));
 
     private static ProbeCommand command(String name, String command, int seconds) {
         return new ProbeCommand(name, command, Duration.ofSeconds(seconds));
@@ -186,14 +198,35 @@ final class CollectScriptTest {
     // ------------------------------------------------------------------ one run with all probes
 
     @Test
+    void partOfTheLibraryIsSentOnceAndOnlyIfItIsRequired() {
+        String setting = InlineScript.command("# requires: datacenter\nprint datacenter_value('a: b', 'a')");
+        String ownFunction = InlineScript.command("print datacenter_value(); sub datacenter_value { 'own' }");
+        CollectScript sharing = script(
+                List.of(command("first", setting, 5), command("second", setting, 5), command("third", ownFunction, 5)));
+
+        Map<String, Reading<Output>> outputs =
+                parse(sharing, run(sharing, input(sharing)).out()).outputs();
+
+        assertThat(new String(sharing.parts(Encoding.PLAIN).getLast(), StandardCharsets.UTF_8))
+                .containsOnlyOnce("sub colon_setting ")
+                .containsOnlyOnce("sub slurp ")
+                .doesNotContain("sub own_addresses ");
+        assertThat(Stream.of("first", "second", "third")
+                        .map(name -> Objects.requireNonNull(outputs.get(name))
+                                .orThrow()
+                                .stdout()))
+                .containsExactly("b\n", "b\n", "own");
+    }
+
+    @Test
     void scriptsShareTheOutputOfIdenticalQueries(@TempDir Path bin) throws IOException {
         Files.writeString(bin.resolve("ss"), "#!/bin/sh\necho \"$1 $$\"; exit 3\n");
         assertThat(bin.resolve("ss").toFile().setExecutable(true)).isTrue();
-        String query = "$ENV{PATH} = shift; print join '|', output('ss', @ARGV)";
+        String query = "# requires: programs\n$ENV{PATH} = shift; print join '|', output('ss', @ARGV)";
         CollectScript sharing = script(List.of(
-                command("first", Perl.command(query, bin.toString(), "a/b"), 5),
-                command("same", Perl.command(query, bin.toString(), "a/b"), 5),
-                command("other", Perl.command(query, bin.toString(), "c"), 5)));
+                command("first", InlineScript.command(query, bin.toString(), "a/b"), 5),
+                command("same", InlineScript.command(query, bin.toString(), "a/b"), 5),
+                command("other", InlineScript.command(query, bin.toString(), "c"), 5)));
 
         Map<String, Reading<Output>> outputs =
                 parse(sharing, run(sharing, input(sharing)).out()).outputs();
@@ -213,7 +246,7 @@ final class CollectScriptTest {
         String look = "if [ -e %s ]; then echo present; else echo absent; fi".formatted(mark);
         CollectScript repeating = script(List.of(
                 new ProbeCommand("look", look, Duration.ofSeconds(30), CacheMode.TWICE, ""),
-                command("slow", Perl.command("sleep 1; open my $mark, '>', shift", directory + "/mark"), 30)));
+                command("slow", InlineScript.command("sleep 1; open my $mark, '>', shift", directory + "/mark"), 30)));
 
         Reading<Output> output = parse(
                         repeating, run(repeating, input(repeating)).out())
@@ -324,8 +357,8 @@ final class CollectScriptTest {
                         command("sshd.shell", "timeout -k 1 1 sleep 2 && echo done", 1),
                         command(
                                 "a.perl",
-                                Perl.command(
-                                        "$time_limit = 1; print join ' ', output(sub { print $time_limit, ' ', output('sleep', 3) })"),
+                                InlineScript.command(
+                                        "# requires: programs\n$time_limit = 1; print join ' ', output(sub { print $time_limit, ' ', output('sleep', 3) })"),
                                 1),
                         command("a.fraction", "timeout 0.1 sleep 60; echo $?", 1)),
                 new TimeFactor(10));

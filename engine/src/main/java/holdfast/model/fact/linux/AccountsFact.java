@@ -17,10 +17,10 @@ import holdfast.model.fact.Observation;
 import holdfast.model.fact.Query;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.CacheMode;
+import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
-import holdfast.remote.probe.ScriptFile;
-import holdfast.remote.probe.SourceReader;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -97,8 +97,7 @@ public final class AccountsFact implements Fact<Reading<AccountTables>> {
 
     private static final FactProbe<Reading<AccountTables>> PROBE = new FactProbe<>(
                     "accounts",
-                    SourceReader.code(SourceReader.ACCOUNT_FILES)
-                            + ScriptFile.beside(AccountsFact.class, "accounts.pl"),
+                    Perl.command(PerlScript.beside(AccountsFact.class, "accounts.pl")),
                     Duration.ofSeconds(10),
                     CacheMode.NOTHING,
                     AccountTables::parse)

@@ -12,10 +12,11 @@ import holdfast.model.fact.Rows;
 import holdfast.model.fact.ValueOrigin;
 import holdfast.model.fact.ValueType;
 import holdfast.model.policy.Policy;
+import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.RowFormat;
-import holdfast.remote.probe.ScriptFile;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +45,9 @@ public final class CommandFact implements Fact<Rows> {
 
     /** command.pl starts commands for 30 seconds. */
     private static final FactProbe<Rows> PROBE = FactProbe.bySubject(
-            "command", ScriptFile.beside(CommandFact.class, "command.pl"), Duration.ofSeconds(30 + MAX_SECONDS + 5));
+            "command",
+            Perl.command(PerlScript.beside(CommandFact.class, "command.pl")),
+            Duration.ofSeconds(30 + MAX_SECONDS + 5));
 
     /** The shell's message, which also reveals a missing program inside a pipeline. */
     private static final Pattern NOT_FOUND = Pattern.compile("(?m)^/bin/sh: .*: (command )?not found$");

@@ -15,10 +15,11 @@ import holdfast.model.fact.Rows;
 import holdfast.model.fact.ValueOrigin;
 import holdfast.model.fact.ValueType;
 import holdfast.model.policy.Policy;
+import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.RowFormat;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
 import java.time.Duration;
@@ -61,8 +62,7 @@ public final class FileFact implements Fact<Rows> {
 
     private static final FactProbe<Rows> PROBE = FactProbe.bySubject(
             "file",
-            "sub secret_paths { qr'" + FileWrites.SECRET_PATHS + "' }\n" + "sub secret_text { qr'"
-                    + FileWrites.SECRET_TEXT + "' }\n" + ScriptFile.beside(FileFact.class, "file.pl"),
+            Perl.command(PerlScript.beside(FileFact.class, "file.pl"), FileWrites.SECRET_PATHS, FileWrites.SECRET_TEXT),
             Duration.ofSeconds(20));
 
     private static final Set<String> TYPES = Set.of("file", "directory", "link", "socket", "fifo", "device");

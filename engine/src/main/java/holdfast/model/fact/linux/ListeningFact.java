@@ -13,10 +13,11 @@ import holdfast.model.fact.Rows;
 import holdfast.model.fact.ValueType;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.CacheMode;
+import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.RowFormat;
-import holdfast.remote.probe.ScriptFile;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -48,7 +49,7 @@ public final class ListeningFact implements Fact<Reading<List<ListeningFact.Sock
 
     private static final FactProbe<Reading<List<Socket>>> PROBE = new FactProbe<>(
             "listening",
-            ScriptFile.beside(ListeningFact.class, "listening.pl"),
+            Perl.command(PerlScript.beside(ListeningFact.class, "listening.pl")),
             Duration.ofSeconds(20),
             CacheMode.NOTHING,
             ListeningFact::parse);

@@ -15,10 +15,11 @@ import holdfast.model.fact.ValueType;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.DashIfEmpty;
 import holdfast.remote.probe.FieldSyntax;
+import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.RowFormat;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Edit;
 import holdfast.remote.remedy.Remedy;
@@ -67,8 +68,8 @@ public final class ModuleFact implements Fact<Rows> {
             List.of(),
             true);
 
-    private static final FactProbe<Rows> PROBE =
-            FactProbe.bySubject("module", ScriptFile.beside(ModuleFact.class, "module.pl"), Duration.ofSeconds(15));
+    private static final FactProbe<Rows> PROBE = FactProbe.bySubject(
+            "module", Perl.command(PerlScript.beside(ModuleFact.class, "module.pl")), Duration.ofSeconds(15));
 
     @Override
     public FactSchema schema() {

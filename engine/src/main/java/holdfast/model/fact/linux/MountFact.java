@@ -11,10 +11,11 @@ import holdfast.model.fact.Query;
 import holdfast.model.fact.Rows;
 import holdfast.model.fact.ValueType;
 import holdfast.model.policy.Policy;
+import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.RowFormat;
-import holdfast.remote.probe.ScriptFile;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -40,8 +41,8 @@ public final class MountFact implements Fact<Rows> {
             List.of(),
             false);
 
-    private static final FactProbe<Rows> PROBE =
-            FactProbe.bySubject("mount", ScriptFile.beside(MountFact.class, "mount.pl"), Duration.ofSeconds(10));
+    private static final FactProbe<Rows> PROBE = FactProbe.bySubject(
+            "mount", Perl.command(PerlScript.beside(MountFact.class, "mount.pl")), Duration.ofSeconds(10));
 
     @Override
     public FactSchema schema() {

@@ -12,6 +12,8 @@ import holdfast.model.fact.Query;
 import holdfast.model.fact.Rows;
 import holdfast.model.fact.ValueType;
 import holdfast.model.policy.Policy;
+import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.RowFormat;
@@ -66,8 +68,8 @@ public final class PackageFact implements Fact<Rows> {
             List.of(),
             true);
 
-    private static final FactProbe<Rows> PROBE =
-            FactProbe.bySubject("package", ScriptFile.beside(PackageFact.class, "package.pl"), Duration.ofSeconds(20));
+    private static final FactProbe<Rows> PROBE = FactProbe.bySubject(
+            "package", Perl.command(PerlScript.beside(PackageFact.class, "package.pl")), Duration.ofSeconds(20));
 
     private record Installed(
             String name,

@@ -10,9 +10,10 @@ import holdfast.model.fact.Rows;
 import holdfast.model.fact.ValueType;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.CacheMode;
+import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
-import holdfast.remote.probe.ScriptFile;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +36,7 @@ public final class SearchFact implements Fact<Rows> {
 
     private static final FactProbe<Rows> PROBE = new FactProbe<>(
             "search",
-            ScriptFile.beside(SearchFact.class, "search.pl"),
+            Perl.command(PerlScript.beside(SearchFact.class, "search.pl")),
             Duration.ofSeconds(90),
             CacheMode.DAILY,
             rows -> rows);

@@ -10,10 +10,11 @@ import holdfast.model.fact.Rows;
 import holdfast.model.fact.ValueOrigin;
 import holdfast.model.fact.ValueType;
 import holdfast.model.policy.Policy;
+import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.RowFormat;
-import holdfast.remote.probe.ScriptFile;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -38,8 +39,8 @@ public final class SessionFact implements Fact<Rows> {
     /** The variable TMOUT with the flags of {@code declare}, or the limit of a domain. */
     private record Row(String name, String value, String place, String flags) {}
 
-    private static final FactProbe<Rows> PROBE =
-            FactProbe.bySubject("session", ScriptFile.beside(SessionFact.class, "session.pl"), Duration.ofSeconds(15));
+    private static final FactProbe<Rows> PROBE = FactProbe.bySubject(
+            "session", Perl.command(PerlScript.beside(SessionFact.class, "session.pl")), Duration.ofSeconds(15));
 
     @Override
     public FactSchema schema() {

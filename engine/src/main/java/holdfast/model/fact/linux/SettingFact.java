@@ -11,16 +11,14 @@ import holdfast.model.fact.Rows;
 import holdfast.model.fact.ValueType;
 import holdfast.model.fact.linux.SettingSource.Syntax;
 import holdfast.model.policy.Policy;
+import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
-import holdfast.remote.probe.ScriptFile;
-import holdfast.remote.probe.SourceReader;
 import holdfast.remote.remedy.Remedy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** A key of a configuration file and its drop-ins, as the program that owns them resolves it. */
 public final class SettingFact implements Fact<Rows> {
@@ -43,30 +41,14 @@ public final class SettingFact implements Fact<Rows> {
                     new FactSchema.Option("section", "A glob for the sections of a Proxmox VE file; default: all")),
             true);
 
-    static final FactProbe<Rows> LOCAL = probe(
-            "setting",
-            SourceReader.code(
-                    SourceReader.ACCOUNT_FILES,
-                    SourceReader.DATACENTER,
-                    SourceReader.PAM,
-                    SourceReader.SUDOERS,
-                    SourceReader.SYSTEMD_SETTINGS),
-            "-pam",
-            "-sudoers",
-            "-proxmox",
-            "");
+    static final FactProbe<Rows> LOCAL = probe("setting", "setting-local.pl");
 
     /** A separate process, so that a hung /etc/pve affects only these settings. */
-    private static final FactProbe<Rows> CLUSTER =
-            probe("setting-pve", SourceReader.code(SourceReader.LINES, SourceReader.DATACENTER), "-proxmox", "");
+    private static final FactProbe<Rows> CLUSTER = probe("setting-pve", "setting-cluster.pl");
 
-    private static FactProbe<Rows> probe(String name, String readers, String... scripts) {
+    private static FactProbe<Rows> probe(String name, String script) {
         return FactProbe.bySubject(
-                name,
-                Stream.of(scripts)
-                        .map(part -> ScriptFile.beside(SettingFact.class, "setting" + part + ".pl"))
-                        .collect(Collectors.joining("", readers, "")),
-                Duration.ofSeconds(10));
+                name, Perl.command(PerlScript.beside(SettingFact.class, script)), Duration.ofSeconds(10));
     }
 
     @Override

@@ -13,9 +13,10 @@ import holdfast.model.fact.ValueOrigin;
 import holdfast.model.fact.ValueType;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.CacheMode;
+import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.remedy.Remedy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -53,7 +54,7 @@ public final class SysctlFact implements Fact<SysctlFact.State> {
 
     static final FactProbe<State> PROBE = new FactProbe<>(
             "sysctl",
-            ScriptFile.beside(SysctlFact.class, "sysctl.pl"),
+            Perl.command(PerlScript.beside(SysctlFact.class, "sysctl.pl")),
             Duration.ofSeconds(15),
             CacheMode.NOTHING,
             State::new,

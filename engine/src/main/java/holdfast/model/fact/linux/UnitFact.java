@@ -11,11 +11,11 @@ import holdfast.model.fact.Rows;
 import holdfast.model.fact.ValueType;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.FieldFlag;
+import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.RowFormat;
-import holdfast.remote.probe.ScriptFile;
-import holdfast.remote.probe.SourceReader;
 import holdfast.remote.remedy.Remedy;
 import java.time.Duration;
 import java.util.List;
@@ -45,9 +45,7 @@ public final class UnitFact implements Fact<Rows> {
             true);
 
     private static final FactProbe<Rows> PROBE = FactProbe.bySubject(
-            "unit",
-            SourceReader.code(SourceReader.UNITS) + ScriptFile.beside(UnitFact.class, "unit.pl"),
-            Duration.ofSeconds(20));
+            "unit", Perl.command(PerlScript.beside(UnitFact.class, "unit.pl")), Duration.ofSeconds(20));
 
     /**
      * The properties of a unit (systemctl(1)).

@@ -1,3 +1,4 @@
+# requires: programs account-files fact-rows
 # Prints the local users, groups or home directories. Of a password, only its state and the name of its algorithm leave
 # the node. An invalid line is reported by its number, because it may contain a hash in any field.
 my %algorithms = (y => "yescrypt", gy => "gost-yescrypt", 7 => "scrypt", 6 => "sha512", 5 => "sha256", 1 => "md5", map { ("2$_" => "bcrypt") } qw(a b x y));

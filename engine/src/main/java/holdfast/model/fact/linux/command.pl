@@ -1,3 +1,4 @@
+# requires: sections fact-rows
 # Runs commands, a few at a time. Each subject is a time limit in seconds, a space, and shell text.
 # Row: exit status, standard output, standard error.
 my $factor = $ENV{HOLDFAST_TIME_FACTOR} // 1;

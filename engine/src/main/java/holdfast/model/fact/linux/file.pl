@@ -1,7 +1,9 @@
+# requires: files programs fact-rows
 # Reads files. Each subject is "~" if age and size are needed, "+" (with content) or "-" (without), then an absolute path or glob,
 # or "sshd:KEYWORD". A leading "@" adds a field that says whether an ACL can grant access.
 # Row: path, type, mode, uid, gid, owner, group, age, size, link target, whether the path has a link, content or reason.
-# Given: secret_paths and secret_text.
+# Two regular expressions precede the subjects: the paths and the text that never leave the node.
+my ($secret_paths, $secret_text) = splice @ARGV, 0, 2;
 my (%user, %group, %linked, $visited);
 my %types = (8 => "file", 4 => "directory", 10 => "link", 12 => "socket", 1 => "fifo", 2 => "device", 6 => "device");
 
@@ -96,14 +98,14 @@ sub content_of {
     return "!it is not a regular file" unless -f $place;
     my $handle = "/proc/self/fd/" . fileno $place;
     my $real = readlink($handle) // return "!$!";
-    return "!it holds secrets, which never leave the node" if grep { $_ =~ secret_paths() } $path, $real;
+    return "!it holds secrets, which never leave the node" if grep { /$secret_paths/ } $path, $real;
     sysopen(my $in, $handle, 2**11) or return "!$!";
     my $text = "";
     while (sysread($in, $text, 65_536, length $text) // return "!$!") {
         return "!it is larger than 256 KiB" if length $text > 262_144;
     }
     return "!it holds a private key or password hash, which never leave the node"
-        if $text =~ secret_text();
+        if $text =~ /$secret_text/;
     return "=$text";
 }
 

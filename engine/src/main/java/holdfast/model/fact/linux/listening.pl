@@ -1,3 +1,4 @@
+# requires: programs fact-rows
 # Arguments: "sockets", and "programs" if a check needs them, because ss then reads the descriptors of every process.
 my $programs = grep { $_ eq "programs" } @ARGV;
 subject("sockets", sub {

@@ -1,3 +1,4 @@
+# requires: files programs fact-rows
 # Arguments: module names with underscores. Prints for each what modprobe would do, the lines that configure it, and
 # whether it is loaded and in use.
 my $tree = "/lib/modules/" . ((slurp("/proc/sys/kernel/osrelease") // "") =~ s/\n//r);

@@ -1,3 +1,4 @@
+# requires: sections files fact-rows
 # Arguments: paths. Prints the mount that is visible at each. Only the kernel's table is read: a mount may be hung.
 my (%child, %known, @roots);
 for (split /\n/, slurp("/proc/self/mountinfo") // give_up("/proc/self/mountinfo: $!")) {

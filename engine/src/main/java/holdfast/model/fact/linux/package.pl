@@ -1,3 +1,4 @@
+# requires: sections programs fact-rows
 # Arguments: package names, which may contain *. Prints the state of each, and the packages that cannot do without it.
 my $format = join("\t", map { "\${$_}" } qw(Package db:Status-Status db:Status-Want Version Essential Protected Provides))
     . "\t\${Pre-Depends}, \${Depends}\n";

@@ -1,3 +1,4 @@
+# requires: sections files fact-rows
 # Searches the system's own file systems. Rows: a path for each match, then the number of matches.
 # A path is excluded by name before it is examined, so that a hung mount is never touched.
 my ($most_entries, $most_shown) = (2_000_000, 40);

@@ -1,3 +1,4 @@
+# requires: files programs fact-rows
 # What applies to the login session of a user other than root. The subjects are "timeout" and "core".
 sub files_in {
     my ($directory, $ending) = @_;

@@ -1,3 +1,4 @@
+# requires: datacenter lines
 # Parsers for setting.pl: the two formats of Proxmox VE.
 
 sub proxmox_lines {

@@ -1,26 +1,7 @@
+# requires: fact-rows lines
 # Prints the lines that set a key, in the order in which they take effect. A subject is "SYNTAX FILE DETAIL KEY".
 # The parsers in setting-*.pl and the shared readers return entries: the key (undefined if the entry concerns every key), then the row, which is
 # its kind, file, line, scope and value. SettingRow describes the kinds. Only the entries of a requested key are printed.
-my %parsers = (
-    login_defs => \&login_defs,
-    useradd    => \&useradd_defaults,
-    systemd    => \&systemd_settings,
-    pwquality  => \&pwquality_settings,
-    faillock   => \&faillock_settings,
-    pwhistory  => \&pwhistory_settings,
-    pam        => \&pam_modules,
-    stack      => \&service_rules,
-    sudoers    => \&sudoers_settings,
-    colon      => \&colon_settings,
-    sections   => \&section_settings,
-);
-my %entries_of;
-
-sub useradd_defaults {
-    my ($file) = @_;
-    my @entries = map { $_->[1] =~ /^([A-Z_]+)=(.*)/ ? [$1, "set", $file, $_->[0], "", $2] : () } numbered_lines($file);
-    return @entries, [undef, "target", $file];
-}
 
 sub without_secrets {
     my ($text) = @_;
@@ -29,13 +10,18 @@ sub without_secrets {
     return $text;
 }
 
-each_subject(sub {
-    my ($subject) = @_;
-    my ($syntax, $file, $detail, $key) = split / /, $subject;
-    for my $entry (@{ $entries_of{"$syntax $file"} //= [$parsers{$syntax}->($file, $detail)] }) {
-        my ($name, $kind, $path, $number, $scope, $value, @more) = @$entry;
-        next if defined $name && $name ne $key;
-        not_understood($path, $number) if $kind eq "invalid";
-        row($kind, $path, $number // 0, $scope, without_secrets($value // ""), @more);
-    }
-});
+# Prints all subjects, given the parser of each syntax.
+sub print_settings {
+    my %parsers = @_;
+    my %entries_of;
+    return each_subject(sub {
+        my ($subject) = @_;
+        my ($syntax, $file, $detail, $key) = split / /, $subject;
+        for my $entry (@{ $entries_of{"$syntax $file"} //= [$parsers{$syntax}->($file, $detail)] }) {
+            my ($name, $kind, $path, $number, $scope, $value, @more) = @$entry;
+            next if defined $name && $name ne $key;
+            not_understood($path, $number) if $kind eq "invalid";
+            row($kind, $path, $number // 0, $scope, without_secrets($value // ""), @more);
+        }
+    });
+}

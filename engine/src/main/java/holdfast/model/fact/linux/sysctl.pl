@@ -1,3 +1,4 @@
+# requires: files programs fact-rows
 # Arguments: paths below /proc/sys, which may contain *. Prints their running values, the lines of the files that
 # systemd-sysctl reads at the next boot, and what a fix must know.
 my $secret = qr/(?:tcp_fastopen_key|stable_secret)/;

@@ -1,3 +1,4 @@
+# requires: sections programs fact-rows units
 # Arguments: unit names. Prints the state of each, and of the units that starting or stopping it would affect.
 my @stops = qw(RequiredBy RequisiteOf BoundBy ConsistsOf PropagatesStopTo);
 my @conflicts = qw(Conflicts ConflictedBy);

@@ -7,6 +7,7 @@ import holdfast.model.accounts.PlannedLoss;
 import holdfast.operation.fix.node.NodeScript;
 import holdfast.operation.fix.plan.PlanException.RefusalReason;
 import holdfast.remote.node.NodeException;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
@@ -24,7 +25,8 @@ public final class PlanQueries {
 
     private static final String FUNCTIONS = "mentions_text=%s\n%s"
             .formatted(
-                    Shell.quote(ScriptFile.beside(PlanQueries.class, "mentions.pl")),
+                    Shell.quote(
+                            PerlScript.beside(PlanQueries.class, "mentions.pl").text()),
                     ScriptFile.beside(PlanQueries.class, "users.sh"));
 
     /** The output can contain all firewall rules, twice. */

@@ -14,9 +14,9 @@ import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Phase;
 import holdfast.remote.node.Target;
 import holdfast.remote.probe.FieldSyntax;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.RowFormat;
 import holdfast.remote.probe.ScriptFile;
-import holdfast.remote.probe.SourceReader;
 import holdfast.remote.session.RootSession;
 import holdfast.remote.session.Sessions;
 import java.time.Duration;
@@ -29,10 +29,11 @@ import java.util.regex.Pattern;
 /** Finds the {@link HealthItem}s of one node, and tests them once. */
 public record HealthTester(Sessions sessions, Target node, RootSession session) {
 
-    private static final String FUNCTIONS = "peer_ssh_text=%s\ndatacenter_text=%s\n%s%s%s"
+    private static final String FUNCTIONS = "peer_ssh_text=%s\nnetworks_text=%s\n%s%s%s"
             .formatted(
                     Shell.quote(MemberLogins.NETWORK_SSH),
-                    Shell.quote(SourceReader.code(SourceReader.DATACENTER)),
+                    Shell.quote(
+                            PerlScript.beside(HealthTester.class, "networks.pl").text()),
                     MemberLogins.NETWORK_SSH,
                     PasswordLogins.FUNCTIONS,
                     PmxcfsMount.FUNCTIONS + Nat.FUNCTIONS + ScriptFile.beside(HealthTester.class, "health.sh"));

@@ -3,6 +3,7 @@ package holdfast.operation.fix.node;
 import holdfast.base.text.Shell;
 import holdfast.operation.fix.plan.Stage;
 import holdfast.operation.fix.plan.TargetPlan;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.remedy.Change;
 import java.util.List;
@@ -38,7 +39,8 @@ public final class PasswordLogins {
 
     private static final String SCRIPT = "api_login_text=%s\n%s"
             .formatted(
-                    Shell.quote(ScriptFile.beside(PasswordLogins.class, "api-login.pl")),
+                    Shell.quote(PerlScript.beside(PasswordLogins.class, "api-login.pl")
+                            .text()),
                     ScriptFile.beside(PasswordLogins.class, "passwords.sh"));
 
     public static final String FUNCTIONS =

@@ -17,7 +17,7 @@ discover() {
         if (index(ports, " " port " ") && !seen[$3, $4]++ && ++n <= 2000) print "@client", $3, $4 }'
     if command -v ceph >/dev/null && grep -qs '^[[:space:]]*mon[ _]host' /etc/pve/ceph.conf; then echo '@ceph'; fi
     # test_writable reports a hung /etc/pve.
-    timeout -k 2 10 perl -0777 -n -e "${datacenter_text:?}" -e 'print "\@network $_\n" for datacenter_networks($_)' /etc/pve/datacenter.cfg 2>/dev/null
+    timeout -k 2 10 perl -0777 -n -e "${networks_text:?}" /etc/pve/datacenter.cfg 2>/dev/null
     translates "$(nat_rules)" || return 0
     echo '@nat'
     [ -n "$(default_route via)" ] || return 0

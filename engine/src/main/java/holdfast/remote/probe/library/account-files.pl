@@ -1,4 +1,5 @@
-# Reads the files of local accounts. Requires lines.pl. The callers keep password hashes on the node.
+# requires: files lines
+# Reads the files of local accounts. The callers keep password hashes on the node.
 
 # The entries of a file such as /etc/passwd, each as its line number and fields.
 sub account_entries {

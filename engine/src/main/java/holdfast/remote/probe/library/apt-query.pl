@@ -1,3 +1,4 @@
+# requires: programs
 # Returns the output and status of an apt program. apt validates and reuses its cache of the lists, but reads dpkg's
 # status itself. It writes neither cache if the directory of pkgcache is missing; an empty pkgcache is not enough.
 sub apt_query {

@@ -1,3 +1,4 @@
+# requires: sections
 # Reads files.
 
 # Returns the raw bytes of a file, or nothing if it cannot be read.

@@ -1,3 +1,4 @@
+# requires: sections
 # For a daily probe, before it prints anything: exits if these files (or texts, given by reference) are unchanged since the cached output.
 sub inputs {
     my @inputs = @_;

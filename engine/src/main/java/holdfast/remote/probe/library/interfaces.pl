@@ -1,3 +1,4 @@
+# requires: files
 # Reads /etc/network/interfaces.
 
 # The lines of an interfaces(5) file and of those that it includes. Only the options that are evaluated keep their values: others may be secret.

@@ -1,4 +1,5 @@
-# Reads key files as sshd does. Requires sections.pl.
+# requires: files programs
+# Reads key files as sshd does.
 
 # Resolves the symbolic links in a path.
 sub real_path {

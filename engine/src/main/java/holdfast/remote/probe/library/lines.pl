@@ -1,3 +1,4 @@
+# requires: files
 # Reads configuration files by line, for the other readers.
 
 # The lines of a file, each with its number. A missing file has none.

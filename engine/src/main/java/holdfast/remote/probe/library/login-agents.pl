@@ -1,3 +1,4 @@
+# requires: sections files programs processes
 # Finds agents that accept SSH logins by their own rules, without sshd and its keys.
 
 # Tailscale as a plain network does not count. Its other preferences stay on the node.

@@ -1,3 +1,4 @@
+# requires: files programs
 # Returns all rows of a name service database such as passwd, and whether the list is complete: getent may not enumerate
 # a directory service.
 sub rows_of {

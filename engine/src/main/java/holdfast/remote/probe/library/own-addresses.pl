@@ -1,3 +1,4 @@
+# requires: files
 # All addresses of the node itself, IPv6 ones in their short form.
 sub own_addresses {
     my @own = (slurp("/proc/net/fib_trie") // "") =~ /\|-- (\S+)\n\s+\/32 host LOCAL/g;

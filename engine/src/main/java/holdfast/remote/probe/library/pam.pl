@@ -1,4 +1,5 @@
-# Reads the files of PAM services. Requires lines.pl.
+# requires: lines
+# Reads the files of PAM services.
 
 # The rules of one file, each as line, type, control, module and arguments (pam.conf(5)).
 sub pam_rules {

@@ -1,3 +1,4 @@
+# requires: sections files
 # The PIDs of all processes with a matching name, including those in containers.
 sub processes {
     my ($named) = @_;

@@ -1,3 +1,4 @@
+# requires: sections
 # Runs programs.
 
 sub installed { my ($program) = @_; return grep { -x "$_/$program" } split /:/, $ENV{PATH} // "" }

@@ -1,3 +1,4 @@
+# requires: files programs
 # Returns each certificate in a text. A key that is stored with them is left out.
 sub pem_blocks {
     my ($text) = @_;

@@ -1,6 +1,7 @@
-# Reads sshd's process, options and settings, and whether it has loaded its files. Requires sections.pl.
+# requires: files programs units
+# Reads sshd's process, options and settings, and whether it has loaded its files.
 
-# Returns the properties of ssh.service and ssh.socket. Both are empty if systemd did not respond, or does not run. Requires units.pl.
+# Returns the properties of ssh.service and ssh.socket. Both are empty if systemd did not respond, or does not run.
 sub sshd_units {
     my ($text, $status) = show_units("MainPID,ActiveState,ExecMainStartTimestampMonotonic,ExecReload", "--timestamp=unix", "ssh.service", "ssh.socket");
     my ($service, $socket) = $status ? () : unit_properties($text);

@@ -1,3 +1,4 @@
+# requires: files
 # Finds the files that a sudoers file includes (sudoers(5)).
 
 # Returns the path that a line of this file includes, and whether it is a directory; nothing for another line.

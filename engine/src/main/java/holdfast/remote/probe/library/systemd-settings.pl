@@ -1,4 +1,5 @@
-# Reads the configuration of a systemd daemon, such as journald.conf. Requires lines.pl.
+# requires: files lines
+# Reads the configuration of a systemd daemon, such as journald.conf.
 # An entry is a key, its kind, file, line, scope and value, as setting.pl describes.
 
 # The main file, then the drop-ins of all directories by name. Of files with the same name, only the first is read.

@@ -1,3 +1,4 @@
+# requires: files
 # Returns the rules of TCP wrappers in their order: file, line number, daemons, clients and the deciding option, separated by
 # tabs. Commands stay on the node. A file that cannot be read, or the rest of a very long one, is one rule for unknown clients.
 sub tcp_wrappers {

@@ -1,3 +1,4 @@
+# requires: programs
 # Reads the state of systemd units. UnitProperties.java parses the same output on the controller.
 
 # Returns the output and exit status of systemctl for these properties, which are separated by commas.

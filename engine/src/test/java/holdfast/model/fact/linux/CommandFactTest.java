@@ -5,8 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import holdfast.audit.check.Verdict;
 import holdfast.model.fact.FactProbe;
 import holdfast.model.fact.Rows;
+import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.ProbeCommand;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.testkit.FactBench;
 import holdfast.testkit.ScriptNode;
 import java.nio.file.Path;
@@ -90,7 +91,7 @@ final class CommandFactTest {
     @Test
     void resultsAreInTheOrderOfTheCommands() {
         FactProbe<Rows> reader = FactProbe.bySubject(
-                "command", ScriptFile.beside(CommandFact.class, "command.pl"), Duration.ofSeconds(20));
+                "command", Perl.command(PerlScript.beside(CommandFact.class, "command.pl")), Duration.ofSeconds(20));
         ProbeCommand command = ProbeCommand.merge(
                         reader.reading("9 sleep 0.2", "9 true").commands().toList())
                 .getFirst();

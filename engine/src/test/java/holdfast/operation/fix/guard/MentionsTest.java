@@ -3,6 +3,7 @@ package holdfast.operation.fix.guard;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.remote.probe.PerlScript;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +26,9 @@ final class MentionsTest {
     private List<String> search() throws IOException, InterruptedException {
         Process perl = new ProcessBuilder(
                         "perl",
-                        "src/main/java/holdfast/operation/fix/guard/mentions.pl",
+                        "-e",
+                        PerlScript.beside(PlanQueries.class, "mentions.pl").text(),
+                        "--",
                         "\\bldapsearch\\b",
                         root + "/etc",
                         root + "/none")

@@ -10,17 +10,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The cases in which the former readers of one source disagreed with each other or with the program. */
-final class SourceReaderTest {
+final class PerlLibraryTest {
 
     @TempDir
     private Path directory;
 
-    private String read(SourceReader reader, String name, String content, String script)
+    private String read(String parts, String name, String content, String script)
             throws IOException, InterruptedException {
         Path file = directory.resolve(name);
         Files.createDirectories(directory.resolve("etc/systemd"));
         Files.writeString(file, content);
-        Process perl = new ProcessBuilder("sh", "-c", Perl.command(SourceReader.code(reader) + script, file.toString()))
+        String command = InlineScript.command("# requires: %s\n%s".formatted(parts, script), file.toString());
+        Process perl = new ProcessBuilder("sh", "-c", command)
                 .redirectErrorStream(true)
                 .start();
         String output = new String(perl.getInputStream().readAllBytes(), UTF_8);
@@ -37,7 +38,7 @@ final class SourceReaderTest {
                 #replication: secure,network=10.3.0.0/24
                 """;
 
-        assertThat(read(SourceReader.DATACENTER, "datacenter.cfg", text, """
+        assertThat(read("files datacenter", "datacenter.cfg", text, """
                         my $text = needed($ARGV[0]);
                         print datacenter_lines($text, qr/^migration/), datacenter_networks($text);
                         """))
@@ -48,7 +49,7 @@ final class SourceReaderTest {
     void systemdSettingContinuesOnTheNextLine() throws IOException, InterruptedException {
         String text = "[Upload]\nURL=\\\n# a comment\n  https://logs\n[Other]\nURL=wrong\n";
 
-        assertThat(read(SourceReader.SYSTEMD_SETTINGS, "etc/systemd/journal-upload.conf", text, """
+        assertThat(read("systemd-settings", "etc/systemd/journal-upload.conf", text, """
                         print map { "$_->[0]=$_->[5];" } grep { defined $_->[0] } systemd_settings($ARGV[0], "Upload");
                         """))
                 .isEqualTo("URL=https://logs;");
@@ -56,7 +57,7 @@ final class SourceReaderTest {
 
     @Test
     void firstEntryOfAnAccountCounts() throws IOException, InterruptedException {
-        assertThat(read(SourceReader.ACCOUNT_FILES, "shadow", "# a comment\n\nbob::1::::::\nbob:!:2::::::\n", """
+        assertThat(read("account-files", "shadow", "# a comment\n\nbob::1::::::\nbob:!:2::::::\n", """
                         my %shadow = by_account(account_entries($ARGV[0]));
                         print join("|", keys %shadow, @{ $shadow{bob} }[0, 2, 3]);
                         """))

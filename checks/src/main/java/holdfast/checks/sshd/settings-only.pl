@@ -1,0 +1,3 @@
+# requires: sections ./effective
+# Ends the output of effective.pl, for a probe that does not continue with keys.pl.
+section("finished");

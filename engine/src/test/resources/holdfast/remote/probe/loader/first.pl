@@ -1,0 +1,2 @@
+# requires: sections
+print "first ";

@@ -1,0 +1,2 @@
+# requires: ./second ./first sections
+print "main";

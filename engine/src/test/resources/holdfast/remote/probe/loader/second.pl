@@ -1,0 +1,2 @@
+# requires: files ./first
+print "second ";
