@@ -1,4 +1,4 @@
-# requires: sections files programs
+# requires: sections files directories programs
 # Reads the record of the last configuration backup, checks that its file still exists, lists the backups that other users
 # can read, and looks for other backup jobs. The argument is exposed-backups.sh.
 my ($list_exposed) = @ARGV;
@@ -47,9 +47,8 @@ section("untested", $last && -e $script && (stat _)[9] > (stat "$state/last")[9]
 # call.
 my $copying = "proxmox-backup-client|borg(?:matic)?|restic|kopia|duplicity|rsnapshot|rsync|rclone|scp|tar|cp|sqlite3";
 sub commands { my $text = slurp($_[0]) // ""; $text =~ s/^\s*[#;].*//mg; return $text }
-sub inside { my ($place) = @_; opendir(my $all, $place) or return; return map { "$place/$_" } sort grep { !/^\./ } readdir $all }
-my @jobs = ("/etc/crontab", map { inside($_) } "/var/spool/cron/crontabs", map { "/etc/cron.$_" } qw(d hourly daily weekly monthly));
-push @jobs, map { m{([^/]+)\.timer$} && $1 ne "holdfast-backup" ? "/etc/systemd/system/$1.service" : () } inside("/etc/systemd/system/timers.target.wants");
+my @jobs = ("/etc/crontab", map { paths_in($_) } "/var/spool/cron/crontabs", map { "/etc/cron.$_" } qw(d hourly daily weekly monthly));
+push @jobs, map { m{([^/]+)\.timer$} && $1 ne "holdfast-backup" ? "/etc/systemd/system/$1.service" : () } paths_in("/etc/systemd/system/timers.target.wants");
 # Returns a job's text without the paths that cannot be the source of a configuration backup: destinations, certificates
 # and service names.
 sub sources {

@@ -1,4 +1,4 @@
-# requires: sections files programs etc-pve inputs own-addresses storages ./archive-owner
+# requires: sections files directories programs etc-pve inputs own-addresses storages ./archive-owner
 # Lists the newest backup of each guest on each storage, as Proxmox VE reports them.
 # StoredBackups.java describes the rows.
 mounted();
@@ -53,9 +53,7 @@ sub is_remote { return $remote_type{ $_[0]{type} } || $remote_fs{ mount_of($_[0]
 sub local_archives {
     my ($storage) = @_;
     return if $remote_type{ $storage->{type} } || !$local_fs{ mount_of($storage)->[0] };
-    my $directory = backup_directory($storage);
-    opendir(my $files, $directory) or return;
-    return map { "$directory/$_" } sort grep { /\.(?:vma|tar|tgz)(?:\.\w+)?$/ } readdir $files;
+    return grep { /\.(?:vma|tar|tgz)(?:\.\w+)?$/ } paths_in(backup_directory($storage));
 }
 
 # A guest's version in .vmlist changes with its configuration. For a remote storage, only this node's own tasks indicate

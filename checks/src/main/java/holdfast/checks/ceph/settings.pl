@@ -1,4 +1,4 @@
-# requires: sections programs
+# requires: sections directories programs
 # Queries each running Ceph daemon of this node for the settings that are named as arguments.
 # The ceph command would cost 0.2 s for each query, so this speaks the protocol of the admin socket: a JSON command that
 # ends with a zero byte, and a response after its length (Ceph, src/common/admin_socket.cc).
@@ -23,8 +23,7 @@ sub query {
 
 # Rows: DAEMON KEY VALUE
 sub settings {
-    opendir(my $all, "/run/ceph") or return;
-    for my $daemon (sort map { /^ceph-((?:mon|mgr|osd|mds)[.].+)[.]asok$/ } readdir $all) {
+    for my $daemon (sort map { /^ceph-((?:mon|mgr|osd|mds)[.].+)[.]asok$/ } entries("/run/ceph")) {
         for my $key (@keys) {
             print "$daemon $key $_\n" for query("/run/ceph/ceph-$daemon.asok", $key);
         }

@@ -1,4 +1,4 @@
-# requires: sections files programs own-addresses processes
+# requires: sections files directories programs own-addresses processes
 # Lists the clients of the node's services. Each line has "allowed" (by the service's configuration) or "seen"
 # (by the service), the protocol, the port, the client and the origin. A client that is no network is printed as written.
 $time_limit = 3;
@@ -30,8 +30,7 @@ sub text { my ($patterns) = @_; return join "\n", map { (slurp($_) // "") =~ s/#
 sub files {
     my ($pattern) = @_;
     my ($directory, $suffix) = $pattern =~ m{^(.*)/\*(.*)} or return $pattern;
-    opendir(my $all, $directory) or return;
-    return map { "$directory/$_" } grep { /^[^.].*\Q$suffix\E$/ } readdir $all;
+    return grep { /\Q$suffix\E$/ } paths_in($directory);
 }
 
 # Samba and rsync serve any host unless each share has a list, and the hosts in neither list if there are two.

@@ -1,4 +1,4 @@
-# requires: sections files programs
+# requires: sections files directories programs
 # Observes the firewall's daemons, which report errors only in the journal. proxmox-firewall loads its files every five
 # seconds, and is never run: before version 1.1.0 it ignores its arguments and starts a second daemon.
 sub uses_nftables {
@@ -34,11 +34,7 @@ sub next_update {
     return;
 }
 sub last_edit {
-    my @files = ("/etc/pve/local/host.fw");
-    for my $directory ("/etc/pve/firewall", "/etc/pve/sdn/firewall") {
-        opendir(my $all, $directory) or next;
-        push @files, map { "$directory/$_" } grep { /\.fw$/ } readdir $all;
-    }
+    my @files = ("/etc/pve/local/host.fw", grep { /\.fw$/ } map { paths_in($_) } "/etc/pve/firewall", "/etc/pve/sdn/firewall");
     return (sort { $b <=> $a } map { (stat)[9] // 0 } @files)[0];
 }
 # The daemon's error for the present files, or "". Waits only after a recent error or edit.

@@ -1,4 +1,4 @@
-# requires: files
+# requires: files directories
 # Lists this node's guests whose own firewall starts to filter with the datacenter's, and what stays open. With the
 # argument "unconfigured", only those that accept nothing and have no input policy.
 my $unconfigured = @ARGV && $ARGV[0] eq "unconfigured";
@@ -36,5 +36,4 @@ sub report {
     my $kept = !$closed && ($policy // "") eq "accept" ? "all that no rule blocks" : join(" and ", @$open) || "nothing";
     return "$guest (open: $kept" . ($option{macfilter} // 1 ? "; its MAC filter drops other MAC addresses" : "") . ")\n";
 }
-opendir(my $all, "/etc/pve/firewall") or exit 0;
-print report($_) for sort { $a <=> $b } map { /^(\d+)\.fw$/ } readdir $all;
+print report($_) for sort { $a <=> $b } map { /^(\d+)\.fw$/ } entries("/etc/pve/firewall");

@@ -1,11 +1,10 @@
-# requires: sections files programs ./daemon
+# requires: sections files directories programs ./daemon
 # Queries the parser of pve-firewall for the lines that it ignores; the daemon discards most of its warnings.
 
 # Returns the type and the rules of each guest of this node that has its firewall enabled.
 sub guest_files {
     my %files;
-    opendir(my $directory, "/etc/pve/firewall") or return;
-    for my $id (map { /^(\d+)\.fw\z/ } readdir $directory) {
+    for my $id (map { /^(\d+)\.fw\z/ } entries("/etc/pve/firewall")) {
         my $type = -e "/etc/pve/local/lxc/$id.conf" ? "ct" : -e "/etc/pve/local/qemu-server/$id.conf" ? "vm" : next;
         my $text = needed("/etc/pve/firewall/$id.fw");
         $files{$id} = [$type, $text] if $text =~ /^[ \t]*enable:[ \t]*1/mi;

@@ -1,4 +1,4 @@
-# requires: sections files programs own-addresses processes
+# requires: sections files directories programs own-addresses processes
 # Lists the sockets at which the node's tunnels end. Each line has the tunnel, its need, the protocol, the port, the program
 # and the peers, separated by tabs. A tunnel is an interface, the remote network of an IPsec policy, or "login" for a
 # local program that relays this login. No key and no command line is printed.
@@ -10,7 +10,6 @@ local $time_limit = 5;
 my @rows;
 my %own = map { ($_ => 1) } own_addresses();
 my ($ephemeral) = (slurp("/proc/sys/net/ipv4/ip_local_port_range") // "32768") =~ /(\d+)/;
-sub names { my ($directory) = @_; opendir(my $all, $directory) or return; my @names = sort grep { !/^\./ } readdir $all; return @names }
 sub is_loopback { my ($address) = @_; return $address =~ /^(?:127\.|::1$)/ }
 sub endpoint { my ($text) = @_; return $text =~ s/[][]|%[^:]*//gr =~ /^(?:::ffff:)?(.*):([\d*]+)$/ }
 sub row { my @fields = @_; return push @rows, [@fields] }
@@ -65,7 +64,7 @@ sub of_process {
 sub netbird_port {
     my ($link) = @_;
     return if -e "/etc/wireguard/$link.conf" || !processes("netbird");
-    my @files = ("/etc/netbird/config.json", map { "/var/lib/netbird/$_" } grep { /\.json$/ } names("/var/lib/netbird"));
+    my @files = ("/etc/netbird/config.json", map { "/var/lib/netbird/$_" } grep { /\.json$/ } entries("/var/lib/netbird"));
     my ($profile) = grep { /"WgIface":\s*"\Q$link\E"/ } map { slurp($_) // "" } @files;
     return if !defined $profile && $link ne "wt0";
     return ($profile // "") =~ /"WgPort":\s*([1-9]\d{0,4})\b/ ? $1 : 51_820;
@@ -96,8 +95,8 @@ sub wireguard {
 my %holders;
 sub holders {
     my ($link) = @_;
-    for my $pid (%holders ? () : grep { /^\d+$/ } names("/proc")) {
-        for my $file (grep { (readlink("/proc/$pid/fd/$_") // "") =~ m{/tun$} } names("/proc/$pid/fd")) {
+    for my $pid (%holders ? () : grep { /^\d+$/ } entries("/proc")) {
+        for my $file (grep { (readlink("/proc/$pid/fd/$_") // "") =~ m{/tun$} } entries("/proc/$pid/fd")) {
             $holders{$_}{$pid} = 1 for (slurp("/proc/$pid/fdinfo/$file") // "") =~ /^iff:\s*(\S+)/mg;
         }
     }
@@ -156,7 +155,7 @@ sub udp_peers {
     return %peers;
 }
 
-of_link($_) for grep { !/^(?:tap|veth|fwbr|fwpr|fwln)\d+[ip]\d+$/ } names("/sys/class/net");
+of_link($_) for grep { !/^(?:tap|veth|fwbr|fwpr|fwln)\d+[ip]\d+$/ } entries("/sys/class/net");
 of_login();
 of_ipsec();
 my @udp = grep { $_->[2] eq "udp" && $_->[1] ne "outward" } @rows;

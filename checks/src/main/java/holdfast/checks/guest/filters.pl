@@ -1,4 +1,4 @@
-# requires: sections files programs etc-pve
+# requires: sections files directories programs etc-pve
 # Prints which interfaces of running guests the kernel filters, and the firewall options of this node's guests.
 mounted();
 sub options { my ($text) = @_; return $text =~ /^\s*\[options\][^\n]*\n(.*?)(?:^\s*\[|\z)/msi ? $1 : "" }
@@ -9,8 +9,7 @@ sub listing { my @command = @_; my ($text, $status) = output(@command); give_up(
 my $nftables = enabled("nftables", needed("/etc/pve/local/host.fw")) && -x "/usr/libexec/proxmox/proxmox-firewall";
 my $configured = "";
 if (enabled("enable", needed("/etc/pve/firewall/cluster.fw"))) {
-    opendir(my $directory, "/etc/pve/firewall") or give_up("/etc/pve/firewall: $!");
-    for my $id (sort map { /^(\d{1,9})\.fw$/ } readdir $directory) {
+    for my $id (sort map { /^(\d{1,9})\.fw$/ } needed_entries("/etc/pve/firewall")) {
         next unless -e "/etc/pve/local/qemu-server/$id.conf" || -e "/etc/pve/local/lxc/$id.conf";
         my $text = needed("/etc/pve/firewall/$id.fw");
         next unless enabled("enable", $text);
@@ -21,8 +20,7 @@ if (enabled("enable", needed("/etc/pve/firewall/cluster.fw"))) {
     absent("configured");
 }
 
-opendir(my $interfaces, "/sys/class/net") or give_up("/sys/class/net: $!");
-my @links = sort grep { /^(?:tap|veth)\d+i\d+\z/ } readdir $interfaces;
+my @links = grep { /^(?:tap|veth)\d+i\d+\z/ } needed_entries("/sys/class/net");
 my (%filtered, %sources);
 # iptables sees a guest's packets only on its firewall bridge. It has chains for a guest whose firewall is off, too: only
 # those of an enabled one clear the mark (pve-firewall, PVE/Firewall.pm, ruleset_create_vm_chain).

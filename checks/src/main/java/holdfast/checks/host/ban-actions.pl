@@ -1,4 +1,4 @@
-# requires: files programs
+# requires: files directories programs
 # Examines fail2ban's ban actions without running them.
 # An action's commands can contain API keys, so only names of actions, programs and chains are printed.
 
@@ -74,8 +74,8 @@ sub action_settings {
     my @jails = @_;
     my %applies = map { $_ => 1 } "DEFAULT", @jails;
     my @found;
-    opendir(my $directory, "/etc/fail2ban/jail.d") or return;
-    my @files = map { "/etc/fail2ban/jail.d/$_" } sort grep { /[.](?:conf|local)\z/ && !/holdfast|^defaults-debian/ } readdir $directory;
+    my $names = read_directory("/etc/fail2ban/jail.d") // return;
+    my @files = map { "/etc/fail2ban/jail.d/$_" } grep { /[.](?:conf|local)\z/ && !/holdfast|^defaults-debian/ } @$names;
     for my $file ("/etc/fail2ban/jail.local", @files) {
         my ($number, $section) = (0, "");
         for my $line (split /\n/, needed($file)) {

@@ -1,12 +1,11 @@
-# requires: sections files programs pam
+# requires: sections files directories programs pam
 # Lists the administrators whom pam_faillock has locked out.
 # The module counts an attempt whenever it is asked, so this applies its rules to its records (pam_faillock(8)).
 $time_limit = 15;
 my %locks;
 for my $arguments (map { module_uses($_, 0) } qw(proxmox-ve-auth other sshd login)) {
     my %setting = lock_settings(@$arguments);
-    opendir(my $directory, $setting{dir}) or next;
-    for my $user (grep { /^\w[\w.@-]*\z/a && !exists $locks{$_} && -s "$setting{dir}/$_" } readdir $directory) {
+    for my $user (grep { /^\w[\w.@-]*\z/a && !exists $locks{$_} && -s "$setting{dir}/$_" } entries($setting{dir})) {
         my $seconds = remaining_lock($user, %setting) // next;
         $locks{$user} = "$user\t$seconds\t$setting{dir}";
     }

@@ -1,4 +1,4 @@
-# requires: sections files programs corosync-key interfaces own-addresses
+# requires: sections files directories programs corosync-key interfaces own-addresses
 # Reads the host name, mounts and network that the next boot sets up.
 $time_limit = 3;
 sub first_line { my ($file) = @_; return ((slurp($file) // "") =~ /^([^\n]*)/)[0] // "" }
@@ -40,9 +40,8 @@ sub mounts {
 # Rows: an existing interface that the configuration names, and its kind.
 sub links {
     my ($interfaces) = @_;
-    opendir(my $all, "/sys/class/net") or give_up("/sys/class/net: $!");
     my %named = map { ($_ => 1, s/[.:].*//r => 1) } split " ", $interfaces;
-    my %links = map { ($_ => -d "/sys/class/net/$_/bridge" ? "bridge" : -d "/sys/class/net/$_/bonding" ? "bond" : "other") } grep { $named{$_} && !/^\./ } readdir $all;
+    my %links = map { ($_ => -d "/sys/class/net/$_/bridge" ? "bridge" : -d "/sys/class/net/$_/bonding" ? "bond" : "other") } grep { $named{$_} } needed_entries("/sys/class/net");
     # Only netlink knows alternative names.
     if (grep { !$links{$_} } $interfaces =~ / (e(?:n|th)\w+)/g) {
         $links{$_} = "other" for grep { $named{$_} } (output("ip", "-o", "link"))[0] =~ /\baltname (\S+)/g;

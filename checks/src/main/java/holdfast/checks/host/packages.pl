@@ -1,4 +1,4 @@
-# requires: sections files programs inputs
+# requires: sections files directories programs inputs
 # Lists the programs that differ from dpkg's checksums.
 my @schedules = ("/etc/apt/apt.conf.d", "/var/spool/cron/crontabs", map { "/etc/cron.$_" } qw(d hourly daily weekly monthly));
 my @interface = qw(/usr/share/javascript/proxmox-widget-toolkit/proxmoxlib.js /usr/share/pve-manager/js/pvemanagerlib.js);
@@ -67,8 +67,7 @@ sub triggers_of {
 
 sub files_in {
     my ($path) = @_;
-    opendir(my $directory, $path) or return;
-    return map { "$path/$_" } grep { !/^\.|\s/ } sort { $a cmp $b } readdir $directory;
+    return map { "$path/$_" } grep { !/\s/ } entries($path);
 }
 
 # Returns the text of a small file without its comments. A network file system or /etc/pve could hang.

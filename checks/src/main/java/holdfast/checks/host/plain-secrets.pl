@@ -1,4 +1,4 @@
-# requires: sections files programs etc-pve inputs storages
+# requires: sections files directories programs etc-pve inputs storages
 # Searches scripts, snippets, cron jobs, shell histories, logs and the journal for the secrets of live API tokens. Only a
 # token's id and a file's name are printed.
 # The search has a long time limit, which a hung /etc/pve must not use up.
@@ -64,8 +64,8 @@ sub walk {
     give_up("too many files to search for token secrets") if --$entries_left < 0 || $bytes_left < 0;
     my $size = (lstat $path)[7] or return;
     return search($path, $size, $only_scripts) if -f _;
-    return unless -d _ && $depth && opendir(my $directory, $path);
-    walk("$path/$_", $depth - 1, $only_scripts) for sort grep { !/^\.\.?\z/ } readdir $directory;
+    return unless -d _ && $depth;
+    walk("$path/$_", $depth - 1, $only_scripts) for @{ read_directory($path) // [] };
     return;
 }
 

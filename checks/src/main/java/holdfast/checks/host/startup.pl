@@ -1,4 +1,4 @@
-# requires: sections files programs own-addresses sshd-state ./host-setup
+# requires: sections files directories programs own-addresses sshd-state ./host-setup
 # Reads the boot loader, the kernels and sshd for the next boot. A boot partition is read from its raw device, because
 # mounting it would change the node.
 
@@ -142,8 +142,7 @@ sub grub_updates {
     return join("\n", @stale) || "updated";
 }
 
-opendir(my $boot, "/boot") or give_up("/boot: $!");
-section("boot", join "\n", map { (-s "/boot/$_" || 0) . " $_" } sort grep { /^(?:vmlinuz|initrd\.img)-/ } readdir $boot);
+section("boot", join "\n", map { (-s "/boot/$_" || 0) . " $_" } grep { /^(?:vmlinuz|initrd\.img)-/ } needed_entries("/boot"));
 section("pinned", first_line("/etc/kernel/next-boot-pin") || first_line("/etc/kernel/proxmox-boot-pin"));
 section("uefi", "", -d "/sys/firmware/efi" ? 0 : 1);
 if (-e "/etc/kernel/proxmox-boot-uuids") {

@@ -1,12 +1,7 @@
+# requires: directories
 # Counts the files that a shorter retention deletes. The arguments are "journal" and the days to keep, or "access-log" and
 # the number of rotated files to keep.
 my ($log, $kept) = @ARGV;
-
-sub paths_in {
-    my ($directory) = @_;
-    opendir(my $all, $directory) or return;
-    return map { "$directory/$_" } sort grep { !/^\./ } readdir $all;
-}
 
 my (@files, @staying);
 if ($log eq "journal") {

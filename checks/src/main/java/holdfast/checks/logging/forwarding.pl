@@ -1,4 +1,4 @@
-# requires: sections files programs units
+# requires: sections files directories programs units
 # Reads whether a forwarder sends logs to another host. Arguments: the collector's host and port, or two empty words;
 # the transport; and whether to write the marked line even if no known forwarder runs.
 # Only states and peer addresses leave the node: a forwarder's configuration can contain credentials.
@@ -9,11 +9,6 @@ my $inputs = "/etc/rsyslog.d/zz-holdfast-inputs.conf";
 my $ca = "/etc/rsyslog.d/holdfast-ca.pem";
 local $time_limit = 5;
 
-sub entries {
-    my ($directory) = @_;
-    opendir(my $all, $directory) or return;
-    return map { "$directory/$_" } grep { !/^[.]/ } readdir $all;
-}
 sub active_lines { my ($file) = @_; return needed($file) =~ s/^\s*#.*//mgr }
 
 my @names = qw(rsyslog syslog-ng systemd-journal-upload vector fluent-bit alloy promtail filebeat);
@@ -24,7 +19,7 @@ my @running = grep { $_->{ActiveState} eq "active" && $_->{MainPID} } @units;
 
 sub open_files {
     my %open;
-    for my $unit (@running) { $open{readlink($_) // ""} = $unit for entries("/proc/$unit->{MainPID}/fd") }
+    for my $unit (@running) { $open{readlink($_) // ""} = $unit for paths_in("/proc/$unit->{MainPID}/fd") }
     return %open;
 }
 
@@ -34,8 +29,8 @@ sub sources {
     my ($connections) = @_;
     my %open = open_files();
     my @senders = grep { $connections !~ / sending / || $connections =~ / sending \Q$_->{Id}\E / } @running;
-    my @files = map { readlink($_) // "" } map { entries("/proc/$_->{MainPID}/fd") } @senders;
-    my @children = map { split " ", needed("$_/children") } map { entries("/proc/$_->{MainPID}/task") } @senders;
+    my @files = map { readlink($_) // "" } map { paths_in("/proc/$_->{MainPID}/fd") } @senders;
+    my @children = map { split " ", needed("$_/children") } map { paths_in("/proc/$_->{MainPID}/task") } @senders;
     my $journal = active_lines($drop_in) =~ /imjournal/ || grep({ /[.]journal$/ } @files)
         || grep { needed("/proc/$_/comm") eq "journalctl\n" } @children;
     my $syslog = grep { $_->{Id} =~ /syslog/ } grep({ m{/log/(?:syslog|auth[.]log|messages)$} } @files) ? @running : @senders;
@@ -105,7 +100,7 @@ my ($links, $has_sent) = observe();
 # Rows for the operator's own inputs. A module can be loaded only once, before its inputs, and a file feeds only one input.
 sub own_inputs {
     my $main = active_lines("/etc/rsyslog.conf");
-    my $all = join "", $main, map { active_lines($_) } grep { /[.]conf$/ && $_ ne $drop_in && $_ ne $inputs } entries("/etc/rsyslog.d");
+    my $all = join "", $main, map { active_lines($_) } grep { /[.]conf$/ && $_ ne $drop_in && $_ ne $inputs } paths_in("/etc/rsyslog.d");
     my $load = qr/(?:load\s*=\s*"|ModLoad\s+)/i;
     my $logs = qr{pveproxy/(?:access[.]log|[*][.log]*)|pve/tasks/(?:index|[*])};
     my @read = $all =~ m{(?:file\s*=\s*"|InputFileName\s+)(/var/log/$logs)["\s]}gi;
@@ -121,7 +116,7 @@ sub protections {
 }
 
 my $library = $transport eq "tls" ? "lmnsd_ossl.so" : "imfile.so";
-sub driver { return (grep { -e "$_/rsyslog/$library" } entries("/usr/lib")) ? "driver\n" : () }
+sub driver { return (grep { -e "$_/rsyslog/$library" } paths_in("/usr/lib")) ? "driver\n" : () }
 section("state", join "",
     "rsyslog @{$units[0]}{qw(LoadState ActiveState UnitFileState)}\n",
     -l "/etc/systemd/system/multi-user.target.wants/rsyslog.service" ? "linked\n" : (),

@@ -1,8 +1,7 @@
-# requires: sections files programs inputs
+# requires: sections files directories programs inputs
 # Reads what logrotate would do with the API access log.
 my $log = "/var/log/pveproxy/access.log";
-my @files = ("/etc/logrotate.conf");
-if (opendir(my $all, "/etc/logrotate.d")) { push @files, map { "/etc/logrotate.d/$_" } sort grep { !/^[.]/ } readdir $all }
+my @files = ("/etc/logrotate.conf", paths_in("/etc/logrotate.d"));
 my $installed = installed("logrotate");
 inputs(\$installed, @files);
 

@@ -1,13 +1,8 @@
-# requires: sections files programs clocks
+# requires: sections files directories programs clocks
 # Reads how far back the logs reach. No log line leaves the node. Argument: the required days.
 my ($days) = @ARGV;
 
-sub names {
-    my ($directory) = @_;
-    return unless -d $directory;
-    opendir(my $all, $directory) or give_up("$directory: $!");
-    return readdir $all;
-}
+sub names { my ($directory) = @_; return -d $directory ? needed_entries($directory) : () }
 sub head {
     my ($file) = @_;
     open(my $in, "<:raw", $file) or return "";

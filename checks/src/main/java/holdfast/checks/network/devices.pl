@@ -1,4 +1,4 @@
-# requires: sections files programs datacenter etc-pve interfaces lines
+# requires: sections files directories programs datacenter etc-pve interfaces
 # Reads the node's addresses with their MTU, its bonds, and the networks of migration and Ceph.
 local $time_limit = 3;
 my $net = "/sys/class/net";

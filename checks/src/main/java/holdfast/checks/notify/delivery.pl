@@ -1,4 +1,4 @@
-# requires: sections files programs units
+# requires: sections files directories programs units
 # Reads the notification targets, determines which of them receive each kind of error, finds failed deliveries, and
 # counts old mail in the queue of Postfix.
 # Addresses, URLs, headers, rules, comments and the contents of mail stay on the node.
@@ -231,8 +231,8 @@ sub worker {
     my ($unit) = unit_properties($text);
     section("worker", ($unit->{LoadState} // "") eq "not-found" ? "not-found" : $unit->{ActiveState});
     my $queue = "/var/lib/pve-manager/notifications/queue";
-    opendir(my $all, $queue) or return;
-    return section("waiting", scalar grep { /^notification-/ && !/[.]broken$/ && time - ((stat "$queue/$_")[9] // time) > 3600 } readdir $all);
+    my $names = read_directory($queue) // return;
+    return section("waiting", scalar grep { /^notification-/ && !/[.]broken$/ && time - ((stat "$queue/$_")[9] // time) > 3600 } @$names);
 }
 worker();
 

@@ -1,4 +1,4 @@
-# requires: sections files programs datacenter name-service processes sshd-state
+# requires: sections files directories programs datacenter name-service processes sshd-state
 # Queries sshd's effective settings for each type of connection. Arguments: addresses in the admin networks, break-glass
 # users, outside addresses (each list separated by spaces), and then the relevant keywords, singly or separated by |.
 #
@@ -85,8 +85,7 @@ sub files {
         my $wanted = wild($name);
         my @deeper;
         for my $folder (@found) {
-            opendir(my $all, "$folder/") or next;
-            push @deeper, map { "$folder/$_" } sort grep { (!/^\./ || $name =~ /^\./) && /$wanted/ } readdir $all;
+            push @deeper, map { "$folder/$_" } grep { (!/^\./ || $name =~ /^\./) && /$wanted/ } @{ read_directory("$folder/") // [] };
         }
         @found = @deeper;
     }

@@ -1,6 +1,5 @@
-# requires: files
+# requires: files directories
 # Lists the disks that may have SMART data.
-sub entries { my ($directory) = @_; opendir(my $all, $directory) or return; return grep { !/^[.]/ } sort readdir $all }
 
 # The paths of a multipath device lead to remote storage, and a container sees the disks of its host.
 sub local_disks {

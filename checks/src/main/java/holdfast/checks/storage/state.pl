@@ -1,7 +1,6 @@
-# requires: sections files programs etc-pve storages
+# requires: sections files directories programs etc-pve storages
 # Reads the state of arrays, pools, file systems and storages.
 $time_limit = 3;
-sub entries { opendir(my $all, $_[0]) or return; return grep { !/^\./ } sort readdir $all }
 sub value { return (slurp($_[0]) // give_up("$_[0]: $!")) =~ s/\s+$//r }
 contents("container", "/run/systemd/container");
 # A container sees the arrays of its host.

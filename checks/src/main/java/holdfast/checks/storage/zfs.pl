@@ -1,4 +1,4 @@
-# requires: sections programs ./local-disks
+# requires: sections directories programs ./local-disks
 # Reads the status and the space of each ZFS pool.
 local $time_limit = 8;
 local $ENV{TZ} = "UTC";

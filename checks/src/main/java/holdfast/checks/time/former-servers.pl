@@ -1,4 +1,4 @@
-# requires: programs lines systemd-settings
+# requires: directories programs lines systemd-settings
 # Reads the servers of the time daemons that chrony replaces.
 
 # Assignments accumulate, and an empty one resets the list (timesyncd.conf(5)).

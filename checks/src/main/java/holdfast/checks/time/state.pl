@@ -1,4 +1,4 @@
-# requires: sections files programs processes units ./former-servers
+# requires: sections files directories programs processes units ./former-servers
 # Reads the state of the time daemons. Only running daemons are queried, because the tools of the others would fail to
 # connect.
 installed("systemctl") or give_up("systemctl is not installed: the time daemons cannot be listed", 127);
@@ -13,8 +13,7 @@ if (installed("chronyd")) {
 }
 my $wanted = "";
 for my $target (qw(multi-user sysinit)) {
-    opendir(my $units, "/etc/systemd/system/$target.target.wants") or next;
-    $wanted .= join "", map { "$_\n" } grep { /\.service$/ } readdir $units;
+    $wanted .= join "", map { "$_\n" } grep { /\.service$/ } entries("/etc/systemd/system/$target.target.wants");
 }
 section("wanted", $wanted);
 my ($units, $failed) = show_units("Id,LoadState,ActiveState,UnitFileState", map { "$_.service" } qw(chrony systemd-timesyncd ntpsec ntp openntpd));

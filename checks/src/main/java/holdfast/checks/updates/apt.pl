@@ -1,9 +1,7 @@
-# requires: sections files programs apt-query inputs ./apt-hooks
+# requires: sections files directories programs apt-query inputs ./apt-hooks
 # Reads apt's repositories, their keys and priorities, when each last responded, and the pending updates. Changes none of
 # apt's state.
 my $lists = "/var/lib/apt/lists";
-
-sub entries { my ($directory) = @_; opendir(my $all, $directory) or return; return map { "$directory/$_" } sort grep { !/^\./ } readdir $all }
 
 # Tests the lock without taking it: 5 is F_GETLK, 1 is F_WRLCK and 2 is F_UNLCK.
 sub is_updating {
@@ -28,7 +26,7 @@ sub files_of_repository {
     my ($uri, $suite) = @_;
     my $place = $uri =~ s{^[\w+]+://(?:.*\@)?}{}r =~ s{/+\z}{}r;
     my @files;
-    for my $file ("/etc/apt/sources.list", grep { /\.(?:list|sources)\z/ } entries("/etc/apt/sources.list.d")) {
+    for my $file ("/etc/apt/sources.list", grep { /\.(?:list|sources)\z/ } paths_in("/etc/apt/sources.list.d")) {
         my $text = (slurp($file) // "") =~ tr/\r//dr =~ s/^\s*?#.*\n?//mgr;
         my @entries = $file =~ /\.sources\z/ ? split(/\n\n+/, $text) : split(/\n/, $text);
         push @files, $file if grep { m{\Q$place\E/*\s} && /\s\Q$suite\E(?:\s|\z)/ && !/^Enabled:\s*(?:no|false)/mi } @entries;
@@ -57,11 +55,11 @@ give_up("apt is updating its package lists; scan again when it has finished") if
 
 my @tasks = (slurp("/var/log/pve/tasks/index") // "") =~ /^(UPID:\S+:aptupdate:.*)/mg;
 my $task = $tasks[-1] // "";
-my $stale = grep { /Release$/ && time - ((lstat)[10] // 0) > 3 * 86_400 } entries($lists);
-my @settings = ("/etc/apt/apt.conf", entries("/etc/apt/apt.conf.d"));
+my $stale = grep { /Release$/ && time - ((lstat)[10] // 0) > 3 * 86_400 } paths_in($lists);
+my @settings = ("/etc/apt/apt.conf", paths_in("/etc/apt/apt.conf.d"));
 inputs(hook_inputs(@settings), \$task, \$stale, $lists, "$lists/partial", "/var/lib/dpkg/status", "/etc/apt/sources.list", "/etc/apt/preferences", "/etc/apt/apt.conf",
-    "/etc/apt/trusted.gpg", "/etc/apt/auth.conf", (map { entries("/etc/apt/$_.d") } qw(sources.list preferences apt.conf trusted.gpg auth.conf)),
-    map { entries($_) } "/etc/apt/keyrings", "/usr/share/keyrings");
+    "/etc/apt/trusted.gpg", "/etc/apt/auth.conf", (map { paths_in("/etc/apt/$_.d") } qw(sources.list preferences apt.conf trusted.gpg auth.conf)),
+    map { paths_in($_) } "/etc/apt/keyrings", "/usr/share/keyrings");
 
 my $now = time;
 my (%relevant, %files_of_list);
@@ -205,7 +203,7 @@ sub list_dates {
 
 # The earliest time at which the node's files show a pending version as published. Debian's point releases repeat the
 # security updates in a list that rarely changes, and a downloaded package has the server's time.
-my %downloaded = map { m{([^/_]+_[^/_]+)_\w+[.]deb\z} ? ($1 =~ s/%3a/:/r => $_) : () } entries("/var/cache/apt/archives");
+my %downloaded = map { m{([^/_]+_[^/_]+)_\w+[.]deb\z} ? ($1 =~ s/%3a/:/r => $_) : () } paths_in("/var/cache/apt/archives");
 sub published {
     my ($name, $table) = @_;
     my (@times, $has_update);
@@ -235,7 +233,7 @@ for (@packages) {
     push @withheld, $name if grep { $relevant{$_} && ($priority{$_} // 0) >= 500 } $above =~ /^ {6,}-?\d+ (.+)/mg;
 }
 section("no-keyring") if !-s "/usr/share/keyrings/proxmox-archive-keyring.gpg";
-section("no-credentials") if !grep { (slurp($_) // "") =~ /enterprise\.proxmox\.com/ } "/etc/apt/auth.conf", grep { /\.conf\z/ } entries("/etc/apt/auth.conf.d");
+section("no-credentials") if !grep { (slurp($_) // "") =~ /enterprise\.proxmox\.com/ } "/etc/apt/auth.conf", grep { /\.conf\z/ } paths_in("/etc/apt/auth.conf.d");
 # Every node has Ceph's client, so only the services count.
 my ($ceph) = map { /^ceph(?:-base|-mon|-osd)?:\n +Installed: (?:\d+:)?(\d+)/ } @packages;
 section("ceph", $ceph) if $ceph;

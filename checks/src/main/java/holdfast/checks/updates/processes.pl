@@ -1,4 +1,4 @@
-# requires: sections files inputs
+# requires: sections files directories inputs
 # Lists the services and VMs that still map a deleted program or library.
 sub cgroup { my ($pid) = @_; return ((slurp("/proc/$pid/cgroup") // "") =~ m{^(?:0:|\d+:name=systemd):(/.+)}m)[0] // "" }
 
@@ -18,9 +18,8 @@ sub deleted {
 inputs("/var/lib/dpkg/status", \(slurp("/proc/sys/kernel/random/boot_id") // ""));
 my ($root) = cgroup(1) =~ m{^(.*)/init\.scope$} or give_up("systemd is not running, so processes cannot be assigned to services");
 my $namespace = readlink("/proc/1/ns/pid") // "";
-opendir(my $all, "/proc") or give_up("/proc: $!");
 my %stale;
-for my $pid (sort { $a <=> $b } grep { /^\d+$/ } readdir $all) {
+for my $pid (sort { $a <=> $b } grep { /^\d+$/ } needed_entries("/proc")) {
     # Containers and login sessions are in other control groups.
     my ($slice, $unit) = cgroup($pid) =~ m{^\Q$root\E/((?:[^/]+\.slice/)*)([^/]+)} or next;
     my $name = $slice eq "qemu.slice/" && $unit =~ /^(\d+)\.scope$/ ? "vm $1"

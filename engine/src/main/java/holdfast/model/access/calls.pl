@@ -1,4 +1,4 @@
-# requires: sections own-addresses
+# requires: sections directories own-addresses
 # Prints one page of the authenticated API calls in the access log, oldest first, and the cursor of the next page.
 # A cursor identifies a file by the checksum of its first line, which survives rotation and compression.
 my ($bytes, $period, $cursor, $reads, $by, $from, $pattern) = @ARGV;
@@ -23,8 +23,7 @@ sub as_utf8 { my ($text) = @_; utf8::decode($text); utf8::encode($text); return 
 sub age { my ($name) = @_; return $name =~ /log\.(\d+)/ ? $1 : $name =~ /log-([\d-]+)/ ? 1e15 - ($1 =~ tr/-//dr) : 0 }
 
 sub names {
-    opendir(my $all, $folder) or give_up("$folder: $!");
-    my @names = sort { age($b) <=> age($a) || $a cmp $b } grep { /^access\.log(?:[.-]\d[\d-]*(?:\.\w+)?)?$/ } readdir $all;
+    my @names = sort { age($b) <=> age($a) || $a cmp $b } grep { /^access\.log(?:[.-]\d[\d-]*(?:\.\w+)?)?$/ } needed_entries($folder);
     return @names;
 }
 

@@ -1,4 +1,4 @@
-# requires: sections files programs lines systemd-settings
+# requires: sections files directories programs systemd-settings
 # Reads whether logins and API requests are recorded, and where. No log line leaves the node.
 
 # Returns journald's settings, and the file of each.

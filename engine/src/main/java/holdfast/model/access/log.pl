@@ -1,4 +1,4 @@
-# requires: sections files own-addresses
+# requires: sections files directories own-addresses
 # Counts API usage by account, address and day. A node may have a million lines, so a line is fully parsed only if its
 # prefix before the hour is new. The two newest files are always read (of an oversized one, the last four times $bytes),
 # and older files until the total reaches $bytes.
@@ -8,8 +8,7 @@ my ($rows, $bytes) = @ARGV;
 my ($former, $offset, $sum, @waiting) = split / /, $ENV{before} // "";
 my $folder = "/var/log/pveproxy";
 give_up("$folder/access.log does not exist", 44) unless -e "$folder/access.log";
-opendir(my $all, $folder) or give_up("$folder: $!");
-my @rotated = sort { (stat "$folder/$b")[9] <=> (stat "$folder/$a")[9] || $a cmp $b } grep { /^access\.log[.-]/ } readdir $all;
+my @rotated = sort { (stat "$folder/$b")[9] <=> (stat "$folder/$a")[9] || $a cmp $b } grep { /^access\.log[.-]/ } needed_entries($folder);
 my ($keep) = (slurp("/etc/logrotate.d/pve") // "") =~ /^\s*rotate\s+(\d+)/m;
 my $is_complete = defined $keep && @rotated < $keep;
 my ($read, %uses, %days, %count, $partly, $cut, $bad, $unparsed) = 0;

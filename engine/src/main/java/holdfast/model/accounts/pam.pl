@@ -1,4 +1,4 @@
-# requires: files pam
+# requires: files directories pam
 # Finds what may refuse a login without holdfast being able to predict it.
 
 # "SERVICE TYPE MODULE" for each PAM module that can refuse a user and is not part of Debian's default configuration.
@@ -23,9 +23,9 @@ sub pam_may_refuse {
     my ($name, $control, $arguments, $file) = @_;
     # The common files reach pam_deny only after another module has failed.
     return $file !~ /^common-/ if $name eq "pam_deny";
-    return grep { (slurp($_) // "") =~ /^[^#\n]*\bmax(?:sys)?logins\b/m } "/etc/security/limits.conf", entries_of("/etc/security/limits.d") if $name eq "pam_limits";
+    return grep { (slurp($_) // "") =~ /^[^#\n]*\bmax(?:sys)?logins\b/m } "/etc/security/limits.conf", paths_in("/etc/security/limits.d") if $name eq "pam_limits";
     return $arguments =~ /file=/ if $name eq "pam_nologin";
-    return (slurp("/etc/security/access.conf") // "-") =~ /^\s*-/m || entries_of("/etc/security/access.d") || $arguments =~ /accessfile=/ if $name eq "pam_access";
+    return (slurp("/etc/security/access.conf") // "-") =~ /^\s*-/m || paths_in("/etc/security/access.d") || $arguments =~ /accessfile=/ if $name eq "pam_access";
     return grep { -s } faillock_files($arguments) if $name eq "pam_faillock";
     return !grep { $name eq "pam_$_" } qw(unix permit env loginuid selinux keyinit umask motd mail systemd faildelay mkhomedir lastlog lastlog2 cap);
 }
@@ -38,17 +38,10 @@ sub faillock_files {
     return map { ($directory // "/var/run/faillock") . "/$_" } @ARGV;
 }
 
-sub entries_of {
-    my ($path) = @_;
-    opendir(my $directory, $path) or return;
-    my @entries = map { "$path/$_" } sort grep { !/^\./ } readdir $directory;
-    return @entries;
-}
-
 # A checksum that changes whenever a file that affects logins changes.
 sub login_inputs {
     my @paths = map { "/etc/$_" } qw(passwd shadow group shells profile bash.bashrc hosts.allow hosts.deny ssh/sshrc);
-    push @paths, map { entries_of("/etc/$_") } qw(pam.d profile.d security security/access.d security/limits.d);
+    push @paths, map { paths_in("/etc/$_") } qw(pam.d profile.d security security/access.d security/limits.d);
     my %homes = (slurp("/etc/passwd") // "") =~ /^([^:\n]+)(?::[^:\n]*){4}:([^:\n]+)/mg;
     for my $home (grep { defined } @homes{@ARGV}) {
         push @paths, map { "$home/$_" } qw(.profile .bash_profile .bashrc .ssh/rc);

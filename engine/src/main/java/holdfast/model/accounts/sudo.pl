@@ -1,4 +1,4 @@
-# requires: sections files programs inputs name-service sudoers
+# requires: sections files directories programs inputs name-service sudoers
 # Lists what sudo allows each account. Arguments: the table of harmless commands, the commands that the policy accepts (one per line),
 # and users that a directory may not list.
 # A command's arguments may contain a password, so only its program is printed.
@@ -47,8 +47,8 @@ sub read_sudoers {
     my ($path) = @_;
     return if exists $sudoers{$path};
     $sudoers{$path} = "";
-    if (opendir(my $directory, $path)) {
-        read_sudoers("$path/$_") for sudoers_names(readdir $directory);
+    if (my $names = read_directory($path)) {
+        read_sudoers("$path/$_") for sudoers_names(@$names);
         return;
     }
     $sudoers{$path} = slurp($path) // "";
@@ -75,7 +75,7 @@ sub rules {
         my ($runas, $commands) = $line =~ /^\s+\((.*?)\) (.*)/;
         if (!defined $runas) { push @found, ["root", "-", "unrecognized", "-"]; next }
         my $targets = targets($runas);
-        for my $entry (entries($commands)) {
+        for my $entry (listed_commands($commands)) {
             my ($command, %tags) = @$entry;
             next if ($tags{NOTAFTER} // $now) lt $now;
             my $pending = ($tags{NOTBEFORE} // $now) gt $now;
@@ -99,7 +99,7 @@ sub without_all {
 }
 
 # The commands of a list, each with its tags and options. These also apply to the commands after it.
-sub entries {
+sub listed_commands {
     my ($list) = @_;
     my (%tags, @entries);
     for my $text ($list =~ /\G *((?:\\.|[^,]|,(?! ))+),?/g) {
@@ -173,7 +173,7 @@ sub packaged {
             # cvtsudoers expands aliases and prints commands as "sudo -l" does.
             for my $line (split /\n/, (output("cvtsudoers", "-e", "-f", "sudoers", "-s", "defaults,aliases", $file))[0]) {
                 my ($user, $list) = $line =~ /^(\S+) \S+ = (?:\(.*?\) )?(.*)/ or next;
-                $commands{"$user $_->[0]"} = 1 for entries($list);
+                $commands{"$user $_->[0]"} = 1 for listed_commands($list);
             }
         }
     }

@@ -1,6 +1,5 @@
-# requires: sections files programs
+# requires: sections files directories programs
 # The paths that rules.pl does not list: bridges, and tunnels and IP protocols other than TCP and UDP.
-sub entries { my ($directory) = @_; opendir(my $all, $directory) or return; my @names = sort grep { !/^\./ } readdir $all; return @names }
 sub is_set { my ($setting) = @_; return (slurp("/proc/sys/net/$setting") // "") =~ /^[1-9]/ }
 section("bridge-netfilter", join " ", grep { is_set("bridge/bridge-nf-call-$_") } "iptables", "ip6tables");
 

@@ -1,4 +1,4 @@
-# requires: sections files programs own-addresses sshd-state tcp-wrappers
+# requires: sections files directories programs own-addresses sshd-state tcp-wrappers
 # The kernel's rules for packets that are addressed to the node or routed by it; guests have thousands of others. Only what is
 # loaded is queried, because listing a missing table would load its module.
 # The optional argument is an address to look up in the sets that are too large to transfer.
@@ -64,8 +64,7 @@ sub bounded {
 # How guests are connected. With the Proxmox VE firewall each guest has its own bridge, linked to the main one by a veth
 # pair (pve-common, PVE/Network.pm, compute_fwbr_names). Manually created pairs are found by their ends.
 sub links {
-    opendir(my $all, "/sys/class/net") or return ("/sys/class/net: $!", 1);
-    my @links = sort grep { !/^\./ } readdir $all;
+    my @links = grep { !/^\./ } @{ read_directory("/sys/class/net") // return ("/sys/class/net: $!", 1) };
     return "" unless grep { /^(?:tap|veth)\d+i\d+\z/ } @links;
     my (%bridges, %ends, $printed);
     # In a VRF, the node's services respond only if tcp_l3mdev_accept is set.
@@ -226,9 +225,9 @@ if ($nftables && installed("nft")) {
 } elsif ($nftables) {
     rules("$_-nft", "$_-nft-save") for grep { installed("$_-nft-save") } "iptables", "ip6tables";
 }
-if ($uses{nat} && opendir(my $all, "/proc/sys/net/ipv4/conf")) {
+if (my $links = $uses{nat} && read_directory("/proc/sys/net/ipv4/conf")) {
     my $printed = (slurp("/proc/sys/net/ipv6/conf/all/forwarding") // "") =~ /^[1-9]/ ? "forwarding6 all\n" : "";
-    for my $link (sort grep { !/^(?:\.|fw(?:br|ln|pr)\d)/ } readdir $all) {
+    for my $link (grep { !/^(?:\.|fw(?:br|ln|pr)\d)/ } @$links) {
         $printed .= "$_ $link\n" for grep { (slurp("/proc/sys/net/ipv4/conf/$link/$_") // "") =~ /^[1-9]/ } qw(forwarding route_localnet);
     }
     bounded("switches", $printed);
@@ -273,7 +272,7 @@ if (!$found{filtering}) {
         $clients{"$1 $2\n"} = 1 if exists $listening{$1} && !$own{$2} && !$clients{"$1 $2\n"} && $listening{$1}++ < 50;
     }
     bounded("clients", $status ? $text : join("", sort keys %clients), $status);
-    if (opendir(my $all, "/sys/class/net")) { $found{fwbr} = 1 if grep { /^fwbr/ } readdir $all }
+    $found{fwbr} = 1 if grep { /^fwbr/ } entries("/sys/class/net");
     # Raw sockets have their IP protocol in the place of a port.
     my $raw = join "", map { slurp("/proc/net/$_") // "" } "raw", "raw6";
     $found{ospf} = 1 if $raw =~ /^\s*\d+: \w+:0059 /m;

@@ -1,12 +1,11 @@
-# requires: sections files etc-pve ./without-secrets
+# requires: sections files directories etc-pve ./without-secrets
 # Prints the cluster data in /etc/pve.
 mounted();
 conf("corosync.conf", "/etc/pve/corosync.conf");
 contents("vmlist", "/etc/pve/.vmlist");
 contents("manager", "/etc/pve/ha/manager_status");
-opendir(my $nodes, "/etc/pve/nodes") or give_up("/etc/pve/nodes: $!");
 my ($agents, $failed) = ("", 0);
-for my $node (sort readdir $nodes) {
+for my $node (needed_entries("/etc/pve/nodes")) {
     my $file = "/etc/pve/nodes/$node/lrm_status";
     next unless -e $file;
     my $text = slurp($file);

@@ -1,4 +1,4 @@
-# requires: sections files etc-pve
+# requires: sections files directories etc-pve
 # Prints the configuration that is compared with the approved run: each file's path, then its lines after a tab. Only
 # allowed parts of allowed files are printed, and the rest as digests.
 mounted();
@@ -52,12 +52,7 @@ sub files {
     }
     return $printed;
 }
-sub inside {
-    my ($path) = @_;
-    return unless -d $path;
-    opendir(my $directory, $path) or give_up("$path: $!");
-    return map { "$path/$_" } sort grep { !/^\./ } readdir $directory;
-}
+sub inside { my ($path) = @_; return map { "$path/$_" } -d $path ? needed_entries($path) : () }
 
 my @own = grep { m{/(\d+)\.fw\z} && (-e "/etc/pve/local/qemu-server/$1.conf" || -e "/etc/pve/local/lxc/$1.conf") } inside("/etc/pve/firewall");
 section("guests", files(\&firewall, @own));

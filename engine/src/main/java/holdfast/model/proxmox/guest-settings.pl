@@ -1,4 +1,4 @@
-# requires: sections files etc-pve storages
+# requires: sections files directories etc-pve storages
 # Prints one line for each guest of this node: its size, its network devices and the names of the options that give it access
 # to the host. The values of those options stay on the node, apart from a 16-bit checksum.
 mounted();
@@ -91,8 +91,7 @@ my $guests = "";
 for (["vm", "qemu-server"], ["ct", "lxc"]) {
     my ($type, $name) = @$_;
     next unless -e "/etc/pve/local/$name";
-    opendir(my $directory, "/etc/pve/local/$name") or give_up("/etc/pve/local/$name: $!");
-    for my $id (sort { $a <=> $b } map { /^(\d{1,9})\.conf$/ } readdir $directory) {
+    for my $id (sort { $a <=> $b } map { /^(\d{1,9})\.conf$/ } needed_entries("/etc/pve/local/$name")) {
         # A guest that has just been migrated is left to its new node.
         my $text = needed("/etc/pve/local/$name/$id.conf") or next;
         $guests .= join("\t", "$type:$id", summary($type, $text)) . "\n";

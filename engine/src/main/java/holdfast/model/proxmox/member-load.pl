@@ -1,20 +1,19 @@
-# requires: sections files programs etc-pve
+# requires: sections files directories programs etc-pve
 # Prints what a member runs and what it could take over.
-sub names { my ($directory) = @_; opendir(my $in, $directory) or return; return sort grep { !/^\.\.?$/ } readdir $in }
 my @sockets = split /\n/, slurp("/proc/net/unix") // give_up("/proc/net/unix: $!");
 # A running Ceph daemon listens on a socket; a configured one has a directory. The socket file remains after a crash.
 my %listening = map { m{/(ceph-[^/]+\.asok)$} ? ($1 => 1) : () } @sockets;
-section("ceph-running", join "", map { $listening{$_} && /^ceph-((?:mon|osd|mds)\..+)\.asok$/ ? "$1\n" : () } names("/run/ceph"));
-section("ceph", join "", map { my $type = $_; map { /^ceph-(.+)$/ ? "$type.$1\n" : () } names("/var/lib/ceph/$type") } "mon", "osd", "mds");
+section("ceph-running", join "", map { $listening{$_} && /^ceph-((?:mon|osd|mds)\..+)\.asok$/ ? "$1\n" : () } entries("/run/ceph"));
+section("ceph", join "", map { my $type = $_; map { /^ceph-(.+)$/ ? "$type.$1\n" : () } entries("/var/lib/ceph/$type") } "mon", "osd", "mds");
 # ZFS can shrink its cache to a minimum, but the kernel does not count that memory as available.
 section("memory", join "", map { /^(?:MemAvailable:|size |c_min )/ ? "$_\n" : () } map { split /\n/, slurp($_) // "" } "/proc/meminfo", "/proc/spl/kstat/zfs/arcstats");
-section("interfaces", join "", map { /^(?:tap|veth|fwbr|fwpr|fwln|lo$)/ ? () : "$_\n" } names("/sys/class/net"));
+section("interfaces", join "", map { /^(?:tap|veth|fwbr|fwpr|fwln|lo$)/ ? () : "$_\n" } @{ read_directory("/sys/class/net") // [] });
 # watchdog-mux listens while it holds the device open, and has a marker while HA's agent or manager keeps it from firing
 # (pve-ha-manager, watchdog-mux.c).
 section("watchdog", join "", (grep { m{/watchdog-mux\.sock$} } @sockets) ? "open\n" : (), -e "/run/watchdog-mux.active" ? "armed\n" : ());
 # Detect running guests as Proxmox VE does.
 my @running;
-for my $file (names("/run/qemu-server")) {
+for my $file (entries("/run/qemu-server")) {
     my ($id) = $file =~ /^(\d+)\.pid$/ or next;
     my ($process) = (slurp("/run/qemu-server/$file") // "") =~ /(\d+)/ or next;
     push @running, ["vm:$id", "qemu-server/$id.conf"] if -e "/proc/$process";

@@ -1,4 +1,4 @@
-# requires: sections files programs datacenter etc-pve inputs own-addresses ./member-ssh-settings
+# requires: sections files directories programs datacenter etc-pve inputs own-addresses ./member-ssh-settings
 # Root's logins and migration tunnels to the other members, all at once, and then from each of them back to this one.
 # The argument is migration-ssh.sh with all that it needs.
 my ($function) = @ARGV;
@@ -14,7 +14,7 @@ my ($migration_network) = ($migration =~ m{network=([0-9a-fA-F.:/]+)}, "");
 # Only VMs migrate through a tunnel, and only their consoles need a variable.
 my $tunnel_type = needed("/etc/pve/.vmlist") !~ /"type":\s*"qemu"/ ? "" : $migration =~ /\binsecure\b/ ? "insecure" : "secure";
 my @tunnel = ($tunnel_type, $migration_network || "-");
-sub files_in { my ($directory, $named) = @_; opendir(my $all, $directory) or return; return map { "$directory/$_" } sort grep { /$named/ } readdir $all }
+sub files_in { my ($directory, $named) = @_; return map { "$directory/$_" } grep { /$named/ } entries($directory) }
 inputs(\join(" ", $members =~ /("[^"]+":\s*\{\s*"id"[^}]*)/g), \needed("/etc/pve/nodes/$me/ssh_known_hosts"),
     $tunnel_type ? (\"@tunnel", map { "/$_" } qw(root/.bashrc root/.ssh/rc etc/bash.bashrc etc/pve/priv/authorized_keys)) : (),
     @networks ? (\join(" ", @networks, own_addresses()), \needed("/etc/pve/firewall/cluster.fw"), \needed("/etc/pve/local/host.fw")) : (),

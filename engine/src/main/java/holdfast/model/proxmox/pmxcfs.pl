@@ -1,4 +1,4 @@
-# requires: sections files programs units
+# requires: sections files directories programs units
 # Tests whether pmxcfs serves /etc/pve and accepts writes. Only after a failure does it look for the cause.
 my $state = test();
 if ($state =~ /^(?:refuses|hung)/) {
@@ -19,8 +19,7 @@ sub test {
         if (!((lstat "/etc/pve/local")[2] & oct 200)) { print "no-quorum"; return }
         my $members = needed("/etc/pve/.members");
         if ($members =~ /"cluster":/) { print member_state($members); return }
-        opendir(my $nodes, "/etc/pve/nodes") or give_up("/etc/pve/nodes: $!");
-        give_up("/etc/pve/nodes: is empty") if !grep { !/^[.]/ } readdir $nodes;
+        give_up("/etc/pve/nodes: is empty") if !needed_entries("/etc/pve/nodes");
         exec "rmdir", "/etc/pve/nodes";
     });
     return "hung" if $status == 124;
@@ -79,10 +78,9 @@ sub obstacles {
     push @found, "full" if ($blocks // "") =~ /^\d+$/ && ($blocks < 256 || ($all_inodes && !$inodes));
     my $name = (slurp("/proc/sys/kernel/hostname") // "") =~ s/[.\n].*//sr;
     push @found, "name" if !grep { !/^(?:127[.]|::1$)/ } (output("getent", "ahosts", $name))[0] =~ /^([0-9a-f.:]+) /mg;
-    if ($state eq "unmounted" && opendir(my $mount_point, "/etc/pve")) {
+    if (my $names = $state eq "unmounted" && read_directory("/etc/pve")) {
         # The service may have started since the test.
-        my @entries = grep { !/^[.][.]?$/ } readdir $mount_point;
-        push @found, "not-empty" if @entries && !-l "/etc/pve/local";
+        push @found, "not-empty" if @$names && !-l "/etc/pve/local";
     }
     return @found;
 }

@@ -1,16 +1,11 @@
-# requires: sections files programs
+# requires: sections files directories programs
 # Prints one line for each of the latest runs that this node has a record of.
 # Arguments: how many, and the files and directories to examine for changes that were made during a run.
 # Without any files, it prints the details for AccessHistory.java instead.
 my ($most, @watched) = @ARGV;
 my $base = "/var/lib/holdfast";
 
-sub entries {
-    my ($path) = @_;
-    return unless -d $path;
-    opendir(my $directory, $path) or give_up("$path: $!");
-    return map { "$path/$_" } grep { !/^[.]/ } readdir $directory;
-}
+sub inside { my ($path) = @_; return map { "$path/$_" } -d $path ? needed_entries($path) : () }
 
 sub first_line { my ($file) = @_; return (slurp($file) // "") =~ s/\n.*//sr }
 
@@ -92,11 +87,11 @@ sub content_state {
     return $digests{$path} eq "" ? "" : $digests{$path} eq $written ? "same" : "other";
 }
 
-my @runs = sort { $b =~ s{.*/}{}r cmp $a =~ s{.*/}{}r } grep { m{/\d{8}T[^/]+$} && -f "$_/holder" } map { entries($_) } $base, "$base/other";
+my @runs = sort { $b =~ s{.*/}{}r cmp $a =~ s{.*/}{}r } grep { m{/\d{8}T[^/]+$} && -f "$_/holder" } map { inside($_) } $base, "$base/other";
 section("access", join "", reverse map { access_rows($_) } @runs[0 .. ($#runs < 500 ? $#runs : 500)]) if @watched;
 splice @runs, $most if @runs > $most;
 section("details", details(@runs)) unless @watched;
-my %changed = map { $_ => (stat)[10] // 0 } map { -d ? entries($_) : $_ } @runs ? @watched : ();
+my %changed = map { $_ => (stat)[10] // 0 } map { -d ? inside($_) : $_ } @runs ? @watched : ();
 my $rows = "";
 for my $run (@runs) {
     my %holder = (slurp("$run/holder") // "") =~ /^(\w+)=(.*)/mg;
@@ -105,7 +100,7 @@ for my $run (@runs) {
     my $outcome = -e "$run/restored" ? "undone" : first_line("$run/outcome") eq "confirmed" ? "confirmed" : -e "$run/rollback" ? "open" : "";
     my %state;
     if (@watched) {
-        $state{ first_line("$_/path") } = content_state($_, $since, $ended) for grep { -e "$_/began" } entries("$run/files");
+        $state{ first_line("$_/path") } = content_state($_, $since, $ended) for grep { -e "$_/began" } inside("$run/files");
     }
     my @files = sort keys %state;
     my @latest = grep { !$state{$_} && $changed{$_} >= $since && $changed{$_} <= $ended } keys %changed;

@@ -1,4 +1,4 @@
-# requires: files programs
+# requires: files directories programs
 # Tests that an upgrade fits into each file system that it writes to, and otherwise prints why not.
 # Standard input: apt's simulation. Arguments: apt's options, which only a read-only simulation has.
 my @apt = ("apt-get", @ARGV);
@@ -100,15 +100,13 @@ sub add_packages {
 
 sub debs_in {
     my ($path) = @_;
-    opendir(my $directory, $path) or return;
-    return grep { /[.]deb\z/ } readdir $directory;
+    return grep { /[.]deb\z/ } entries($path);
 }
 
 # The size of the newest kernel's file with this prefix, which is the best estimate for that of the next kernel.
 sub newest_size {
     my ($prefix) = @_;
-    opendir(my $boot, "/boot") or return 0;
-    my %size = map { s/(\d+)/sprintf "%09d", $1/ger => -s "/boot/$_" } grep { /^\Q$prefix\E\d/ && !/[.](?:new|bak|\w+-dkms|dpkg-\w+)\z/ } readdir $boot;
+    my %size = map { s/(\d+)/sprintf "%09d", $1/ger => -s "/boot/$_" } grep { /^\Q$prefix\E\d/ && !/[.](?:new|bak|\w+-dkms|dpkg-\w+)\z/ } entries("/boot");
     my ($newest) = reverse sort keys %size;
     return $size{ $newest // "" } || 0;
 }

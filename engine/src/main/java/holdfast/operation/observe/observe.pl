@@ -1,4 +1,4 @@
-# requires: sections files own-addresses
+# requires: sections files directories own-addresses
 # Counts the TCP connection attempts, pings and UDP packets that are addressed to this node. Packet sockets get a copy of
 # the headers, so no packet is dropped or delayed, and netfilter is not involved. The arguments are the seconds to count,
 # and the limits for the entries of one port and of all ports.
@@ -63,8 +63,8 @@ sub refresh {
 }
 sub link_name {
     my ($index) = @_;
-    if (!exists $links{$index} && opendir(my $all, "/sys/class/net")) {
-        %links = ($index => undef, map { (0 + (slurp("/sys/class/net/$_/ifindex") // 0) => $_) } readdir $all);
+    if (!exists $links{$index}) {
+        %links = ($index => undef, map { (0 + (slurp("/sys/class/net/$_/ifindex") // 0) => $_) } @{ read_directory("/sys/class/net") // [] });
     }
     return $links{$index};
 }

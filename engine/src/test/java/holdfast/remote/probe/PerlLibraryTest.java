@@ -3,6 +3,7 @@ package holdfast.remote.probe;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,6 +54,33 @@ final class PerlLibraryTest {
                         print map { "$_->[0]=$_->[5];" } grep { defined $_->[0] } systemd_settings($ARGV[0], "Upload");
                         """))
                 .isEqualTo("URL=https://logs;");
+    }
+
+    @Test
+    void directoryIsListedInOrderWithOrWithoutHiddenNames() throws IOException, InterruptedException {
+        Path listed = Files.createDirectory(directory.resolve("listed"));
+        for (String name : List.of("b", ".hidden", "10", "a", "9", "B")) {
+            Files.createFile(listed.resolve(name));
+        }
+
+        assertThat(read("directories", "file", "", """
+                        chdir($ARGV[0] =~ s/file$//r);
+                        print "@$_\\n" for [entries("listed")], [needed_entries("listed")], [names_in("listed")];
+                        print((paths_in("listed"))[0]);
+                        """).lines())
+                .containsExactly("10 9 B a b", "10 9 B a b", ".hidden 10 9 B a b", "listed/10");
+    }
+
+    @Test
+    void directoryThatCannotBeReadIsEmptyOnlyWhereTheCallerAllowsIt() throws IOException, InterruptedException {
+        assertThat(read("directories programs", "file", "", """
+                        my ($file) = @ARGV;
+                        $| = 1;
+                        print entries($file), entries("$file.missing"), names_in("$file.missing");
+                        print eval { names_in($file) } // $@;
+                        print join "status ", output(sub { needed_entries("$file.missing") });
+                        """).replace(directory + "/", ""))
+                .isEqualTo("file: Not a directory\nfile.missing: No such file or directory\nstatus 1");
     }
 
     @Test

@@ -1,4 +1,4 @@
-# requires: files programs fact-rows
+# requires: files directories programs fact-rows
 # Reads files. Each subject is "~" if age and size are needed, "+" (with content) or "-" (without), then an absolute path or glob,
 # or "sshd:KEYWORD". A leading "@" adds a field that says whether an ACL can grant access.
 # Row: path, type, mode, uid, gid, owner, group, age, size, link target, whether the path has a link, content or reason.
@@ -10,10 +10,9 @@ my %types = (8 => "file", 4 => "directory", 10 => "link", 12 => "socket", 1 => "
 # ENOENT and ENOTDIR. The module Errno would have to be loaded.
 sub is_missing { return $! == 2 || $! == 20 }
 
-sub entries {
+sub counted_names {
     my ($folder) = @_;
-    opendir(my $all, "$folder/") or return is_missing() ? () : die "$folder/: $!\n";
-    my @names = sort grep { !/^\.\.?\z/ } readdir $all;
+    my @names = @{ read_directory("$folder/") // (is_missing() ? [] : die "$folder/: $!\n") };
     die "the pattern covers more than 20000 directory entries\n" if ($visited += @names) > 20_000;
     return @names;
 }
@@ -25,7 +24,7 @@ sub below {
     for (my $i = 0; $i < @all; $i++) {
         my @at = $i ? lstat $all[$i] : stat "$folder/";
         $device //= $at[0];
-        push @all, map { "$all[$i]/$_" } entries($all[$i]) if @at && -d _ && $at[0] == $device;
+        push @all, map { "$all[$i]/$_" } counted_names($all[$i]) if @at && -d _ && $at[0] == $device;
     }
     return @all[1 .. $#all];
 }
@@ -48,7 +47,7 @@ sub expand {
         } elsif ($name =~ /[*?[]/) {
             my $pattern = name_pattern($name);
             my @deeper;
-            for my $folder (@found) { push @deeper, map { "$folder/$_" } grep { $_ =~ $pattern } entries($folder) }
+            for my $folder (@found) { push @deeper, map { "$folder/$_" } grep { $_ =~ $pattern } counted_names($folder) }
             @found = @deeper;
         } else {
             $_ .= "/$name" for @found;

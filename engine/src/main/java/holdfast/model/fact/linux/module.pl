@@ -1,4 +1,4 @@
-# requires: files programs fact-rows
+# requires: files directories programs fact-rows
 # Arguments: module names with underscores. Prints for each what modprobe would do, the lines that configure it, and
 # whether it is loaded and in use.
 my $tree = "/lib/modules/" . ((slurp("/proc/sys/kernel/osrelease") // "") =~ s/\n//r);
@@ -7,12 +7,6 @@ my $index = slurp("$tree/modules.builtin");
 my $options = (slurp("/proc/cmdline") // "") =~ tr/-/_/r;
 my %asked = map { $_ => 1 } @ARGV;
 my %built_in = map { tr/-/_/r => 1 } ($index // "") =~ m{([^/\n]+)\.ko$}mg;
-
-sub entries {
-    my ($directory) = @_;
-    opendir(my $all, $directory) or return;
-    return grep { !/^\./ } readdir $all;
-}
 
 sub configuration {
     my %file = ("modules.softdep" => "$tree/modules.softdep");

@@ -1,4 +1,4 @@
-# requires: sections files fact-rows
+# requires: sections files directories fact-rows
 # Searches the system's own file systems. Rows: a path for each match, then the number of matches.
 # A path is excluded by name before it is examined, so that a hung mount is never touched.
 my ($most_entries, $most_shown) = (2_000_000, 40);
@@ -36,13 +36,8 @@ $skip{ resolved($_) } = 1 for "/var/lib/vz", needed("/etc/pve/storage.cfg") =~ /
 
 # A guest can be on any member, and its snapshots and pending changes count too.
 sub guest_files {
-    my @files = ("/etc/pve/mapping/directory.cfg");
-    opendir(my $nodes, "/etc/pve/nodes") or return @files;
-    for my $directory (map { ("/etc/pve/nodes/$_/lxc", "/etc/pve/nodes/$_/qemu-server") } grep { !/^\./ } readdir $nodes) {
-        opendir(my $guests, $directory) or next;
-        push @files, map { "$directory/$_" } grep { /\.conf\z/ } readdir $guests;
-    }
-    return @files;
+    my @directories = map { ("$_/lxc", "$_/qemu-server") } paths_in("/etc/pve/nodes");
+    return "/etc/pve/mapping/directory.cfg", grep { /\.conf\z/ } map { paths_in($_) } @directories;
 }
 
 # The directories of the node that a line of a guest's configuration mounts.

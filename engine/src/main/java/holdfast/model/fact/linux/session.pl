@@ -1,9 +1,8 @@
-# requires: files programs fact-rows
+# requires: files directories programs fact-rows
 # What applies to the login session of a user other than root. The subjects are "timeout" and "core".
 sub files_in {
     my ($directory, $ending) = @_;
-    opendir(my $all, $directory) or return $! == 2 ? () : die "$directory: $!\n";
-    my @files = map { "$directory/$_" } sort grep { /^[^.].*\Q$ending\E\z/s } readdir $all;
+    my @files = map { "$directory/$_" } grep { /^[^.].*\Q$ending\E\z/s } names_in($directory);
     return @files;
 }
 

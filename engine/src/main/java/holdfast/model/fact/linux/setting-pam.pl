@@ -1,4 +1,4 @@
-# requires: files lines pam
+# requires: files directories lines pam
 # Parsers for setting.pl: PAM stacks, and the files of PAM modules together with the arguments that override them.
 
 # The rules of a file and of the files that it includes, each preceded by its file.

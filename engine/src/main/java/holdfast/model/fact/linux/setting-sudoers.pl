@@ -1,4 +1,4 @@
-# requires: files lines sudoers
+# requires: files directories lines sudoers
 # Parser for setting.pl: the Defaults of sudoers(5), and the tags of its rules. Commands never leave the node, because
 # their arguments may contain a password.
 my $sudo_word = qr/(?:"(?:\\.|[^"\\])*"|\\.|[^\s,"\\])+/;

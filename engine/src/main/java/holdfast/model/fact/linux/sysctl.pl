@@ -1,17 +1,10 @@
-# requires: files programs fact-rows
+# requires: files directories programs fact-rows
 # Arguments: paths below /proc/sys, which may contain *. Prints their running values, the lines of the files that
 # systemd-sysctl reads at the next boot, and what a fix must know.
 my $secret = qr/(?:tcp_fastopen_key|stable_secret)/;
 my $guest = qr/(?:tap|veth|fwbr|fwpr|fwln)\d+[ipo]\d+/;
 # For each interface, whether a file configures it to accept router advertisements.
 my %configured;
-
-sub entries {
-    my ($directory) = @_;
-    opendir(my $all, $directory) or return;
-    my @names = sort grep { !/^\./ } readdir $all;
-    return @names;
-}
 
 sub expand {
     my ($glob, $root) = @_;

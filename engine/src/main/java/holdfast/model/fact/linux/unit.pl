@@ -1,4 +1,4 @@
-# requires: sections programs fact-rows units
+# requires: sections directories programs fact-rows units
 # Arguments: unit names. Prints the state of each, and of the units that starting or stopping it would affect.
 my @stops = qw(RequiredBy RequisiteOf BoundBy ConsistsOf PropagatesStopTo);
 my @conflicts = qw(Conflicts ConflictedBy);
@@ -48,8 +48,7 @@ sub affected {
 sub unknown_units {
     my @directories;
     for my $parent (map { "$_/systemd" } "/etc", "/run", "/usr/local/lib", "/usr/lib", "/lib") {
-        opendir(my $all, $parent) or next;
-        push @directories, map { "$parent/$_" } grep { /^(?:system|transient|generator)(?:\.\w+)?\z/ } readdir $all;
+        push @directories, map { "$parent/$_" } grep { /^(?:system|transient|generator)(?:\.\w+)?\z/ } entries($parent);
     }
     my @names = grep { my $name = $_; !/@/ && !grep { lstat "$_/$name" } @directories } changeable(@ARGV);
     return if @names < 12;

@@ -1,3 +1,4 @@
+# requires: directories
 # Arguments: a pattern, then files and directories. Prints FILE:LINE for the first line of each file that matches,
 # without comments. Scripts call other scripts, so the text files that these files name are searched too.
 my ($pattern, @start) = @ARGV;
@@ -21,8 +22,7 @@ sub expanded {
     return if $path =~ m{^(?:$ignored)(?:/|\z)};
     my ($parent, $name, $rest) = $path =~ m{^([^*]*)/([^/]*[*][^/]*)([^*]*)\z} or return $path;
     my $wanted = quotemeta($name) =~ s/\\[*]/.*/gr;
-    opendir(my $all, $parent) or return;
-    return map { expanded("$parent/$_$rest") } sort grep { /^(?![.])$wanted\z/ && !/[*]/ } readdir $all;
+    return map { expanded("$parent/$_$rest") } grep { /^$wanted\z/ && !/[*]/ } entries($parent);
 }
 
 # A relative path, or one that starts with a variable, is tried in each directory that it could refer to.
@@ -43,8 +43,8 @@ sub search {
     my ($device, $inode, undef, undef, $owner) = stat $path or return;
     return if !(-d _ ? $depth == 0 : -f _ && -s _ < 1_000_000) || $seen{"$device $inode"}++;
     if (-d _) {
-        opendir(my $all, $path) or die "$path: $!\n";
-        return map { ["$path/$_", 0] } sort grep { !/^[.][.]?\z|~\z|[.]dpkg-\w+\z/ } readdir $all;
+        my $names = read_directory($path) // die "$path: $!\n";
+        return map { ["$path/$_", 0] } grep { !/~\z|[.]dpkg-\w+\z/ } @$names;
     }
     my @lines = lines_of($path);
     return if grep { /\0/ } @lines;

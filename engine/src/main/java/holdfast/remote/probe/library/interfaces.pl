@@ -1,4 +1,4 @@
-# requires: files
+# requires: files directories
 # Reads /etc/network/interfaces.
 
 # The lines of an interfaces(5) file and of those that it includes. Only the options that are evaluated keep their values: others may be secret.
@@ -31,7 +31,6 @@ sub matching_files {
     my ($path) = @_;
     my ($directory, $pattern) = $path =~ m{^(.*)/([^/]*)$};
     if ($directory =~ /[*?\[]/ || $pattern =~ /[?\[]/) { require File::Glob; return File::Glob::bsd_glob($path) }
-    opendir(my $all, $directory) or return;
     $pattern = join ".*", map { quotemeta } split /\*/, $pattern, -1;
-    return map { "$directory/$_" } sort grep { /^(?!\.)$pattern$/ } readdir $all;
+    return map { "$directory/$_" } grep { /^$pattern$/ } entries($directory);
 }

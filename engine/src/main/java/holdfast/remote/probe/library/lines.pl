@@ -22,13 +22,6 @@ sub continued {
     return @joined;
 }
 
-sub names_in {
-    my ($directory) = @_;
-    opendir(my $all, $directory) or do { return if $! == 2; die "$directory: $!\n" };
-    my @names = sort grep { !/^\.\.?\z/ } readdir $all;
-    return @names;
-}
-
 # The line itself is not shown: it may contain a password.
 sub not_understood {
     my ($file, $number) = @_;

@@ -1,7 +1,7 @@
-# requires: sections files
+# requires: files directories
 # The PIDs of all processes with a matching name, including those in containers.
 sub processes {
     my ($named) = @_;
-    opendir(my $all, "/proc") or give_up("/proc: $!");
-    return grep { /^\d+$/ && (slurp("/proc/$_/comm") // "") =~ /^(?:$named)$/ } readdir $all;
+    my @pids = sort { $a <=> $b } grep { /^\d+$/ } needed_entries("/proc");
+    return grep { (slurp("/proc/$_/comm") // "") =~ /^(?:$named)$/ } @pids;
 }

@@ -1,4 +1,4 @@
-# requires: files lines
+# requires: files directories lines
 # Reads the configuration of a systemd daemon, such as journald.conf.
 # An entry is a key, its kind, file, line, scope and value, as setting.pl describes.
 
