@@ -1,4 +1,4 @@
-# requires: sections files programs clocks datacenter etc-pve ./daemon ./ignored
+# requires: sections files programs clocks corosync-conf datacenter etc-pve ./daemon ./ignored
 # Reads the firewall's files and the data that its fix needs.
 mounted();
 contents("cluster.fw", "/etc/pve/firewall/cluster.fw");
@@ -17,7 +17,7 @@ section("networks", datacenter_lines(needed("/etc/pve/datacenter.cfg"), qr/^(?:m
 # The networks of Ceph's servers and clients.
 section("storage", join "", map { /^\s*(?:public|cluster)[ _]network\s*=\s*([0-9a-fA-F.:\/, ]+)/ ? "$1\n" : () } split /\n/, needed("/etc/pve/ceph.conf"));
 my $names = "";
-for (needed("/etc/corosync/corosync.conf") =~ /^[ \t]*(?:ring|link)[0-7]_addr:[ \t]+([A-Za-z0-9._-]*[^0-9.\s][A-Za-z0-9._-]*)[ \t]*$/mg) {
+for (grep { /^[\w.-]+\z/a && /[^\d.]/ } corosync_addresses(needed("/etc/corosync/corosync.conf"))) {
     $names .= "$_ $1\n" if (output("getent", "ahosts", $_))[0] =~ /^([0-9a-fA-F.:]+)/;
 }
 section("names", $names);

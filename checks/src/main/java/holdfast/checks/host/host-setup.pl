@@ -1,4 +1,4 @@
-# requires: sections files directories programs corosync-key interfaces own-addresses
+# requires: sections files directories programs corosync-conf interfaces own-addresses
 # Reads the host name, mounts and network that the next boot sets up.
 $time_limit = 3;
 sub first_line { my ($file) = @_; return ((slurp($file) // "") =~ /^([^\n]*)/)[0] // "" }
@@ -52,7 +52,7 @@ sub links {
 # Corosync needs a key of at least 128 bytes if it encrypts or authenticates (corosync.conf(5)).
 sub key_state {
     my ($text) = @_;
-    my $key = key_file($text) // return "no key needed";
+    my $key = corosync_key_file($text) // return "no key needed";
     return (-s $key || 0) >= 128 ? "key present" : "missing $key";
 }
 
@@ -78,11 +78,11 @@ sub cluster_sections {
     section("interfaces", $interfaces);
     section("links", links($interfaces));
     contents("corosync", "/etc/corosync/corosync.conf", \&key_state);
-    my $corosync = (slurp("/etc/corosync/corosync.conf") // "") =~ s/^\s*#.*//mgr;
-    section("qdevice") if $corosync =~ /^\s*device\s*\{/m;
-    my $mine = join "|", map { quotemeta } $me, own_addresses();
-    my ($node) = grep { /^\s*(?:name|ring\d_addr)\s*:\s*(?:$mine)\s*$/m } $corosync =~ /^\s*node\s*\{([^}]*)/mg;
-    section("rings", rings($interfaces, $node =~ /^\s*ring\d_addr\s*:\s*(\S+)/mg)) if $node && $interfaces =~ /^address | dhcp$/m;
+    my $corosync = slurp("/etc/corosync/corosync.conf") // "";
+    section("qdevice") if corosync_sections($corosync, "quorum.device");
+    my %is_mine = map { $_ => 1 } $me, own_addresses();
+    my ($node) = grep { grep { $is_mine{$_} } $_->{name}, @{ $_->{addresses} } } corosync_nodes($corosync);
+    section("rings", rings($interfaces, @{ $node->{addresses} })) if $node && $interfaces =~ /^address | dhcp$/m;
     return;
 }
 

@@ -1,4 +1,4 @@
-# requires: sections files directories programs datacenter name-service processes sshd-state
+# requires: sections files directories programs corosync-conf datacenter name-service processes sshd-state
 # Queries sshd's effective settings for each type of connection. Arguments: addresses in the admin networks, break-glass
 # users, outside addresses (each list separated by spaces), and then the relevant keywords, singly or separated by |.
 #
@@ -117,7 +117,9 @@ read_members();
 sub read_members {
     my $corosync = -e "/usr/bin/pmxcfs" ? slurp("/etc/corosync/corosync.conf") : undef;
     return if !defined $corosync;
-    push @peers, ring_addresses($corosync);
+    for my $node (corosync_nodes($corosync)) {
+        push @peers, map { [$node->{name} eq $me ? "SELF" : "PEER", $_] } @{ $node->{addresses} };
+    }
     my ($members, $datacenter) = read_within_limit("/etc/pve/.members", "/etc/pve/datacenter.cfg");
     if (!defined $members || $members eq "") { $missing = "/etc/pve/.members could not be read"; return }
     for (split /\n/, $members) {
@@ -128,19 +130,6 @@ sub read_members {
     if (defined $datacenter) { @networks = datacenter_networks($datacenter) }
     else { $missing = "/etc/pve/datacenter.cfg could not be read" }
     return;
-}
-sub ring_addresses {
-    my ($corosync) = @_;
-    my ($inside, $name, @rings, @found);
-    for (split /\n/, $corosync) {
-        if (/^[ \t]*node[ \t]*\{/) { ($inside, $name, @rings) = (1, ""); next }
-        next if !$inside;
-        my ($key, $value) = split ' ';
-        if (/^[ \t]*\}/) { push @found, map { [$name eq $me ? "SELF" : "PEER", $_] } @rings; $inside = 0 }
-        elsif (($key // "") eq "name:") { $name = $value // "" }
-        elsif (($key // "") =~ /^(?:ring|link)[0-7]_addr:$/) { push @rings, $value // "" }
-    }
-    return @found;
 }
 section("networks", "@networks");
 # Reads files in /etc/pve, treating a missing one as empty. A hung /etc/pve must not block the rest, so a child process

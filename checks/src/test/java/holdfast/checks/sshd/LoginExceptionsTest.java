@@ -296,7 +296,7 @@ final class LoginExceptionsTest {
         String down = Members.list("pve1").replace("1, \"ip\": \"10.0.0.12\"", "0");
         cluster("", member(1, "", "").outputs("cluster.members", down));
         node.file("/etc/pve/.members", down)
-                .file("/etc/corosync/corosync.conf", "node {\nname: pve2\nring0_addr: 10.1.0.12\n}\n");
+                .file("/etc/corosync/corosync.conf", "nodelist {\nnode {\nname: pve2\nring0_addr: 10.1.0.12\n}\n}\n");
 
         write(ROOT);
 

@@ -324,7 +324,7 @@ public record CorosyncConf(
     private static ConfNode node(Map<String, String> values) {
         List<String> addresses = new ArrayList<>();
         for (int link = 0; link < 8; link++) {
-            String address = values.getOrDefault("ring" + link + "_addr", values.get("link" + link + "_addr"));
+            String address = values.get("ring" + link + "_addr");
             if (address != null) {
                 addresses.add(address);
             }

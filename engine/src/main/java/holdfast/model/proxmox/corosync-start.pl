@@ -1,4 +1,4 @@
-# requires: sections files programs corosync-key
+# requires: sections files programs corosync-conf
 # Tests whether corosync would start, and reads what must equal that of the other members.
 # $ENV{before} is a salt.
 $time_limit = 3;
@@ -58,7 +58,7 @@ sub key_row {
 # Rows: a link address that is a name, and what it resolves to.
 sub names_section {
     my ($text) = @_;
-    my %names = map { $_ => 1 } grep { !/^[\d.]+$|:/ } $text =~ /^\s*ring\d_addr\s*:\s*(\S+)/mg;
+    my %names = map { $_ => 1 } grep { !/^[\d.]+$|:/ } corosync_addresses($text);
     my $rows = "";
     for my $name (sort keys %names) {
         my ($printed, $status) = output("getent", "ahosts", "--", $name);
@@ -73,12 +73,12 @@ sub names_section {
 sub unused_ports {
     my ($text) = @_;
     my $sockets = join "", map { slurp("/proc/net/$_") // "" } qw(udp udp6);
+    my %has_address = map { %{ $_->{links} } } corosync_nodes($text);
     my @ports;
-    for my $interface ($text =~ /^\s*interface\s*\{([^}]*)/mg) {
-        my %option = $interface =~ /^\s*(\w+)\s*:\s*(\S+)/mg;
-        my $link = $option{linknumber} // $option{ringnumber} // 0;
-        my $is_used = $text =~ /^\s*ring\Q$link\E_addr\s*:/m && ($option{knet_transport} // "udp") eq "udp";
-        push @ports, $option{mcastport} if $is_used && ($option{mcastport} // "") =~ /^\d{1,5}$/;
+    for my $option (corosync_sections($text, "totem.interface")) {
+        my $link = $option->{linknumber} // $option->{ringnumber} // 0;
+        my $is_used = $has_address{$link} && ($option->{knet_transport} // "udp") eq "udp";
+        push @ports, $option->{mcastport} if $is_used && ($option->{mcastport} // "") =~ /^\d{1,5}$/;
     }
     return grep { my $port = sprintf "%04X", $_; $sockets !~ /^\s*\d+: \w+:$port /m } @ports;
 }
@@ -100,7 +100,7 @@ if (-e "/usr/bin/pmxcfs" && (defined $local || $has_shared)) {
     my $uses_shared = $has_shared && version_of($shared) && version_of($shared) >= version_of($local // "");
     section("at-boot", $uses_shared ? "shared" : "local");
     my $text = $uses_shared ? $shared : $local // "";
-    my $key = key_file($text);
+    my $key = corosync_key_file($text);
     if (defined $key) { section("key", key_row($key, $text)) } else { absent("key") }
     names_section($text);
     section("unused-ports", join "\n", unused_ports($text));

@@ -30,11 +30,16 @@ record NodeShell(ClusterQueries clusters, String origin) {
     /** The exit status of {@code stop_if_unwritable}. */
     private static final int UNWRITABLE = 74;
 
-    private static final String SPACE_TEST = "require_space() (\n%s \"$@\"\n)\n"
-            .formatted(
-                    Perl.command(PerlScript.beside(NodeShell.class, "space.pl")).stripTrailing());
+    static final String SCRIPT = DiskFlush.FUNCTIONS
+            + perlFunction("require_space", "space.pl")
+            + perlFunction("link_addresses", "link-addresses.pl")
+            + ScriptFile.beside(NodeShell.class, "maintain.sh");
 
-    static final String SCRIPT = DiskFlush.FUNCTIONS + SPACE_TEST + ScriptFile.beside(NodeShell.class, "maintain.sh");
+    /** Defines a shell function that passes its arguments to a Perl script. */
+    private static String perlFunction(String name, String script) {
+        String command = Perl.command(PerlScript.beside(NodeShell.class, script));
+        return "%s() (\n%s \"$@\"\n)\n".formatted(name, command.stripTrailing());
+    }
 
     /** Returns the output of a command that must succeed. */
     String call(String node, String command) throws NodeException {

@@ -1,5 +1,5 @@
 # The maintenance commands on a node, one function each; $RUN is the ID of the run that began the maintenance.
-# Requires flush.sh, and require_space, which runs space.pl.
+# Requires flush.sh, require_space, which runs space.pl, and link_addresses, which runs link-addresses.pl.
 # shellcheck shell=sh
 export LC_ALL=C PATH=/usr/sbin:/usr/bin:/sbin:/bin
 BASE=/var/lib/holdfast
@@ -130,7 +130,7 @@ network_packages() {
     if { ip xfrm policy 2>&1 || echo tmpl; } | grep -q tmpl; then printf 'Network %s\n' strongswan-starter charon-systemd libreswan; fi
     # A tunnel matters only if corosync uses it.
     [ -r /etc/corosync/corosync.conf ] || return 0
-    awk '$1 ~ /^ring[0-7]_addr:$/ { print $2 }' /etc/corosync/corosync.conf | while read -r member; do
+    link_addresses | while read -r member; do
         address=$(getent ahosts "$member" | awk '{ print $1; exit }')
         link=/sys/class/net/$(ip -o route get "$address" 2>&1 | sed -n 's/.* dev \([^ ]*\).*/\1/p')
         if [ ! -e "$link/uevent" ] || [ -e "$link/tun_flags" ] || grep -qs DEVTYPE=wireguard "$link/uevent"; then

@@ -61,6 +61,13 @@ final class CorosyncConfTest {
             """;
 
     @Test
+    void linkAddressIsNoLinkBecauseCorosyncIgnoresIt() {
+        String conf = "nodelist {\n node {\n ring0_addr: 10.0.0.1\n link1_addr: 10.1.0.1\n nodeid: 1\n }\n}\n";
+
+        assertThat(CorosyncConf.parse(conf).nodes().getFirst().addresses()).containsExactly("10.0.0.1");
+    }
+
+    @Test
     void quorumSettingsAreParsed() {
         assertThat(CorosyncConf.parse(CONF))
                 .isEqualTo(new CorosyncConf(

@@ -86,7 +86,7 @@ class NodeFunctionsTest {
             """)
     void networkServiceCountsOnlyIfItIsInUse(String unit, String program, String body, String expected)
             throws IOException {
-        Files.writeString(root.resolve("corosync.conf"), "node {\n  ring0_addr: 127.0.0.1\n}\n");
+        Files.writeString(root.resolve("corosync.conf"), "nodelist {\n node {\n  ring0_addr:127.0.0.1\n }\n}\n");
         Files.createFile(Files.createDirectory(root.resolve("tun0")).resolve("tun_flags"));
         Files.createFile(Files.createDirectory(root.resolve("eth0")).resolve("uevent"));
         Files.createFile(root.resolve("tun0/uevent"));

@@ -1,0 +1,44 @@
+# Reads corosync.conf as corosync does (exec/coroparse.c). CorosyncConf.java parses it on the controller.
+
+# Returns the options of each section with this path, such as "totem.interface". Only entire lines are comments, an opening
+# brace takes precedence over a colon, and the last of two equal keys wins. The byte A0 is white space.
+sub corosync_sections {
+    my ($text, $path) = @_;
+    my (@open, @found);
+    for my $line (grep { !/^#/ } map { s/^[ \t\xa0]+|[ \t\xa0\r]+\z//gr } split /\n/, $text) {
+        if ($line =~ /^(.*?)[ \t\xa0:]*[{]/) {
+            push @open, { name => $1, options => {} };
+            push @found, $open[-1]{options} if $path eq join ".", map { $_->{name} } @open;
+        }
+        elsif ($line =~ /^(.*?)[ \t\xa0]*:[ \t\xa0]*(.*)/) { $open[-1]{options}{$1} = $2 if @open }
+        elsif ($line eq "}") { pop @open }
+    }
+    return @found;
+}
+
+# Returns each node's name, and its addresses by link and as a list. A node without a name uses ring0_addr. Some tools of
+# Proxmox VE also accept linkN_addr, but corosync creates no link for it (exec/totemconfig.c).
+sub corosync_nodes {
+    my ($text) = @_;
+    my @nodes;
+    for my $options (corosync_sections($text, "nodelist.node")) {
+        my %links = map { $_ => $options->{"ring${_}_addr"} } grep { length $options->{"ring${_}_addr"} } 0 .. 7;
+        push @nodes, { name => $options->{name} // $links{0} // "", links => \%links, addresses => [@links{ sort keys %links }] };
+    }
+    return @nodes;
+}
+
+# Returns the addresses of all nodes. Each of them can be a host name.
+sub corosync_addresses {
+    my ($text) = @_;
+    return map { @{ $_->{addresses} } } corosync_nodes($text);
+}
+
+# Returns the key file, or nothing if corosync reads none (totem_config_keyread).
+sub corosync_key_file {
+    my ($text) = @_;
+    my %option = map { %$_ } corosync_sections($text, "totem");
+    my $default = ($option{secauth} // "") eq "on" ? "on" : "none";
+    return if !grep { ($_ // $default) ne "none" } @option{qw(crypto_cipher crypto_hash)};
+    return $option{keyfile} // ($option{key} ? undef : "/etc/corosync/authkey");
+}
