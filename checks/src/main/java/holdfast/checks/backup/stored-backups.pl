@@ -1,4 +1,4 @@
-# requires: sections files directories programs etc-pve inputs own-addresses storages ./archive-owner
+# requires: sections files directories programs etc-pve inputs members own-addresses storages ./archive-owner
 # Lists the newest backup of each guest on each storage, as Proxmox VE reports them.
 # StoredBackups.java describes the rows.
 mounted();
@@ -70,7 +70,7 @@ $rows .= row("known", $_) for @guests;
 
 # If more members would query the same server than the scan allows, this one waits for its turn (Recall.Daily).
 if ($ENV{before} && grep { is_remote($all{$_}) } @names) {
-    my $online = () = (slurp("/etc/pve/.members") // "") =~ /"online":\s*1/g;
+    my $online = grep { $_->{is_online} } listed_members(slurp("/etc/pve/.members") // "");
     exit 75 if $online > $ENV{before};
 }
 

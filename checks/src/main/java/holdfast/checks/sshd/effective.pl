@@ -1,4 +1,4 @@
-# requires: sections files directories programs corosync-conf datacenter name-service processes sshd-state
+# requires: sections files directories programs corosync-conf datacenter members name-service processes sshd-state
 # Queries sshd's effective settings for each type of connection. Arguments: addresses in the admin networks, break-glass
 # users, outside addresses (each list separated by spaces), and then the relevant keywords, singly or separated by |.
 #
@@ -122,10 +122,7 @@ sub read_members {
     }
     my ($members, $datacenter) = read_within_limit("/etc/pve/.members", "/etc/pve/datacenter.cfg");
     if (!defined $members || $members eq "") { $missing = "/etc/pve/.members could not be read"; return }
-    for (split /\n/, $members) {
-        my ($address) = /"ip": *"([0-9a-fA-F.:]+)"/ or next;
-        push @peers, [/^\s*"\Q$me\E":/ ? "SELF" : "PEER", $address];
-    }
+    push @peers, map { [$_->{name} eq $me ? "SELF" : "PEER", $_->{address}] } grep { $_->{address} } listed_members($members);
     # Migration and replication connect from the networks that datacenter.cfg sets for them.
     if (defined $datacenter) { @networks = datacenter_networks($datacenter) }
     else { $missing = "/etc/pve/datacenter.cfg could not be read" }

@@ -1,11 +1,11 @@
-# requires: sections files directories programs datacenter etc-pve inputs own-addresses ./member-ssh-settings
+# requires: sections files directories programs datacenter etc-pve inputs members own-addresses ./member-ssh-settings
 # Root's logins and migration tunnels to the other members, all at once, and then from each of them back to this one.
 # The argument is migration-ssh.sh with all that it needs.
 my ($function) = @ARGV;
 my $factor = $ENV{HOLDFAST_TIME_FACTOR} // 1;
 mounted();
 my $members = needed("/etc/pve/.members");
-my ($me) = $members =~ /"nodename":\s*"([A-Za-z0-9-]+)"/ or give_up("/etc/pve/.members does not contain the node's name");
+my ($me) = grep { is_node_name($_) } own_member_name($members) or give_up("/etc/pve/.members does not contain the node's name");
 my $datacenter = needed("/etc/pve/datacenter.cfg");
 my %networks = map { ($_ => 1) } datacenter_networks($datacenter);
 my @networks = sort keys %networks;
@@ -15,15 +15,14 @@ my ($migration_network) = ($migration =~ m{network=([0-9a-fA-F.:/]+)}, "");
 my $tunnel_type = needed("/etc/pve/.vmlist") !~ /"type":\s*"qemu"/ ? "" : $migration =~ /\binsecure\b/ ? "insecure" : "secure";
 my @tunnel = ($tunnel_type, $migration_network || "-");
 sub files_in { my ($directory, $named) = @_; return map { "$directory/$_" } grep { /$named/ } entries($directory) }
-inputs(\join(" ", $members =~ /("[^"]+":\s*\{\s*"id"[^}]*)/g), \needed("/etc/pve/nodes/$me/ssh_known_hosts"),
+inputs(\join(" ", map { $_->{entry} } listed_members($members)), \needed("/etc/pve/nodes/$me/ssh_known_hosts"),
     $tunnel_type ? (\"@tunnel", map { "/$_" } qw(root/.bashrc root/.ssh/rc etc/bash.bashrc etc/pve/priv/authorized_keys)) : (),
     @networks ? (\join(" ", @networks, own_addresses()), \needed("/etc/pve/firewall/cluster.fw"), \needed("/etc/pve/local/host.fw")) : (),
     files_in("/etc/ssh", qr/^ssh/), (map { files_in("/etc/ssh/${_}_config.d", qr/\.conf$/) } qw(sshd ssh)), files_in("/root/.ssh", qr/^(?:id_|config|authorized_keys)/));
 my (@before, @behind, $met, $own);
-while ($members =~ /"([A-Za-z0-9-]+)":\s*\{\s*"id":\s*\d+,\s*"online":\s*1,\s*"ip":\s*"([0-9a-fA-F.:]+)"/g) {
-    if ($1 eq $me) { ($met, $own) = (1, $2) }
-    elsif ($met) { push @behind, [$1, $2] }
-    else { push @before, [$1, $2] }
+for my $member (reachable_members($members)) {
+    if ($member->{name} eq $me) { ($met, $own) = (1, $member->{address}) }
+    else { push @{ $met ? \@behind : \@before }, [@$member{qw(name address)}] }
 }
 # Use ring order, starting after this node: sshd rejects some connections once ten are unauthenticated (sshd_config(5),
 # MaxStartups).
@@ -70,7 +69,7 @@ if ($own && @reached) {
     test_returns(@reached);
 }
 # The addresses from which tunnels come, for the advice.
-section("sources", $migration_network || join "\n", $members =~ /"ip":\s*"([0-9a-fA-F.:]+)"/g) if $tunnel_type;
+section("sources", $migration_network || join "\n", member_addresses($members)) if $tunnel_type;
 # Runs a test on another member, while time remains.
 sub login_from {
     my ($peer, $section, $command) = @_;

@@ -1,4 +1,4 @@
-# requires: sections files programs
+# requires: sections files programs members
 # Prints the settings of sshd and ssh that can explain why a login between members fails.
 # MemberSshSettings.java describes the sections. None of these keywords has a secret value.
 my %ssh_keywords = (
@@ -38,7 +38,7 @@ sub ssh_settings {
     return if !$has_failed && !grep { /^server\tpermittty\t.*\tno\z/i } @written;
     push @written, written_settings("client", "/root/.ssh", "/root/.ssh/config", 0), written_settings("client", "/etc/ssh", "/etc/ssh/ssh_config", 0);
     section("written", join "\n", @written);
-    section("addresses", join "\n", needed("/etc/pve/.members") =~ /"ip":\s*"([0-9a-fA-F.:]+)"/g);
+    section("addresses", join "\n", member_addresses(needed("/etc/pve/.members")));
     for my $peer (@peers) {
         my ($name, $address) = @$peer;
         effective_settings("server", $name, "sshd", "-T", "-C", "user=root,host=$address,addr=$address,laddr=$own_address,lport=22");

@@ -1,4 +1,4 @@
-# requires: sections files directories programs units
+# requires: sections files directories programs members units
 # Tests whether pmxcfs serves /etc/pve and accepts writes. Only after a failure does it look for the cause.
 my $state = test();
 if ($state =~ /^(?:refuses|hung)/) {
@@ -18,7 +18,7 @@ sub test {
         if (!defined readlink "/etc/pve/local") { print "unmounted"; return }
         if (!((lstat "/etc/pve/local")[2] & oct 200)) { print "no-quorum"; return }
         my $members = needed("/etc/pve/.members");
-        if ($members =~ /"cluster":/) { print member_state($members); return }
+        if (is_cluster_member($members)) { print member_state($members); return }
         give_up("/etc/pve/nodes: is empty") if !needed_entries("/etc/pve/nodes");
         exec "rmdir", "/etc/pve/nodes";
     });
@@ -32,8 +32,8 @@ sub test {
 # then blocks until the restart, and so does every access to its directory. This test must therefore not write.
 sub member_state {
     my ($members) = @_;
-    my ($name) = $members =~ /"nodename": *"([^"]+)"/ or return "unconnected";
-    my ($id) = $members =~ /"\Q$name\E": *\{ *"id": *(\d+)/ or return "unconnected";
+    my ($name) = own_member_name($members) or return "unconnected";
+    my ($id) = map { $_->{id} } grep { $_->{name} eq $name } listed_members($members) or return "unconnected";
     my ($groups, $status) = output("corosync-cpgtool");
     give_up("corosync-cpgtool is missing, so writes to /etc/pve cannot be tested; reinstall the package corosync") if $status == 127;
     my %has_joined = map { $_ => scalar $groups =~ /^pve_${_}_v1.*\n(?:\t.*\n)*?\s+\d+\s+$id\s/m } "dcdb", "kvstore";

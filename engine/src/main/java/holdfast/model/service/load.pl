@@ -1,4 +1,4 @@
-# requires: sections files programs units
+# requires: sections files programs members units
 # Functions for the scripts that examine a service's files.
 
 # Ends the script. The state is "stopped", "loaded" or "examined".
@@ -51,8 +51,8 @@ sub address_for {
 # Returns the address at which the members reach this node, and their addresses. Empty for a standalone node.
 sub members {
     my $text = cluster_file(".members");
-    my ($name) = $text =~ /"nodename": *"([^"]+)"/ or return;
-    my %address = $text =~ /^\s*"([^"]+)":.*"ip": *"([0-9a-fA-F.:]+)"/mg;
+    my ($name) = own_member_name($text) or return;
+    my %address = map { $_->{name} => $_->{address} } grep { $_->{address} } listed_members($text);
     my $own = delete $address{$name} // return;
     return ($own, sort values %address);
 }

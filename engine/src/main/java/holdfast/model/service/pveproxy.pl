@@ -1,11 +1,11 @@
-# requires: sections ./load
+# requires: sections members ./load
 # Tries pveproxy's files, if they have changed since it loaded them. Arguments: the scope (see LoadScope.java), and the text of
 # pveproxy-trial.pl.
 my ($scope, $trial) = @ARGV;
 my ($pid, @since) = running_unit("pveproxy.service") or finish("stopped");
 my @changed = found(["/etc/default/pveproxy"], $scope eq "all" ? () : @since);
 # The directory is the node's own, below /etc/pve/nodes.
-my ($folder) = cluster_file(".members") =~ /"nodename": *"([^"]+)"/ ? "/etc/pve/nodes/$1" : give_up("/etc/pve hangs or is not mounted");
+my ($folder) = map { "/etc/pve/nodes/$_" } own_member_name(cluster_file(".members")) or give_up("/etc/pve hangs or is not mounted");
 push @changed, found([map { ("$folder/$_-ssl.pem", "$folder/$_-ssl.key") } qw(pve pveproxy)], @since);
 finish("loaded") if !@changed && $scope eq "changed";
 section("changed", join "\n", @changed);
