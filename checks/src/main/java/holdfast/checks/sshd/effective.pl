@@ -1,4 +1,4 @@
-# requires: sections files directories programs corosync-conf datacenter members name-service processes sshd-state
+# requires: sections files programs corosync-conf datacenter glob members name-service processes sshd-state
 # Queries sshd's effective settings for each type of connection. Arguments: addresses in the admin networks, break-glass
 # users, outside addresses (each list separated by spaces), and then the relevant keywords, singly or separated by |.
 #
@@ -59,7 +59,7 @@ sub walk {
         $line =~ s/^"?[A-Za-z0-9]+"?[ \t]*=?[ \t]*//;
         push @written, [$file, $number, "$key $line"];
         next if $key ne "include" || $depth >= 16;
-        for my $included (map { files(m{^/} ? $_ : "/etc/ssh/$_") } words($line)) { walk($included, $depth + 1) or return 0 }
+        for my $included (map { glob_files(m{^/} ? $_ : "/etc/ssh/$_") } words($line)) { walk($included, $depth + 1) or return 0 }
     }
     push @written, [$file, 0, "end"];
     return 1;
@@ -75,32 +75,6 @@ sub words {
         push @words, $word;
     }
     return @words;
-}
-# The files that match a wildcard path, in the order of glob(3).
-sub files {
-    my ($path) = @_;
-    my @found = ("");
-    for my $name (split m{/+}, substr($path, 1)) {
-        if ($name !~ /[*?[\\]/) { $_ .= "/$name" for @found; next }
-        my $wanted = wild($name);
-        my @deeper;
-        for my $folder (@found) {
-            push @deeper, map { "$folder/$_" } grep { (!/^\./ || $name =~ /^\./) && /$wanted/ } @{ read_directory("$folder/") // [] };
-        }
-        @found = @deeper;
-    }
-    return grep { -f } @found;
-}
-sub wild {
-    my ($pattern) = @_;
-    my $regex = "";
-    while ($pattern =~ /\G(?:\[([!^]?)(\]?(?:\[:[a-z]+:\]|[^]])*)\]|(\\?.))/gs) {
-        my ($not, $class, $one) = ($1, $2, $3);
-        if (defined $one) { $regex .= $one eq "*" ? ".*" : $one eq "?" ? "." : quotemeta substr $one, -1; next }
-        $class =~ s/(\[:[a-z]+:\])|([\\\[\]^])/$1 \/\/ "\\$2"/ge;
-        $regex .= "[" . ($not ? "^" : "") . "$class]";
-    }
-    return qr/^$regex\z/s;
 }
 
 # The files that the daemon has not loaded. No reload can catch up with a date in the future.
@@ -312,13 +286,13 @@ sub matched_users {
 }
 sub users_named {
     my ($pattern, @accounts) = @_;
-    my $wanted = wild($pattern);
+    my $wanted = glob_regex($pattern);
     my @meant = $pattern =~ /[*?]/ ? few(3, grep { /$wanted/ } map { $_->[0] } @accounts) : $pattern;
     return @meant ? @meant : $pattern =~ tr/*?/xx/r;
 }
 sub group_members {
     my ($pattern, $groups, $accounts) = @_;
-    my $wanted = wild($pattern);
+    my $wanted = glob_regex($pattern);
     my @meant = grep { $_->[0] =~ /$wanted/ } @$groups;
     if (!@meant && $pattern !~ /[*?]/) {
         # Not every group source supports enumeration. Exit status 2 means that the group does not exist.

@@ -1,4 +1,4 @@
-# requires: sections files programs key-files login-agents name-service sshd-state tcp-wrappers ./effective ./key-marks
+# requires: sections files programs glob key-files login-agents name-service sshd-state tcp-wrappers ./effective ./key-marks
 # Lists the host keys, and the keys that sshd accepts for root, the break-glass users and every account with a shell.
 # Only fingerprints leave the node.
 
@@ -86,7 +86,7 @@ sub described {
     my (undef, $uid, $gid) = @{$wanted->{access}};
     my $logins = join " ", sort keys %{$wanted->{logins}};
     my $printed = "";
-    for my $file ($wildcards && $wanted->{owner} !~ /^[*=]$/ && $wanted->{path} =~ /[*?[\\]/ ? files($wanted->{path}) : $wanted->{path}) {
+    for my $file ($wildcards && $wanted->{owner} !~ /^[*=]$/ && $wanted->{path} =~ /[*?[\\]/ ? glob_files($wanted->{path}) : $wanted->{path}) {
         my $text = key_file_text($file, $uid, $gid);
         next if defined $text && $text eq "";
         my $real = real_path($file);
