@@ -1,4 +1,4 @@
-# requires: sections files programs corosync-conf datacenter glob members name-service processes sshd-state
+# requires: sections files programs corosync-conf datacenter glob members name-service processes ssh-config sshd-state
 # Queries sshd's effective settings for each type of connection. Arguments: addresses in the admin networks, break-glass
 # users, outside addresses (each list separated by spaces), and then the relevant keywords, singly or separated by |.
 #
@@ -38,43 +38,19 @@ sub other_servers {
 
 # The relevant lines, in the order in which sshd reads them, including those of included files.
 my (@written, $after_match, $keys_in_match, $quoted_key_files);
-walk($main_file, 0) or give_up("$main_file, or a file that it includes, cannot be read");
+note_line($_) for sshd_config_lines($main_file);
 section("written", join "\n", map { join "\t", @$_ } @written);
-sub walk {
-    my ($file, $depth) = @_;
-    defined(my $text = slurp($file)) or return 0;
-    my $number = 0;
-    for my $line (split /\n/, $text) {
-        $number++;
-        $line =~ tr/\r//d;
-        $line =~ s/^[ \t]+//;
-        my $key = lc $line;
-        $key =~ s/^"//;
-        $key =~ s/[ \t="].*//s;
-        $after_match ||= $key eq "match";
-        # The value may contain a password.
-        $keys_in_match = push @written, [$file, $number, $key] if $after_match && $key =~ /^(?:authorizedkeys(?:file|command)|trustedusercakeys)$/;
-        $quoted_key_files ||= $key eq "authorizedkeysfile" && $line =~ /["'\\]/;
-        next unless $key =~ /^(?:$keywords|$algorithms|match|include)$/;
-        $line =~ s/^"?[A-Za-z0-9]+"?[ \t]*=?[ \t]*//;
-        push @written, [$file, $number, "$key $line"];
-        next if $key ne "include" || $depth >= 16;
-        for my $included (map { glob_files(m{^/} ? $_ : "/etc/ssh/$_") } words($line)) { walk($included, $depth + 1) or return 0 }
-    }
-    push @written, [$file, 0, "end"];
-    return 1;
-}
-# Splits words as sshd does: double quotes preserve spaces, and # starts a comment.
-sub words {
-    my ($text) = @_;
-    my @words;
-    while ($text =~ /\G[ \t]*((?:"[^"]*(?:"|$)|[^ \t"])+)/gc) {
-        my $word = $1;
-        last if $word =~ /^#/;
-        $word =~ tr/"//d;
-        push @words, $word;
-    }
-    return @words;
+sub note_line {
+    my ($line) = @_;
+    my ($file, $number, $key, $value) = @$line{qw(file number keyword value)};
+    give_up("$main_file, or a file that it includes, cannot be read") if $line->{error};
+    return push @written, [$file, 0, "end"] if !$number;
+    $after_match ||= $key eq "match";
+    # The value may contain a password.
+    $keys_in_match = push @written, [$file, $number, $key] if $after_match && $key =~ /^(?:authorizedkeys(?:file|command)|trustedusercakeys)$/;
+    $quoted_key_files ||= $key eq "authorizedkeysfile" && $value =~ /["'\\]/;
+    push @written, [$file, $number, "$key $value"] if $key =~ /^(?:$keywords|$algorithms|match|include)$/;
+    return;
 }
 
 # The files that the daemon has not loaded. No reload can catch up with a date in the future.

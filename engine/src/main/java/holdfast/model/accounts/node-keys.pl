@@ -1,4 +1,4 @@
-# requires: sections files programs login-agents name-service processes sshd-state
+# requires: sections files programs login-agents name-service processes ssh-config sshd-state
 # Lists the SSH keys of all accounts, and the keys of the open SSH sessions.
 # Argument: the accounts whose own key pairs are listed too (space-separated).
 # Only fingerprints and comments leave the node: a key's options can contain a password.
@@ -25,10 +25,10 @@ sub values_of {
     return map { tr/"//dr } map { /"[^"]*"|\S+/g } $text =~ /^[ \t]*$keyword[ \t=]+(.*)$/mgi;
 }
 
-sub configuration {
-    my ($pattern, $depth) = @_;
-    my $text = join "\n", map { slurp($_) // "" } glob qq("$pattern");
-    return join "\n", $text, map { configuration(m{^/} ? $_ : "/etc/ssh/$_", $depth + 1) } $depth < 5 ? values_of("include", $text) : ();
+# The words of a keyword in the output of sshd -T and in the lines of sshd's files.
+sub all_values {
+    my ($keyword, $settings, @lines) = @_;
+    return values_of($keyword, $settings), map { ssh_words($_->{value}) } grep { $_->{keyword} eq $keyword } @lines;
 }
 
 # The accounts for which a Match block selects a file. All of them if that depends on more than the account.
@@ -49,9 +49,9 @@ sub key_files {
     $gaps .= "sshd -T failed\n" if $failed;
     my %is_general = map { $_ => 1 } ".ssh/authorized_keys", values_of("authorizedkeysfile", $settings);
     # sshd -T does not show the settings in Match blocks.
-    my $text = join "\n", $settings, configuration("/etc/ssh/sshd_config", 0);
-    $limits .= "sshd also gets keys from an AuthorizedKeysCommand\n" if grep { $_ ne "none" } values_of("authorizedkeyscommand", $text);
-    my %names = (%is_general, map { $_ => 1 } values_of("authorizedkeysfile", $text));
+    my @lines = sshd_config_lines("/etc/ssh/sshd_config");
+    $limits .= "sshd also gets keys from an AuthorizedKeysCommand\n" if grep { $_ ne "none" } all_values("authorizedkeyscommand", $settings, @lines);
+    my %names = (%is_general, map { $_ => 1 } all_values("authorizedkeysfile", $settings, @lines));
     my @found = (["root", "/etc/pve/priv/authorized_keys"]);
     for my $name (grep { $_ ne "none" } sort keys %names) {
         for my $user ($is_general{$name} || $name !~ m{^/[^%]*$} ? sort keys %row : users_of($name)) {

@@ -1,4 +1,4 @@
-# requires: sections files directories programs own-addresses sshd-state tcp-wrappers
+# requires: sections files directories programs own-addresses ssh-config sshd-state tcp-wrappers
 # The kernel's rules for packets that are addressed to the node or routed by it; guests have thousands of others. Only what is
 # loaded is queried, because listing a missing table would load its module.
 # The optional argument is an address to look up in the sets that are too large to transfer.
@@ -17,13 +17,8 @@ sub proxy_settings {
 }
 contents("proxies", "/etc/default/pveproxy", \&proxy_settings);
 # sshd is queried only if AllowUsers names addresses, and no Match block can replace it.
-my (@sshd, %included);
-for (my @files = "/etc/ssh/sshd_config"; defined(my $file = shift @files);) {
-    next if $included{$file}++;
-    push @sshd, slurp($file) // "";
-    push @files, map { glob(m{^/} ? $_ : "/etc/ssh/$_") } map { split ' ', tr/"//dr } $sshd[-1] =~ /^\s*Include[\s=]+(.*)/mgi;
-}
-if ((grep { /^\s*AllowUsers[\s=].*\@/mi } @sshd) && !grep { /^\s*Match[\s=].*^\s*(?:AllowUsers|Include)[\s=]/msi } @sshd) {
+my @sshd = grep { $_->{keyword} =~ /^(?:allowusers|include)\z/ } sshd_config_lines("/etc/ssh/sshd_config");
+if ((grep { $_->{keyword} eq "allowusers" && $_->{value} =~ /\@/ } @sshd) && !grep { defined $_->{match} } @sshd) {
     my ($text, $status) = sshd_settings();
     section("logins", join("", $text =~ /^(?:allowusers|usedns|listenaddress) .*\n/mgi), $status);
 }

@@ -1,15 +1,11 @@
-# requires: sections files ./config-files
+# requires: ssh-config ./config-files
 # Finds and reduces the configuration of sshd.
 
 # Returns the main file, the drop-ins, and every file that one of them includes.
 sub sshd_files {
-    my @queue = ("/etc/ssh/sshd_config", grep { /\.conf\z/ } inside("/etc/ssh/sshd_config.d"));
     my %found;
-    while (defined(my $path = shift @queue)) {
-        next if !-f $path || $found{$path}++;
-        give_up("$path: sshd includes too many files") if keys %found > 500;
-        my @patterns = map { tr/"//dr } map { s/(?:^|\s)#.*//r =~ /((?:"[^"]*"|[^\s"])+)/g } needed($path) =~ /^[ \t]*"?include"?[ \t=]+(.*)/mgi;
-        push @queue, map { glob qq{"$_"} } grep { $_ ne "/etc/ssh/sshd_config.d/*.conf" } map { m{^/} ? $_ : "/etc/ssh/$_" } @patterns;
+    for my $path (grep { -f } "/etc/ssh/sshd_config", grep { /\.conf\z/ } inside("/etc/ssh/sshd_config.d")) {
+        $found{ $_->{file} } = 1 for $found{$path} ? () : sshd_config_lines($path);
     }
     my @paths = sort keys %found;
     return @paths;

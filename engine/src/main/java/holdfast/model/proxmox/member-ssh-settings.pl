@@ -1,4 +1,4 @@
-# requires: sections files programs members
+# requires: sections files programs members ssh-config
 # Prints the settings of sshd and ssh that can explain why a login between members fails.
 # MemberSshSettings.java describes the sections. None of these keywords has a secret value.
 my %ssh_keywords = (
@@ -8,18 +8,15 @@ my %ssh_keywords = (
 );
 $_ .= "|pubkeyauthentication|pubkeyacceptedalgorithms|hostkeyalgorithms|kexalgorithms|ciphers|macs" for values %ssh_keywords;
 
-# Returns the lines of a file and of its included files that set one of the keywords, in the order in which they are read.
+# Returns a row for each of these lines that sets one of the keywords.
 sub written_settings {
-    my ($side, $directory, $file, $depth) = @_;
-    my ($number, @rows) = (0);
-    for my $line (split /\n/, slurp($file) // "") {
-        $number++;
-        my ($keyword, $value) = $line =~ s/\s#.*//r =~ /^\s*(\w+)[\s=]+(.*\S)/ or next;
-        $keyword = lc($keyword) =~ s/keytypes\z/algorithms/r;
-        $value = join " ", split " ", $value =~ tr/"//dr;
-        push @rows, "$side\t$keyword\t$file\t$number\t$value" if $keyword =~ /^(?:$ssh_keywords{$side})\z/;
-        next if $keyword ne "include" || $depth >= 16;
-        push @rows, map { written_settings($side, $directory, $_, $depth + 1) } map { glob } map { m{^[/~]} ? $_ : "$directory/$_" } split " ", $value;
+    my ($side, @lines) = @_;
+    my @rows;
+    for my $line (@lines) {
+        my $keyword = $line->{keyword} =~ s/keytypes\z/algorithms/r;
+        next if $keyword !~ /^(?:$ssh_keywords{$side})\z/;
+        my @words = map { split " " } ssh_words($line->{value}) or next;
+        push @rows, "$side\t$keyword\t$line->{file}\t$line->{number}\t@words";
     }
     return @rows;
 }
@@ -34,9 +31,9 @@ sub effective_settings {
 # The programs run only if a login has failed, or if a line of sshd's files forbids terminals.
 sub ssh_settings {
     my ($has_failed, $own_address, @peers) = @_;
-    my @written = written_settings("server", "/etc/ssh", "/etc/ssh/sshd_config", 0);
+    my @written = written_settings("server", sshd_config_lines("/etc/ssh/sshd_config"));
     return if !$has_failed && !grep { /^server\tpermittty\t.*\tno\z/i } @written;
-    push @written, written_settings("client", "/root/.ssh", "/root/.ssh/config", 0), written_settings("client", "/etc/ssh", "/etc/ssh/ssh_config", 0);
+    push @written, written_settings("client", ssh_config_lines("/root/.ssh/config", "/root/.ssh"), ssh_config_lines("/etc/ssh/ssh_config", "/etc/ssh"));
     section("written", join "\n", @written);
     section("addresses", join "\n", member_addresses(needed("/etc/pve/.members")));
     for my $peer (@peers) {

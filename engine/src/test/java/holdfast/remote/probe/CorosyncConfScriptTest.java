@@ -34,7 +34,13 @@ final class CorosyncConfScriptTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"ring0_addr:fd00::1", "\tring0_addr : fd00::1 ", "ring0_addr: fd00::1\r", "~ring0_addr~:~fd00::1~"})
+    @ValueSource(
+            strings = {
+                "ring0_addr:fd00::1",
+                "\tring0_addr : fd00::1 ",
+                "ring0_addr: fd00::1\r",
+                "~ring0_addr~:~fd00::1~"
+            })
     void whiteSpaceAroundKeyAndValueIsOptional(String line) {
         assertThat(node("name: pve1\n" + line)).isEqualTo("pve1=fd00::1;");
     }

@@ -50,14 +50,16 @@ final class MembersScriptTest {
 
     @Test
     void reachableMemberIsOnlineAndHasAnAddressAndAValidName() {
-        assertThat(print(CLUSTER, "map { $_->{name} } reachable_members($text)")).isEqualTo("nodename pve3");
+        assertThat(print(CLUSTER, "map { $_->{name} } reachable_members($text)"))
+                .isEqualTo("nodename pve3");
     }
 
     @Test
     void standaloneNodeHasOnlyItsName() {
         String list = "own_member_name($text), is_cluster_member($text) ? 'member' : 'alone', member_addresses($text)";
 
-        assertThat(print("{\n\"nodename\": \"pve1\",\n\"version\": 0\n}\n", list)).isEqualTo("pve1 alone");
+        assertThat(print("{\n\"nodename\": \"pve1\",\n\"version\": 0\n}\n", list))
+                .isEqualTo("pve1 alone");
         assertThat(print(CLUSTER, list)).startsWith("pve_1 member ");
         assertThat(print("", list)).isEqualTo("alone");
     }

@@ -1,4 +1,4 @@
-# requires: files directories programs fact-rows
+# requires: directories programs fact-rows ssh-config
 # Reads files. Each subject is "~" if age and size are needed, "+" (with content) or "-" (without), then an absolute path or glob,
 # or "sshd:KEYWORD". A leading "@" adds a field that says whether an ACL can grant access.
 # Row: path, type, mode, uid, gid, owner, group, age, size, link target, whether the path has a link, content or reason.
@@ -59,19 +59,20 @@ sub expand {
 # The files that Include, HostKey or Banner name in a file of sshd and in those that it includes. sshd -T lists no
 # included files, and fails if the host keys are too open.
 sub sshd_paths {
-    my ($file, $paths, $in_match) = @_;
-    for my $line (split /\n/, slurp($file) // (is_missing() ? "" : die "$file: $!\n")) {
-        my ($keyword, $rest) = $line =~ /^\s*(include|hostkey|banner|match)[\s=]+(.*)/i or next;
-        $keyword = lc $keyword;
-        if ($keyword eq "match") { $in_match = $rest !~ /^all\s*\z/i; next }
-        my @names = map { s/^(["'])(.*)\1\z/$2/r } $rest =~ s/\s#.*//r =~ /("[^"]*"|'[^']*'|\S+)/g;
-        next if $keyword eq "banner" && !$in_match && $paths->{global_banner}++;
-        @names = grep { -f } map { expand(m{^/} ? $_ : "/etc/ssh/$_") } @names if $keyword eq "include";
-        for my $name (grep { m{^/} } @names) {
-            sshd_paths($name, $paths, $in_match) if !$paths->{$keyword}{$name}++ && $keyword eq "include";
-        }
+    my ($keyword) = @_;
+    my $main = "/etc/ssh/sshd_config";
+    my (%paths, $has_global_banner);
+    for my $line (sshd_config_lines($main)) {
+        local $! = $line->{error} // 0;
+        die "$line->{file}: $!\n" if $line->{error} && !is_missing();
+        $paths{ $line->{file} } = 1 if $keyword eq "include" && $line->{file} ne $main;
+        next if $line->{keyword} ne $keyword || $keyword eq "include";
+        my $is_global = ($line->{match} // "all") =~ /^all\s*\z/i;
+        next if $keyword eq "banner" && $is_global && $has_global_banner++;
+        $paths{$_} = 1 for grep { m{^/} } ssh_words($line->{value});
     }
-    return $paths;
+    my @paths = sort keys %paths;
+    return @paths;
 }
 
 # With an ACL, the group's bits are the most that its entries can grant. ls marks such a file with "+".
@@ -130,6 +131,6 @@ each_subject(sub {
     my ($with_acl, $is_measured, $flag, $glob) = $_[0] =~ /^(\@?)(~?)(.)(.*)/s;
     $visited = 0;
     my ($keyword) = $glob =~ /^sshd:(.*)/;
-    my @paths = $keyword ? sort keys %{ sshd_paths("/etc/ssh/sshd_config", {})->{ lc $keyword } // {} } : expand($glob);
+    my @paths = $keyword ? sshd_paths(lc $keyword) : expand($glob);
     file_row($_, $is_measured, $flag eq "+", $with_acl) for @paths;
 });

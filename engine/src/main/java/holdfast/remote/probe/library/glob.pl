@@ -1,7 +1,7 @@
 # requires: directories
 # Expands wildcards as glob(3) does. Perl's glob loads a module, splits a pattern at spaces, and expands braces.
 
-# The files that match a wildcard path, in the order of glob(3).
+# The regular files that match an absolute path with wildcards, sorted by their entire paths.
 sub glob_files {
     my ($path) = @_;
     my @found = ("");
@@ -14,9 +14,11 @@ sub glob_files {
         }
         @found = @deeper;
     }
-    return grep { -f } @found;
+    @found = sort grep { -f } @found;
+    return @found;
 }
 
+# An invalid range such as [z-a] matches nothing.
 sub glob_regex {
     my ($pattern) = @_;
     my $regex = "";
@@ -26,5 +28,5 @@ sub glob_regex {
         $class =~ s/(\[:[a-z]+:\])|([\\\[\]^])/$1 \/\/ "\\$2"/ge;
         $regex .= "[" . ($not ? "^" : "") . "$class]";
     }
-    return qr/^$regex\z/s;
+    return eval { qr/^$regex\z/s } // qr/(?!)/;
 }
