@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -74,6 +75,9 @@ final class PerlScriptsTest {
     /** The first five scripts use Proxmox VE's own modules, and the others compute digests or decode JSON. */
     private static final Pattern NEEDS_MODULES = Pattern.compile(
             "/(api-login|pveproxy-trial|guest-start|machine-versions|older-members|config-(files|cluster|logins|packages|runs)|corosync-start|library/interfaces)\\.pl:.*ProhibitEvilModules");
+
+    /** Scripts set {@code $time_limit} with {@code local}, which needs a package variable. */
+    private static final Pattern DECLARES_TIME_LIMIT = Pattern.compile("/library/programs\\.pl:.*ProhibitPackageVars");
 
     @TempDir
     private Path directory;
@@ -150,7 +154,7 @@ final class PerlScriptsTest {
                 "--profile-strictness=fatal",
                 "--verbose=%f:%l: %m [%p]\\n"));
         for (Path script : scripts) {
-            command.add(script.toString());
+            command.add(written(script, ""));
         }
         Result result = run(command.toArray(String[]::new));
         // 2 means that there are violations; any other failure means that nothing was linted.
@@ -234,7 +238,8 @@ final class PerlScriptsTest {
                         .filter(script -> !EXEMPT.contains(name(script)))
                         .toArray(Path[]::new)))
                 .filteredOn(line -> !NEEDS_MODULES.matcher(line).find())
-                .isEmpty();
+                .singleElement(InstanceOfAssertFactories.STRING)
+                .containsPattern(DECLARES_TIME_LIMIT);
     }
 
     @Test

@@ -5,7 +5,7 @@ sub installed { my ($program) = @_; return grep { -x "$_/$program" } split /:/, 
 
 # Returns the combined output and status of a program, or of a function run in a child process. After $time_limit seconds
 # the child is killed and not waited for: a process on a hung file system cannot exit.
-our $time_limit;    ## no critic (ProhibitPackageVars)
+our $time_limit;
 sub output {
     my @command = @_;
     pipe(my $in, my $out) or give_up("cannot create a pipe: $!");
