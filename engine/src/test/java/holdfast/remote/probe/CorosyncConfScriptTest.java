@@ -72,6 +72,13 @@ final class CorosyncConfScriptTest {
                 .isEqualTo("a=a;");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"logging {\nnodelist {\n", "nodelist {\n}\n"})
+    void unbalancedBraceHidesNoNode(String start) {
+        assertThat(nodes(start + "node {\nring0_addr: a\n}\nnode {\nring0_addr: b\n}\n}\n"))
+                .isEqualTo("a=a;b=b;");
+    }
+
     @Test
     void onlyTotemSelectsTheKeyFile() {
         String conf = "totem {\nsecauth: on\n}\ntotem {\nkeyfile: /keys/my key\n}\nunused {\nsecauth: off\n}\n";

@@ -4,16 +4,18 @@
 # brace takes precedence over a colon, and the last of two equal keys wins. The byte A0 is white space.
 sub corosync_sections {
     my ($text, $path) = @_;
-    my (@open, @found);
+    my (@open, @sections, $has_stray_brace);
     for my $line (grep { !/^#/ } map { s/^[ \t\xa0]+|[ \t\xa0\r]+\z//gr } split /\n/, $text) {
         if ($line =~ /^(.*?)[ \t\xa0:]*[{]/) {
-            push @open, { name => $1, options => {} };
-            push @found, $open[-1]{options} if $path eq join ".", map { $_->{name} } @open;
+            push @open, { name => $1, path => @open ? "$open[-1]{path}.$1" : $1, options => {} };
+            push @sections, $open[-1];
         }
         elsif ($line =~ /^(.*?)[ \t\xa0]*:[ \t\xa0]*(.*)/) { $open[-1]{options}{$1} = $2 if @open }
-        elsif ($line eq "}") { pop @open }
+        elsif ($line =~ /[}]/) { pop @open or $has_stray_brace = 1 }
     }
-    return @found;
+    # corosync refuses unbalanced braces, but may still run with these addresses. Only a section's own name is reliable then.
+    my ($field, $wanted) = @open || $has_stray_brace ? ("name", $path =~ s/.*[.]//r) : ("path", $path);
+    return map { $_->{options} } grep { $_->{$field} eq $wanted } @sections;
 }
 
 # Returns each node's name, and its addresses by link and as a list. A node without a name uses ring0_addr. Some tools of
