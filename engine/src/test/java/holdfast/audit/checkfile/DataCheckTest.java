@@ -163,7 +163,8 @@ final class DataCheckTest {
                 .singleElement()
                 .extracting(ProbeCommand::command)
                 .asString()
-                .endsWith("-- '-/a' '-/b'\n");
+                .containsOnlyOnce("'-/a'")
+                .endsWith("' '-/a' '-/b'\n");
     }
 
     @Test
