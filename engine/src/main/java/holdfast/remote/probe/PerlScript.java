@@ -23,6 +23,7 @@ public final class PerlScript {
     private static final String LIBRARY = "/holdfast/remote/probe/library/";
     private static final String NEIGHBOR = "./";
     private static final Pattern HEADER = Pattern.compile("# requires: (.*)");
+    private static final Pattern COMMENT_LINE = Pattern.compile("(?m)^ *#(?: .*)?\n");
 
     private final List<String> library = new ArrayList<>();
     private final StringBuilder body = new StringBuilder();
@@ -45,7 +46,7 @@ public final class PerlScript {
         return new PerlScript(type, name, ScriptFile.beside(type, name));
     }
 
-    /** Returns the text of each required part of the library. */
+    /** Returns the text of each required part of the library, without comment lines: every scan would send them. */
     public List<String> library() {
         return List.copyOf(library);
     }
@@ -79,7 +80,7 @@ public final class PerlScript {
         String text = ScriptFile.beside(owner, name);
         includeRequirements(name, text);
         if (name.startsWith(LIBRARY)) {
-            library.add(text);
+            library.add(COMMENT_LINE.matcher(text).replaceAll(""));
         } else {
             body.append(text);
         }

@@ -8,6 +8,7 @@ import holdfast.testkit.ScriptNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -16,7 +17,10 @@ final class PerlScriptTest {
     private static final PerlScript MAIN = PerlScript.beside(PerlScriptTest.class, "loader/main.pl");
 
     private static String part(String name) {
-        return ScriptFile.beside(PerlScript.class, "library/" + name + ".pl");
+        return ScriptFile.beside(PerlScript.class, "library/" + name + ".pl")
+                .lines()
+                .filter(line -> !line.startsWith("# "))
+                .collect(Collectors.joining("\n", "", "\n"));
     }
 
     @Test
@@ -27,7 +31,7 @@ final class PerlScriptTest {
     }
 
     @Test
-    void libraryHasOnlyTheRequiredPartsEachOnce() {
+    void libraryHasEachRequiredPartOnceWithoutComments() {
         assertThat(MAIN.library()).containsExactly(part("sections"), part("files"));
         assertThat(MAIN.body()).doesNotContain("sub ");
     }
