@@ -162,16 +162,16 @@ record RequiredPath(
             }
             Optional<InetAddress> server = filter.addresses(link, network.isIpv6()).stream()
                     .filter(network::contains)
-                    .filter(own -> resolvesAt(filter, socket, link, own))
+                    .filter(own -> resolvesAt(filter, socket, link, Cidr.of(own)))
                     .findFirst();
             server.ifPresent(own -> paths.add(dns(new ConnectionAttempt(own, DNS, link), network)));
         }
         return paths;
     }
 
-    private static boolean resolvesAt(PacketFilter filter, ListeningSocket socket, String link, InetAddress own) {
+    private static boolean resolvesAt(PacketFilter filter, ListeningSocket socket, String link, Cidr own) {
         if (socket.address().isPresent()) {
-            return Cidr.of(own).equals(Cidr.of(socket.address().get()));
+            return own.equals(Cidr.of(socket.address().get()));
         }
         return filter.sockets().stream().anyMatch(other -> other.port() == DHCP_SERVER && serves(filter, other, link));
     }
