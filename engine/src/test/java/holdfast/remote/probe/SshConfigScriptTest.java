@@ -3,6 +3,8 @@ package holdfast.remote.probe;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.testkit.ScriptNode;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -93,6 +95,16 @@ final class SshConfigScriptTest {
         }
 
         assertThat(filesWithPort(SSHD)).hasSize(16).endsWith("16");
+    }
+
+    /** sshd calls glob(3) without GLOB_ERR. */
+    @Test
+    void directoryThatCannotBeListedIsSkipped() throws IOException {
+        node.file("/etc/ssh/sshd_config", "Include loop/* a\n");
+        node.file("/etc/ssh/a", "Port 22\n");
+        Files.createSymbolicLink(root.resolve("etc/ssh/loop"), Path.of("loop"));
+
+        assertThat(filesWithPort(SSHD)).containsExactly("a");
     }
 
     @Test
