@@ -19,6 +19,7 @@ case $(hostname) in *1) printf 'matcher: default-matcher\n\tdisable true\n' >/et
 
 case $(hostname) in
     *1) # A token that has expired, and one that never does and has all of root's privileges.
+        if [ -e /etc/pve/datacenter.cfg ]; then sed -i '/^token-policy:/d' /etc/pve/datacenter.cfg; fi
         pveum user token add root@pam old --expire 1700000000 >/dev/null
         pveum user token add root@pam forever --privsep 0 >/dev/null
         echo 'migration: insecure' >>/etc/pve/datacenter.cfg
