@@ -161,7 +161,7 @@ final class TypedReasonsTest {
     @ParameterizedTest
     @ValueSource(strings = {"console", "html", "junit", "csv", "markdown", "oscal"})
     void everyReportOfSkipsHasTheSameWordsForTheirReasons(String format) throws IOException {
-        JsonNode report = scan(Replay.PVE9, "profile: baseline");
+        JsonNode report = scan(Replay.PVE8, "profile: baseline");
         report.findParents("fingerprint").forEach(finding -> ((ObjectNode) finding).put("message", "reworded"));
         Path file = Files.writeString(directory.resolve("report.json"), report.toString());
 
