@@ -77,10 +77,14 @@ final class PagesTest {
     }
 
     private static String defaultChecks() {
+        String header = "| ID | Title | Severity | `checks_version` | Applies to |\n| --- | --- | --- | --- | --- |\n";
         return Catalogue.ALL.stream()
-                .map(check -> "%s %d |".formatted(row(check), check.definition().since()))
-                .collect(
-                        joining("\n", "| ID | Title | Severity | `checks_version` |\n| --- | --- | --- | --- |\n", ""));
+                .map(check -> "%s %d | %s |"
+                        .formatted(
+                                row(check),
+                                check.definition().since(),
+                                check.definition().proxmoxOnly() ? "Proxmox VE" : "Any Debian host"))
+                .collect(joining("\n", header, ""));
     }
 
     private static String table(String family) {

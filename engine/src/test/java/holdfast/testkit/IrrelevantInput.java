@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A declaration that part of a probe's output cannot change the result of some checks. CONTRIBUTING.md describes the files.
+ * A declaration that part of a probe's output cannot change the result of some checks. lab/README.md describes the files.
  *
  * @param checks globs; one that starts with {@code -} excludes, one that ends with {@code :skip} applies where the check is skipped
  * @param places globs for {@code PROBE/SECTION}

@@ -295,7 +295,9 @@ class RealNodesTest {
     @Test
     @Tag("exhaustive")
     void everyBecomeMethodWorksOrGivesAdvice() {
-        assertThat(scan("noisy", "-t", "sshd").with("pass")).hasSize(3 * 5);
+        assertThat(scan("noisy", "-t", "sshd").with("pass"))
+                .contains("pve3 sshd.root-login")
+                .isEqualTo(scan("ops", "-t", "sshd").with("pass"));
 
         Invocation needsPassword = scan("carl", "-t", "sshd", "-l", "pve1");
         assertThat(needsPassword.code()).isEqualTo(3);

@@ -43,8 +43,8 @@ public final class ServiceProbe {
                 "The next reload of sshd: `sshd -T` and the dates of its files. After an edit, also `ss`,"
                         + " `id` and the authorized keys";
             case PVEPROXY ->
-                "The next reload of pveproxy: the dates of its files. After an edit, also a trial TLS" + " handshake";
-            case CHRONY, FAIL2BAN, RSYSLOG -> "The next reload of " + service.label();
+                "The next reload of pveproxy: the dates of its files. After an edit, also a trial TLS handshake";
+            case CHRONY, FAIL2BAN, RSYSLOG -> "";
         };
     }
 
