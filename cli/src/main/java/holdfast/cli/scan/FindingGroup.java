@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A finding that is identical on several nodes and is printed once.
+ * A finding that has the same message and the same advice on several nodes, and is printed once.
  *
  * @param where the affected nodes and clusters
  */
@@ -53,6 +53,8 @@ record FindingGroup(Finding finding, List<String> where) {
                 finding.status(),
                 finding.message(),
                 finding.fixable(),
+                finding.refusal(),
+                finding.advice(),
                 everything ? List.of(finding.evidence(), finding.snippet()) : "");
         reasons.computeIfAbsent(key, _ -> new FindingGroup(finding, new ArrayList<>()))
                 .where()
@@ -67,6 +69,15 @@ record FindingGroup(Finding finding, List<String> where) {
             case SKIP -> 3;
             case PASS -> 4;
         };
+    }
+
+    /** Returns the first group's finding with the places of all groups. */
+    static FindingGroup joined(List<FindingGroup> groups) {
+        List<String> places = groups.stream()
+                .flatMap(group -> group.where().stream())
+                .distinct()
+                .toList();
+        return new FindingGroup(groups.getFirst().finding(), places);
     }
 
     /** Returns the names, truncated to the given number. */

@@ -51,7 +51,7 @@ final class Overview {
 
     private static final int CROWDED_LISTED = 12;
 
-    /** How many distinct messages are shown per check. */
+    /** How many distinct messages, or distinct lists of steps, are shown per check. */
     private static final int MAX_MESSAGES = 3;
 
     /** How many causes of unknown results are shown. */
@@ -121,12 +121,7 @@ final class Overview {
         }
 
         FindingGroup everywhere() {
-            return new FindingGroup(
-                    reasons.get(0).finding(),
-                    reasons.stream()
-                            .flatMap(reason -> reason.where().stream())
-                            .distinct()
-                            .toList());
+            return FindingGroup.joined(reasons);
         }
     }
 
@@ -332,31 +327,44 @@ final class Overview {
                 group.reasons().get(0).finding().check(),
                 group.everywhere().names(NAMES),
                 group.resolution(lacksProject)));
-        List<FindingGroup> shown = group.reasons()
-                .subList(0, Math.min(MAX_MESSAGES, group.reasons().size()));
-        boolean sameAdvice = group.reasons().stream()
-                        .map(reason -> reason.finding().fixable()
-                                ? List.of()
-                                : reason.finding().advice())
-                        .distinct()
-                        .count()
-                == 1;
-        for (FindingGroup reason : shown) {
-            String message = reason.finding().message();
-            wrapped(group.reasons().size() == 1 ? message : "%s: %s".formatted(reason.names(NAMES), message));
-            if (!sameAdvice) {
-                steps(reason);
+        List<SharedAdvice> variants = SharedAdvice.of(group.reasons(), this::hasSteps);
+        List<SharedAdvice> shown = variants.subList(0, Math.min(MAX_MESSAGES, variants.size()));
+        int messagesOfEach = Math.max(1, MAX_MESSAGES / shown.size());
+        for (SharedAdvice variant : shown) {
+            if (variants.size() == 1 && variant.messages().size() == 1) {
+                wrapped(variant.everywhere().finding().message());
+            } else {
+                messagesWithPlaces(variant.messages(), messagesOfEach, variants.size() > 1);
             }
+            steps(variant.everywhere());
         }
-        if (group.reasons().size() > shown.size()) {
-            wrapped("and %s; use --all to see everything"
-                    .formatted(Plural.count(group.reasons().size() - shown.size(), "other message")));
-        }
-        if (sameAdvice) {
-            steps(group.everywhere());
-        }
+        otherAdvice(variants.subList(shown.size(), variants.size()));
         related.accept(group);
         out.blankLine();
+    }
+
+    /** @param namesOthers whether to name the places of the omitted messages, because not all places have these steps */
+    private void messagesWithPlaces(List<FindingGroup> messages, int most, boolean namesOthers) {
+        List<FindingGroup> shown = messages.subList(0, Math.min(most, messages.size()));
+        for (FindingGroup same : shown) {
+            wrapped("%s: %s".formatted(same.names(NAMES), same.finding().message()));
+        }
+        List<FindingGroup> omitted = messages.subList(shown.size(), messages.size());
+        if (!omitted.isEmpty()) {
+            String places = namesOthers ? " on " + FindingGroup.joined(omitted).names(NAMES) : "";
+            wrapped("and %s%s; use --all to see everything"
+                    .formatted(Plural.count(omitted.size(), "other message"), places));
+        }
+    }
+
+    /** Names the places whose steps are not shown, so that nobody runs another node's commands there. */
+    private void otherAdvice(List<SharedAdvice> omitted) {
+        if (!omitted.isEmpty()) {
+            FindingGroup others = FindingGroup.joined(
+                    omitted.stream().map(SharedAdvice::everywhere).toList());
+            wrapped("other steps apply to %s; to see them, use --all, or select a node with -l"
+                    .formatted(others.names(NAMES)));
+        }
     }
 
     private void brief(CheckGroup group, Consumer<CheckGroup> related) {
@@ -393,11 +401,15 @@ final class Overview {
         }
     }
 
+    /** For the other failures, the last line of the output has the command. */
+    private boolean hasSteps(Finding finding) {
+        return !finding.fixable() && !(lacksProject && NextSteps.isResolvedByInit(finding));
+    }
+
     /** Prints the fix steps. Files come before the last step, which applies them. */
     private void steps(FindingGroup group) {
         Finding finding = group.finding();
-        // The last line of the output has the command for these.
-        if (finding.fixable() || (lacksProject && NextSteps.isResolvedByInit(finding))) {
+        if (!hasSteps(finding)) {
             return;
         }
         finding.refusal().ifPresent(why -> wrapped("not fixed automatically: " + why));

@@ -25,19 +25,27 @@ public record NoticeAdvice(List<String> checks, List<String> places, List<Advice
     private static final int MAX_CHECKS = 5;
     private static final int MAX_PLACES = 5;
 
+    /** How many distinct lists of steps are shown for one check. */
+    private static final int MAX_VARIANTS = 3;
+
     /** Returns the advice for the worst failures that no other event explains. */
     static List<NoticeAdvice> of(List<Event> events, Map<Event, Event> causes, Run run) {
-        Map<String, NoticeAdvice> byCheck = new LinkedHashMap<>();
+        Map<String, Map<List<Advice>, NoticeAdvice>> byCheck = new LinkedHashMap<>();
         for (Event event : events) {
             boolean isCause = event.kind() == AlertCondition.Kind.FAILING && !causes.containsKey(event);
             boolean hasRoom = byCheck.size() < MAX_CHECKS || byCheck.containsKey(event.check());
             // The changes of config.drift are in the notice, with the command that approves them.
             if (isCause && event.isWorse() && event.news().isEmpty() && hasRoom) {
-                of(event, run).ifPresent(advice -> byCheck.merge(event.check(), advice, NoticeAdvice::withPlacesOf));
+                of(event, run)
+                        .ifPresent(advice -> byCheck.computeIfAbsent(event.check(), _ -> new LinkedHashMap<>())
+                                .merge(advice.steps, advice, NoticeAdvice::withPlacesOf));
             }
         }
+        List<NoticeAdvice> shown = byCheck.values().stream()
+                .flatMap(bySteps -> bySteps.values().stream().limit(MAX_VARIANTS))
+                .toList();
         Map<List<?>, NoticeAdvice> byFirstStep = new LinkedHashMap<>();
-        for (NoticeAdvice advice : byCheck.values()) {
+        for (NoticeAdvice advice : shown) {
             List<?> key = List.of(advice.places, advice.steps.stream().limit(1).toList());
             byFirstStep.merge(key, advice, NoticeAdvice::followedBy);
         }
@@ -57,7 +65,7 @@ public record NoticeAdvice(List<String> checks, List<String> places, List<Advice
     }
 
     private NoticeAdvice withPlacesOf(NoticeAdvice other) {
-        return steps.equals(other.steps) ? new NoticeAdvice(checks, joined(places, other.places), steps) : this;
+        return new NoticeAdvice(checks, joined(places, other.places), steps);
     }
 
     /** Only the steps that both start with are omitted, because a later one, such as a reload, must keep its position. */
