@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /**
  * Runs holdfast as a process without a terminal, in a project directory of the scenario. Its history, settings and SSH
@@ -87,6 +88,25 @@ public final class Holdfast implements AutoCloseable {
     /** Lets the following commands plan a maintenance in a cluster that has no spare vote. */
     public void requireNoSpareVote() {
         home.write("policy.yml", TOLERANCES.replace("cluster: {", "cluster: { min_margin: 0,"));
+    }
+
+    /**
+     * Writes a trusted project with this policy, and settings for the login. Commands then need no options, so they can
+     * run with {@link #runOffline} just as holdfast has printed them.
+     */
+    public void useProject(String policy) {
+        usesProject = true;
+        String tolerances = TOLERANCES
+                .lines()
+                .filter(line -> !("\n" + policy).contains("\n" + line.substring(0, line.indexOf(' '))))
+                .collect(Collectors.joining("\n", "", "\n"));
+        home.write("project/policy.yml", tolerances + policy + "\n");
+        home.write("project/inventory.yml", inventory());
+        home.write("project/holdfast.yml", "inventory: inventory.yml\npolicy: policy.yml\n");
+        home.write(
+                "config/holdfast/config.yml",
+                "trust: '%s'\nssh_config: '%s'\nprivate_key: '%s'\ntime_factor: 3\n"
+                        .formatted(home.directory().resolve("project"), client.sshConfig(), key));
     }
 
     /** Runs {@code init}. The following commands use the inventory and the policy that it has written. */

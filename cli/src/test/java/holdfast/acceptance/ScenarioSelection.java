@@ -13,8 +13,13 @@ import org.junit.platform.launcher.PostDiscoveryFilter;
 import org.junit.platform.launcher.TestPlan;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 
-/** Selects scenarios by the name of their method or class. Without a name, it selects all. */
+/** Selects scenarios by the name of their method or class. Without a name, it selects all but the table of repairs. */
 final class ScenarioSelection implements PostDiscoveryFilter {
+
+    /** The name that selects the entire table of repairs. */
+    private static final String REPAIRS = "repairs";
+
+    private static final String REPAIR_PACKAGE = "holdfast.acceptance.repair.table";
 
     private final List<String> wanted;
     private final Set<String> known = new TreeSet<>();
@@ -27,7 +32,9 @@ final class ScenarioSelection implements PostDiscoveryFilter {
     static TestPlan plan(Launcher launcher, List<String> wanted) {
         ScenarioSelection selection = new ScenarioSelection(wanted);
         TestPlan plan = launcher.discover(LauncherDiscoveryRequestBuilder.request()
-                .selectors(DiscoverySelectors.selectPackage("holdfast.acceptance.scenario"))
+                .selectors(
+                        DiscoverySelectors.selectPackage("holdfast.acceptance.scenario"),
+                        DiscoverySelectors.selectPackage(REPAIR_PACKAGE))
                 .configurationParameter(
                         "junit.jupiter.testclass.order.default", "org.junit.jupiter.api.ClassOrderer$ClassName")
                 .filters(selection)
@@ -47,9 +54,14 @@ final class ScenarioSelection implements PostDiscoveryFilter {
         if (!(test.getSource().orElse(null) instanceof MethodSource method)) {
             return FilterResult.includedIf(true);
         }
-        List<String> names =
-                List.of(method.getMethodName(), method.getJavaClass().getSimpleName());
+        Class<?> type = method.getJavaClass();
+        List<String> names = new ArrayList<>(List.of(method.getMethodName(), type.getSimpleName()));
+        boolean isRepair = type.getPackageName().equals(REPAIR_PACKAGE);
+        if (isRepair) {
+            names.add(REPAIRS);
+        }
         known.addAll(names);
-        return FilterResult.includedIf(wanted.isEmpty() || names.stream().anyMatch(wanted::contains));
+        return FilterResult.includedIf(
+                wanted.isEmpty() ? !isRepair : names.stream().anyMatch(wanted::contains));
     }
 }

@@ -155,7 +155,8 @@ public final class CheckBench {
                     .isNotEmpty();
             assertThat(Subjects.of(check.id(), failed.identity()).faults())
                     .as("faults with a @Headline")
-                    .allMatch(new Headlines(check.definition())::covers);
+                    .allMatch(subject ->
+                            new Headlines(check.definition()).ofSubject(subject).isPresent());
             assertThat(failed.advice()).as("advice").isNotEmpty();
             failed.remedy().ifPresent(CheckBench::isWellFormed);
             failed.snippets()

@@ -55,9 +55,9 @@ public final class Headlines {
         return others == 0 ? first : "%s (and %s)".formatted(first, Plural.count(others, "other fault"));
     }
 
-    /** Whether the check's headlines are complete for a fault. */
-    public boolean covers(String subject) {
-        return rows.isEmpty() || row(subject).isPresent();
+    /** Returns the headline of one fault, which is empty text for a detail. The result is absent if none is declared. */
+    public Optional<String> ofSubject(String subject) {
+        return rows.isEmpty() ? Optional.of(problem) : row(subject).map(Row::text);
     }
 
     private Stream<String> named(Finding failure) {
