@@ -14,9 +14,15 @@ import java.util.stream.Stream;
  *
  * @param policies the policy files; init edits the first
  * @param hosts those within the project's limit
+ * @param allHosts those of the entire inventory, which a group in the policy can select too
  * @param isAdopted whether the inventory is the user's own, which init never edits
  */
-record Fleet(List<String> sources, List<Path> policies, List<Host> hosts, boolean isAdopted) {
+record Fleet(List<String> sources, List<Path> policies, List<Host> hosts, List<Host> allHosts, boolean isAdopted) {
+
+    /** Returns a fleet from an inventory that init has written, and that has no limit. */
+    static Fleet own(List<String> sources, List<Path> policies, List<Host> hosts) {
+        return new Fleet(sources, policies, hosts, hosts, /* isAdopted= */ false);
+    }
 
     /** Whether a host is reached as root, and its policy names no other account that a fix of sshd can verify. */
     boolean dependsOnRoot() {

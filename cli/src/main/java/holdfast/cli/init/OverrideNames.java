@@ -73,9 +73,9 @@ record OverrideNames(Fleet fleet, Survey cluster) {
                 && InventoryChoice.USUAL_GROUP.matcher(group).matches();
     }
 
-    /** Whether these names of hosts and groups select the cluster's members, and no other host. */
+    /** Whether these names of hosts and groups select the cluster's members, and no other host of the inventory. */
     private boolean selectsExactlyCluster(List<String> names) {
-        List<String> selected = fleet.hosts().stream()
+        List<String> selected = fleet.allHosts().stream()
                 .filter(host ->
                         names.contains(host.name()) || host.groups().stream().anyMatch(names::contains))
                 .map(Host::name)

@@ -178,8 +178,8 @@ record Project(Path directory) {
                                 .formatted(file.path())));
         if (!policies.isEmpty()) {
             EditedFile policy = EditedFile.read(policies.getFirst());
-            PolicyDraft draft = new PolicyDraft(
-                    new Fleet(List.of(), policies, present.hosts(), /* isAdopted= */ false), policy.text(), prompts);
+            PolicyDraft draft =
+                    new PolicyDraft(Fleet.own(List.of(), policies, present.hosts()), policy.text(), prompts);
             draft.separate(clusters(file.text(), present));
             policy.write(draft.text());
         }

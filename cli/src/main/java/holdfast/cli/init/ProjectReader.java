@@ -118,13 +118,15 @@ final class ProjectReader {
     }
 
     Fleet ownFleet() {
-        return fleet(project.sources(), load(project.sources()).select(), /* isAdopted= */ false);
+        return Fleet.own(
+                project.sources(), policyFiles(), load(project.sources()).select());
     }
 
     Fleet storedFleet(List<String> sources, Inventory loaded) throws IOException {
         List<String> limit = stored(SettingKey.LIMIT);
         return fleet(
                 sources,
+                loaded,
                 loaded.select(limit.isEmpty() ? "all" : limit.getFirst()),
                 !limit.isEmpty() || !isOwn(sources) || !project.isStarted());
     }
@@ -149,8 +151,8 @@ final class ProjectReader {
                 sources, policies(), isTrusted || !inventory.given().sources.isEmpty());
     }
 
-    Fleet fleet(List<String> sources, List<Host> hosts, boolean isAdopted) {
-        return new Fleet(sources, policyFiles(), hosts, isAdopted);
+    Fleet fleet(List<String> sources, Inventory loaded, List<Host> hosts, boolean isAdopted) {
+        return new Fleet(sources, policyFiles(), hosts, loaded.hosts(), isAdopted);
     }
 
     List<Path> policyFiles() {

@@ -196,7 +196,7 @@ final class SurveyStage {
         return Optional.of(new Surveyed(
                 task,
                 files,
-                files.fleet(sources, proxmox, /* isAdopted= */ true),
+                files.fleet(sources, loaded, proxmox, /* isAdopted= */ true),
                 nodes,
                 operator,
                 /* isComplete= */ true));

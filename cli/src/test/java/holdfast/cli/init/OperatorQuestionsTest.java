@@ -126,7 +126,7 @@ final class OperatorQuestionsTest {
         Path file = directory.resolve("policy.yml");
         PolicyDecisions chosen = new PolicyQuestions(
                         CommandLine.populateCommand(new PolicyOptions(), options),
-                        new Fleet(List.of(), List.of(file), List.of(HOST), false),
+                        Fleet.own(List.of(), List.of(file), List.of(HOST)),
                         present,
                         new Dialog(
                                 Prompts.of(terminal, options.length > 0),

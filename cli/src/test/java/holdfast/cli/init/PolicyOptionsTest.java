@@ -15,6 +15,7 @@ import holdfast.checks.sshd.RecentLogins;
 import holdfast.checks.sshd.RootAccess;
 import holdfast.cli.console.Prompts;
 import holdfast.cli.console.Terminal;
+import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
 import holdfast.model.accounts.KeyEntries;
 import holdfast.model.accounts.SudoRules;
@@ -74,6 +75,7 @@ final class PolicyOptionsTest {
 
     private boolean isAdopted;
     private List<String> down = List.of();
+    private List<Host> outsideLimit = List.of();
     private Optional<String> present = Optional.empty();
     private PolicyDecisions chosen = new PolicyDecisions("", Optional.empty(), List.of(), true, false);
 
@@ -155,14 +157,13 @@ final class PolicyOptionsTest {
             }
             return Optional.of(prompt.contains("routine changes") ? routineAnswer : remaining.next());
         });
-        Fleet fleet = new Fleet(
-                List.of(),
-                List.of(directory.resolve("policy.yml")),
-                Stream.concat(
-                                survey.hosts().stream(),
-                                down.stream().map(name -> place(name).host()))
-                        .toList(),
-                isAdopted);
+        List<Host> hosts = Stream.concat(
+                        survey.hosts().stream(),
+                        down.stream().map(name -> place(name).host()))
+                .toList();
+        List<Host> allHosts =
+                Stream.concat(hosts.stream(), outsideLimit.stream()).toList();
+        Fleet fleet = new Fleet(List.of(), List.of(directory.resolve("policy.yml")), hosts, allHosts, isAdopted);
         chosen = new PolicyQuestions(
                         CommandLine.populateCommand(new PolicyOptions(), options),
                         fleet,
@@ -944,6 +945,15 @@ final class PolicyOptionsTest {
         assertThat(policy(unnamed, List.of("all", "berlin"), DECIDED))
                 .contains("  berlin:")
                 .doesNotContain("prod1");
+    }
+
+    @Test
+    void groupWithAHostOutsideTheLimitGetsNoApprovals() throws IOException {
+        outsideLimit = inGroups("nas1", List.of("physical", "prod")).hosts();
+
+        assertThat(policy(inGroups("physical", "prod"), List.of(), DECIDED))
+                .contains("  prod1:")
+                .doesNotContain("physical", "  prod:");
     }
 
     @Test
