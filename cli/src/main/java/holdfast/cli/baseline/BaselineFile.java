@@ -23,7 +23,7 @@ import java.util.Optional;
 /**
  * A baseline file, as it was when it was read.
  *
- * @param content empty if the file does not exist yet
+ * @param content empty if the file does not exist yet, or is empty
  */
 public record BaselineFile(Path path, Optional<ApprovedFleet> content) {
 
@@ -76,11 +76,16 @@ public record BaselineFile(Path path, Optional<ApprovedFleet> content) {
         return String.valueOf(path.getFileName());
     }
 
-    /** Returns the error for a command that needs the file although it does not exist. */
+    /** Says why the file has no {@link #content}. */
+    public String describeAbsence() {
+        return "the baseline file %s %s".formatted(name(), Files.exists(path) ? "is empty" : "does not exist yet");
+    }
+
+    /** Returns the error for a command that needs the file although it has no content. */
     public UsageError missing() {
-        return new UsageError(
-                "the baseline file %s does not exist yet; run a scan, then approve it: holdfast approve last --why '…'"
-                        .formatted(name()));
+        String restore = Files.exists(path) ? "restore it from version control, or " : "";
+        return new UsageError("%s; %srun a scan, then approve it: holdfast approve last --why '…'"
+                .formatted(describeAbsence(), restore));
     }
 
     /** Returns the file as the run that a later one is compared with. */

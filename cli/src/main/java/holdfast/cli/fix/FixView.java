@@ -133,10 +133,12 @@ public final class FixView {
             AdviceLayout advice = AdviceLayout.of(step);
             if (advice.command().isEmpty()) {
                 out.line("    %s", advice.instruction());
-            } else {
-                out.line("    %s:", advice.instruction());
-                out.line("      %s", SafeText.uncut(advice.command()));
+                continue;
             }
+            if (!advice.instruction().isEmpty()) {
+                out.line("    %s:", advice.instruction());
+            }
+            out.line("      %s", SafeText.uncut(advice.command()));
         }
     }
 

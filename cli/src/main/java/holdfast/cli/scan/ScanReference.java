@@ -44,8 +44,8 @@ final class ScanReference {
     /** Finds the earlier run, before the scan adds a later one. */
     void lookUp(Archive archive, Series series, Notices notices) {
         if (isMissing()) {
-            notices.error("drift cannot be determined, because the baseline file %s does not exist yet"
-                    .formatted(file.orElseThrow().name()));
+            notices.error(
+                    "drift cannot be determined, because " + file.orElseThrow().describeAbsence());
         }
         boolean hasHistory = archive.available().isPresent();
         if (wanted.isEmpty() || file.isPresent() || (isStored() && !hasHistory)) {

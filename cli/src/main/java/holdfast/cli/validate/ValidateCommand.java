@@ -114,9 +114,9 @@ public final class ValidateCommand implements Callable<Integer> {
         checks.validateWith(distinctPolicies(policies, inventory));
         validateReferences(policyFiles, policies, inventory, checks);
         int templates = validateTemplates(project);
-        project.files(SettingKey.BASELINE, List.of()).forEach(file -> result.attempt(() -> BaselineFile.read(file)));
 
         Notices notices = new Notices(environment, false);
+        project.files(SettingKey.BASELINE, List.of()).forEach(file -> validateBaseline(file, notices));
         project.settings().notices(List.of()).forEach(notices);
         inventory.notices().forEach(notices);
         return finish(List.of(
@@ -124,6 +124,13 @@ public final class ValidateCommand implements Callable<Integer> {
                 Plural.count(policyFiles.size(), "policy file"),
                 Plural.count(checks.count(), "custom check"),
                 Plural.count(templates, "template")));
+    }
+
+    /** An empty file is no error, because the first approval of a project can start from one. */
+    private void validateBaseline(Path file, Notices notices) {
+        result.attempt(() -> BaselineFile.read(file))
+                .filter(baseline -> baseline.content().isEmpty() && Files.exists(file))
+                .ifPresent(empty -> notices.accept(empty.missing().getMessage()));
     }
 
     private boolean reportIgnoredFiles(Settings settings, List<Path> policyFiles) {

@@ -85,7 +85,8 @@ final class FixViewTest {
     @Test
     void lostAccessComesFirstWithItsRepair() {
         Outcome.LostAccess access = new Outcome.LostAccess(
-                List.of("the SSH login on pve2 no longer works"), List.of("then: systemctl restart ssh"));
+                List.of("the SSH login on pve2 no longer works"),
+                List.of("systemctl start pve-cluster", "then: systemctl restart ssh"));
         Outcome lost = new Outcome(
                 outcome("pve2", "pve2", State.UNCONFIRMED).plan(),
                 State.UNCONFIRMED,
@@ -96,7 +97,8 @@ final class FixViewTest {
 
         assertThat(shown(outcome("pve1", "pve1", State.APPLIED), lost))
                 .startsWith("! ACCESS LOST: after the rollback, the SSH login on pve2 no longer works\n")
-                .contains("\n      systemctl restart ssh\n", "no access:   pve2\n")
+                .contains("console:\n      systemctl start pve-cluster\n    then:\n      systemctl restart ssh\n")
+                .contains("no access:   pve2\n")
                 .doesNotContain("not changed", "unknown");
     }
 }

@@ -234,6 +234,18 @@ class ValidateCommandTest {
 
     @Test
     @Tag("integration")
+    void emptyBaselineFileIsNamedAsEmpty() throws Exception {
+        write("holdfast.yml", "inventory: hosts.yml\npolicy: policy.yml\nbaseline: baseline.yml\n");
+        write("baseline.yml", "");
+
+        Launched validation = Launched.in(dir, "", "validate");
+
+        assertThat(validation.code()).as(validation.output()).isZero();
+        assertThat(validation.output()).contains("baseline.yml is empty", "holdfast approve");
+    }
+
+    @Test
+    @Tag("integration")
     void worldWritableCheckoutIsNamedUntilTheAdviceIsFollowed() throws Exception {
         write("holdfast.yml", "inventory: hosts.yml\npolicy: policy.yml\n");
         write("ansible.cfg", "");
