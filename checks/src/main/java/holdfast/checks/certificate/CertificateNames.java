@@ -247,7 +247,7 @@ public final class CertificateNames implements Check.OfNode<CertificateNames.Fac
         }
         return facts.disk().renew(List.of("pve-ssl.pem")) instanceof Remedy.Steps steps
                 ? steps.advice().getLast().prefixed("check the node's clock, then: ")
-                : "the node certificate cannot be renewed yet: see certificate.expiry";
+                : CertificateText.resolveFirst("certificate.expiry");
     }
 
     private static Verdict failure(Mismatch mismatch, Facts facts, int port) {
@@ -283,7 +283,7 @@ public final class CertificateNames implements Check.OfNode<CertificateNames.Fac
         if (otherProgram.isPresent()) {
             return Optional.of(Remedy.refused(
                     "port %d is in use by %s, which has its own certificate".formatted(port, otherProgram.get()),
-                    "see pveproxy.listening"));
+                    CertificateText.resolveFirst("pveproxy.listening")));
         }
         String served = facts.served().fingerprint();
         boolean servesFile =
@@ -292,7 +292,7 @@ public final class CertificateNames implements Check.OfNode<CertificateNames.Fac
             return Optional.of(Remedy.refused(
                     "the served certificate differs from %s, which must be fixed first"
                             .formatted(facts.files().servedFile()),
-                    "see certificate.served"));
+                    CertificateText.resolveFirst("certificate.served")));
         }
         return Optional.empty();
     }
@@ -315,9 +315,8 @@ public final class CertificateNames implements Check.OfNode<CertificateNames.Fac
             }
             return Remedy.refused(
                     "the certificate that Proxmox VE generates can contain only the node's name, domain and address",
-                    reloading(
-                            "order a certificate through ACME",
-                            "pvenode config set --acme domains=NAME && pvenode acme cert order"),
+                    CertificateText.REGISTER_ACCOUNT,
+                    CertificateText.firstOrder("then order a certificate through ACME"),
                     Advice.or(UPLOAD));
         }
         return facts.files().acme()

@@ -54,7 +54,7 @@ public final class Renewal implements Check.OfNode<Renewal.Facts> {
     /** A task without a result may have been killed, so it counts as running only for this long. */
     private static final Duration ORDER = Duration.ofHours(1);
 
-    private static final String FIND_ERROR = "find the error: journalctl -u pve-daily-update.service";
+    private static final Advice FIND_ERROR = Advice.onNode("find the error", "journalctl -u pve-daily-update.service");
 
     @Override
     public Probe<Facts> probe(Policy policy) {
@@ -126,7 +126,8 @@ public final class Renewal implements Check.OfNode<Renewal.Facts> {
             return failedOrder(facts, certificate, orders, failed.get());
         }
         if (!orders.missing().isEmpty()) {
-            return notStarted(missingConfiguration(orders.missing()), facts, orders);
+            List<Advice> steps = orders.missing().stream().map(Renewal::create).toList();
+            return notStarted(missingConfiguration(orders.missing()), steps, facts, orders);
         }
         return switch (facts.rules().then(rules -> rules.ofAcme(certificate))) {
             case Reading.Known(var renewal) -> timing(facts, orders, renewal);
@@ -151,6 +152,19 @@ public final class Renewal implements Check.OfNode<Renewal.Facts> {
         String text = "the ACME %s does not exist, so no renewal can start"
                 .formatted(Clean.line(missing.getFirst(), TextSize.NAME));
         return new FaultMessage(FaultId.of("acme-config-missing", missing), text);
+    }
+
+    /** Returns the step that creates an entry of {@link AcmeOrders#missing}. */
+    private static Advice create(String missing) {
+        String name = Shell.word(Clean.line(missing.substring(missing.indexOf(' ') + 1), TextSize.NAME));
+        if (missing.startsWith("account ")) {
+            return Advice.onNode(
+                    "register the account that /etc/pve/local/config names",
+                    "pvenode acme account register %s MAIL".formatted(name));
+        }
+        return Advice.onNode(
+                "add the plugin that /etc/pve/local/config names, with your DNS provider and a file of its credentials",
+                "pvenode acme plugin add dns %s --api PROVIDER --data FILE".formatted(name));
     }
 
     private static FaultMessage overdue(String left) {
@@ -178,7 +192,9 @@ public final class Renewal implements Check.OfNode<Renewal.Facts> {
                 .isPresent();
         boolean isLate = renewal.isOverdue(facts.now())
                 || (renewal.canExpireBeforeNextRun(facts.now()) && !renewal.canMissWindow());
-        Verdict progress = isLate && !isOrdering ? notStarted(overdue(left), facts, orders) : passed(certificate, left);
+        Verdict progress = isLate && !isOrdering
+                ? notStarted(overdue(left), List.of(FIND_ERROR), facts, orders)
+                : passed(certificate, left);
         return renewal.canMissWindow() ? FaultId.withFurther(rareTimer(facts, orders, renewal), progress) : progress;
     }
 
@@ -219,7 +235,11 @@ public final class Renewal implements Check.OfNode<Renewal.Facts> {
         return reloading("after fixing the error, renew the certificate", "pvenode acme cert renew" + options);
     }
 
-    private static Verdict notStarted(FaultMessage fault, Facts facts, AcmeOrders orders) {
+    private static Verdict notStarted(FaultMessage fault, List<Advice> firstSteps, Facts facts, AcmeOrders orders) {
+        List<Advice> steps = new ArrayList<>(firstSteps);
+        if (!isNotDue(facts)) {
+            steps.add(renew(""));
+        }
         String expected = renewal(facts)
                 .map(renewal -> RenewalTimerAdvice.describe(renewal.window()))
                 .map("renewal %s before expiry"::formatted)
@@ -232,7 +252,7 @@ public final class Renewal implements Check.OfNode<Renewal.Facts> {
                 .evidence(evidence(facts, orders))
                 .remedy(new Remedy.Refused(
                         "the ACME account and plugins require credentials that holdfast does not have",
-                        isNotDue(facts) ? List.of(FIND_ERROR) : List.of(FIND_ERROR, renew("")),
+                        steps,
                         Optional.empty()));
     }
 
@@ -242,6 +262,10 @@ public final class Renewal implements Check.OfNode<Renewal.Facts> {
 
     private static Verdict failedOrder(
             Facts facts, Certificate certificate, AcmeOrders orders, AcmeOrders.Order order) {
+        List<Advice> steps = new ArrayList<>();
+        steps.add(Advice.onNode("read the task log", "pvenode task log " + Shell.quote(order.id())));
+        orders.missing().forEach(missing -> steps.add(create(missing)));
+        steps.add(renew(isNotDue(facts) ? " --force 1" : ""));
         Verdict.Fail fail = fail(
                         "the certificate has %s left, and the last ACME order failed: %s",
                         timeLeft(certificate, facts), order.ended())
@@ -250,10 +274,8 @@ public final class Renewal implements Check.OfNode<Renewal.Facts> {
                 .expected("a successful order")
                 .actual("an error")
                 .evidence(evidence(facts, orders))
-                .remedy(Remedy.refused(
-                        "find out why the ACME order failed before ordering again",
-                        "read the task log: pvenode task log " + Shell.quote(order.id()),
-                        renew(isNotDue(facts) ? " --force 1" : "")));
+                .remedy(new Remedy.Refused(
+                        "find out why the ACME order failed before ordering again", steps, Optional.empty()));
         // Before renewal is due, the failed order must have been a manual one.
         return isNotDue(facts) ? fail.severity(Severity.LOW) : fail;
     }

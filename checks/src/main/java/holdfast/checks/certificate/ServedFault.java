@@ -60,7 +60,7 @@ sealed interface ServedFault {
                     .comparedOn("other-program", program)
                     .remedy(Remedy.refused(
                             "another program uses the port, so reloading pveproxy would have no effect",
-                            "see pveproxy.listening"));
+                            CertificateText.resolveFirst("pveproxy.listening")));
         }
     }
 
@@ -105,10 +105,8 @@ sealed interface ServedFault {
         private static Remedy remedy() {
             return Remedy.refused(
                     "a certificate from an external CA requires a host name, account or file that holdfast does not have",
-                    "register an ACME account, unless the cluster has one: pvenode acme account register default MAIL",
-                    reloading(
-                            "then order a certificate",
-                            "pvenode config set --acme domains=NAME && pvenode acme cert order"),
+                    CertificateText.REGISTER_ACCOUNT,
+                    CertificateText.firstOrder("then order a certificate"),
                     Advice.or(upload("upload your own")));
         }
     }

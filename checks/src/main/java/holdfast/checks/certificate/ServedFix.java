@@ -31,12 +31,11 @@ final class ServedFix {
 
     /** No undo can bring back the certificate that pveproxy has in memory. */
     static Remedy reload(Served.Facts facts, Policy policy) {
-        String file = facts.files().servedFile();
         if (facts.files()
                 .isServedFileExpired(policy.get(PolicyKeys.CERTIFICATES_CA_FILE).authorities(), facts.now())) {
             return Remedy.refused(
                     "reloading pveproxy would load an expired certificate",
-                    "fix %s: see certificate.expiry".formatted(file));
+                    CertificateText.resolveFirst("certificate.expiry"));
         }
         Optional<String> unread = facts.disk().keys().served().unread();
         if (unread.isPresent()) {

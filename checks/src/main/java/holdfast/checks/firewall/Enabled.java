@@ -57,8 +57,7 @@ import java.util.stream.Stream;
             @Headline(subject = "trial-running", text = "The firewall is enabled only for a trial"),
             @Headline(subject = "bypass-rule", text = "A rule bypasses the firewall"),
             @Headline(subject = "accept-all-rule", text = "A firewall rule opens every port to any address"),
-            @Headline(subject = "input-policy ACCEPT", text = "The firewall allows traffic that matches no rule"),
-            @Headline(subject = "input-policy", text = "The firewall has the wrong input policy"),
+            @Headline(subject = "input-policy", text = "The firewall allows traffic that matches no rule"),
             @Headline(subject = "ignored-rule", text = "Proxmox VE ignores a DROP or REJECT rule")
         })
 public final class Enabled implements Check.OfNode<Enabled.Facts> {

@@ -20,7 +20,9 @@ sub verify_iptables {
     }
     return unless @pending;
     my (undef, $error) = logged("pve-firewall", time - 20, qr/status update error: (.+)/);
-    return give_up("pve-firewall has not loaded $pending[0]" . ($error ? ": $error" : "; see journalctl -u pve-firewall"));
+    give_up("pve-firewall has not loaded $pending[0]: $error") if $error;
+    # The daemon determines the local network only once. A reload starts it again, while its rules stay active.
+    return give_up("pve-firewall has not loaded $pending[0], and logs no error. It may use a former address of the node; run there: systemctl reload-or-restart pve-firewall");
 }
 sub enable { my ($file) = @_; my @values = needed($file) =~ /^[ \t]*enable:[ \t]*(\d+)/mgi; return $values[-1] }
 # A node's own file is changed before the datacenter's firewall is enabled.

@@ -98,7 +98,20 @@ final class RenewalTest {
 
     @Test
     void missingPluginFailsImmediately() {
-        on(node().lacking("plugin gone")).fails("the ACME plugin gone does not exist");
+        on(node().lacking("plugin gone"))
+                .fails("the ACME plugin gone does not exist")
+                .advising("pvenode acme plugin add dns gone --api");
+    }
+
+    @Test
+    void missingAccountIsRegisteredUnderItsConfiguredName() {
+        on(node().lacking("account production"))
+                .fails("the ACME account production does not exist")
+                .advising("pvenode acme account register production MAIL")
+                .notAdvising("journalctl");
+        on(node().lacking("account production").ordered(2, "order 17 failed"))
+                .fails("order 17 failed")
+                .advising("pvenode acme account register production MAIL");
     }
 
     @Test

@@ -135,6 +135,8 @@ final class FirewallScriptsTest {
         node.program("pve-firewall", "echo 'update PVEFW-HOST-IN (x)'");
         logs("9999999999.5", "status update error: bad port");
         assertThat(verification()).contains("PVEFW-HOST-IN: bad port");
+        logs("9999999999.5", "server started");
+        assertThat(verification()).contains("logs no error", "systemctl reload-or-restart pve-firewall");
         node.program("pve-firewall", "s=PVEFW-0-management-v4; printf 'update %s (x)\\n\\tadd %s 10.0.0.5/24\\n' $s $s")
                 .program("ipset", "false");
         assertThat(verification()).contains("management");

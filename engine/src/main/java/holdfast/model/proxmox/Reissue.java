@@ -197,7 +197,7 @@ public final class Reissue {
             return Optional.of(Remedy.refused(
                     "pve-ssl.pem was installed manually: its issuer is %s, not the cluster CA"
                             .formatted(current.issuer()),
-                    "install a certificate from another CA as pveproxy-ssl.pem instead: pvenode cert set CERT.pem KEY.pem",
+                    "install a certificate from another CA as pveproxy-ssl.pem instead: pvenode cert set CERT.pem KEY.pem --force 1",
                     Advice.onNode(
                                     "then, on that node",
                                     "%s && systemctl reload pveproxy".formatted(issueCommand(disk.keys())))
