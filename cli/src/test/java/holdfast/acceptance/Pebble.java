@@ -1,15 +1,13 @@
-package holdfast.acceptance.scenario;
+package holdfast.acceptance;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import holdfast.acceptance.CleanUp;
-import holdfast.acceptance.Node;
 import java.time.Duration;
 
 /** Pebble, an ACME test CA, on a node's loopback address. It validates the node's name on port 80. */
-record Pebble(Node node) {
+public record Pebble(Node node) {
 
-    static final String DIRECTORY = "https://localhost:14000/dir";
+    public static final String DIRECTORY = "https://localhost:14000/dir";
 
     private static final String FILES = "/run/acceptance-pebble";
 
@@ -22,7 +20,7 @@ record Pebble(Node node) {
             """.formatted(FILES, lifetime.toSeconds());
     }
 
-    static Pebble start(Node node, CleanUp cleanUp, Duration lifetime) {
+    public static Pebble start(Node node, CleanUp cleanUp, Duration lifetime) {
         assumeTrue(node.hasProgram("pebble"), "the last node lacks the Debian package pebble");
         cleanUp.run(node, "systemctl stop acceptance-pebble || :; rm -rf " + FILES);
         node.sh("""
@@ -42,11 +40,11 @@ record Pebble(Node node) {
     }
 
     /** Returns Pebble's record of a certificate that it has issued, which has the status Valid or Revoked. */
-    String status(String serial) {
+    public String status(String serial) {
         return node.sh("curl -sf https://localhost:15000/cert-status-by-serial/%s | grep Status".formatted(serial));
     }
 
-    String serialOf(String file) {
+    public String serialOf(String file) {
         return node.sh("openssl x509 -noout -serial -in %s | cut -d= -f2".formatted(file));
     }
 }

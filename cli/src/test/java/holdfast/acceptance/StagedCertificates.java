@@ -1,19 +1,18 @@
-package holdfast.acceptance.scenario;
+package holdfast.acceptance;
 
-import holdfast.acceptance.Node;
 import holdfast.base.text.Shell;
 import java.time.Duration;
 
 /** Writes certificates with a chosen lifetime and remaining time to a node. It does not reload pveproxy. */
-record StagedCertificates(Node node) {
+public record StagedCertificates(Node node) {
 
-    static final String CUSTOM = "/etc/pve/local/pveproxy-ssl.pem";
-    static final String OWN = "/etc/pve/local/pve-ssl.pem";
-    static final String AUTHORITY = "/etc/pve/pve-root-ca.pem";
-    static final String AUTHORITY_KEY = "/etc/pve/priv/pve-root-ca.key";
+    public static final String CUSTOM = "/etc/pve/local/pveproxy-ssl.pem";
+    public static final String OWN = "/etc/pve/local/pve-ssl.pem";
+    public static final String AUTHORITY = "/etc/pve/pve-root-ca.pem";
+    public static final String AUTHORITY_KEY = "/etc/pve/priv/pve-root-ca.key";
 
     /** Writes a self-signed custom certificate and its key. */
-    void custom(String subject, int days, Duration left) {
+    public void custom(String subject, int days, Duration left) {
         node.sh("""
                 %s openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days %d -subj %s \
                 -addext "subjectAltName=DNS:$(hostname -f)" -keyout /run/acceptance.key -out /run/acceptance.pem
@@ -23,7 +22,7 @@ record StagedCertificates(Node node) {
     }
 
     /** Signs the node certificate again with other dates. */
-    void own(Duration left) {
+    public void own(Duration left) {
         String request =
                 "openssl x509 -x509toreq -copy_extensions copy -in %s -key /etc/pve/local/pve-ssl.key".formatted(OWN);
         String signer = "-copy_extensions copy -CA %s -CAkey %s -set_serial 1".formatted(AUTHORITY, AUTHORITY_KEY);
@@ -31,17 +30,17 @@ record StagedCertificates(Node node) {
     }
 
     /** Signs the cluster CA again with other dates. */
-    void authority(Duration left) {
+    public void authority(Duration left) {
         replace(
                 AUTHORITY,
                 "%s openssl x509 -days 3650 -in %s -key %s".formatted(issuedFor(3650, left), AUTHORITY, AUTHORITY_KEY));
     }
 
-    String fingerprint(String file) {
+    public String fingerprint(String file) {
         return node.sh("openssl x509 -noout -fingerprint -sha256 -in " + file);
     }
 
-    String servedFingerprint() {
+    public String servedFingerprint() {
         return node.sh(
                 "openssl s_client -connect 127.0.0.1:8006 </dev/null 2>/dev/null | openssl x509 -noout -fingerprint -sha256");
     }

@@ -1,11 +1,13 @@
 package holdfast.acceptance.scenario;
 
-import static holdfast.acceptance.scenario.StagedCertificates.CUSTOM;
+import static holdfast.acceptance.StagedCertificates.CUSTOM;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import holdfast.acceptance.Node;
+import holdfast.acceptance.Pebble;
 import holdfast.acceptance.Scenario;
+import holdfast.acceptance.StagedCertificates;
 import holdfast.base.text.AdviceLayout;
 import holdfast.cli.Invocation;
 import holdfast.testkit.Await;

@@ -1,14 +1,15 @@
 package holdfast.acceptance.scenario;
 
-import static holdfast.acceptance.scenario.StagedCertificates.AUTHORITY;
-import static holdfast.acceptance.scenario.StagedCertificates.AUTHORITY_KEY;
-import static holdfast.acceptance.scenario.StagedCertificates.CUSTOM;
-import static holdfast.acceptance.scenario.StagedCertificates.OWN;
+import static holdfast.acceptance.StagedCertificates.AUTHORITY;
+import static holdfast.acceptance.StagedCertificates.AUTHORITY_KEY;
+import static holdfast.acceptance.StagedCertificates.CUSTOM;
+import static holdfast.acceptance.StagedCertificates.OWN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import holdfast.acceptance.Node;
 import holdfast.acceptance.Scenario;
+import holdfast.acceptance.StagedCertificates;
 import holdfast.cli.Invocation;
 import holdfast.lab.container.ExecOutcome;
 import holdfast.model.proxmox.RenewalRules;
