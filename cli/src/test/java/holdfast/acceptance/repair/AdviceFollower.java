@@ -8,6 +8,7 @@ import holdfast.acceptance.TestCluster;
 import holdfast.base.text.Shell;
 import holdfast.cli.Invocation;
 import holdfast.lab.container.ExecOutcome;
+import holdfast.remote.remedy.Lockout;
 import holdfast.testkit.Await;
 import java.time.Duration;
 import java.time.Instant;
@@ -205,7 +206,9 @@ public final class AdviceFollower {
             List<Node> nodes = locations.of(step);
             List<String> supplied =
                     conditions.stream().filter(step.text()::contains).toList();
-            if (step.isConditional() && supplied.isEmpty()) {
+            // The suite keeps its root session open, and the row's client tests the new login.
+            boolean isPrecaution = step.text().equals(Lockout.KEEP_SESSION.toString());
+            if (isPrecaution || (step.isConditional() && supplied.isEmpty())) {
                 continue;
             }
             cluster.workspace().log("following on %s: %s".formatted(nodes, step.text()));
