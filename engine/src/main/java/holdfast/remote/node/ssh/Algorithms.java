@@ -4,6 +4,7 @@ import holdfast.base.text.Glob;
 import holdfast.remote.node.ssh.config.SshPatterns;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -86,35 +87,38 @@ final class Algorithms {
 
     /**
      * Returns the host key algorithms for a host. Those of its known keys come first, so that the server presents a key
-     * that can be verified. Certificates are requested only if a certificate authority is known.
+     * that can be verified.
      */
     static List<NamedFactory<Signature>> hostKeys(
             Set<String> knownTypes, Optional<String> configured, Consumer<String> notices) {
-        List<NamedFactory<Signature>> defaults = new ArrayList<>();
-        if (knownTypes.contains("cert")) {
-            defaults.addAll(CERTIFICATES);
-        }
-        defaults.addAll(PLAIN);
-        if (configured.isPresent()) {
-            List<NamedFactory<Signature>> chosen = choose(
-                    configured.get(),
-                    defaults,
-                    name -> NamedResource.findByName(name, String::compareTo, SIGNATURES),
-                    notices);
-            defaults = new ArrayList<>(chosen);
-        }
-        List<NamedFactory<Signature>> ordered = new ArrayList<>();
-        for (NamedFactory<Signature> factory : defaults) {
-            if (isKnown(factory.getName(), knownTypes)) {
-                ordered.add(factory);
+        List<NamedFactory<Signature>> defaults =
+                Stream.concat(CERTIFICATES.stream(), PLAIN.stream()).toList();
+        Function<String, NamedFactory<Signature>> byName =
+                name -> NamedResource.findByName(name, String::compareTo, SIGNATURES);
+        return configured.map(list -> choose(list, defaults, byName, notices)).orElse(defaults).stream()
+                .sorted(Comparator.comparing(factory -> Preference.of(factory.getName(), knownTypes)))
+                .toList();
+    }
+
+    /** What a host key algorithm makes the server present, the most wanted first. */
+    private enum Preference {
+        KNOWN_TYPE,
+        /** Without a known authority, the key within the certificate is verified, as in ssh. */
+        CERTIFICATE_OF_KNOWN_TYPE,
+        OTHER_KEY,
+        OTHER_CERTIFICATE;
+
+        static Preference of(String algorithm, Set<String> knownTypes) {
+            String plain = algorithm.replace("-cert-v01@openssh.com", "");
+            boolean hasKnownKey = knownTypes.contains(plain.startsWith("rsa-sha2-") ? "ssh-rsa" : plain);
+            if (plain.equals(algorithm)) {
+                return hasKnownKey ? KNOWN_TYPE : OTHER_KEY;
             }
-        }
-        for (NamedFactory<Signature> factory : defaults) {
-            if (!ordered.contains(factory)) {
-                ordered.add(factory);
+            if (knownTypes.contains("cert")) {
+                return KNOWN_TYPE;
             }
+            return hasKnownKey ? CERTIFICATE_OF_KNOWN_TYPE : OTHER_CERTIFICATE;
         }
-        return ordered;
     }
 
     /** Whether {@code HostKeyAlgorithms} lets a login use a key of this type. */
@@ -126,16 +130,14 @@ final class Algorithms {
 
     /** The signature algorithms for these host key types. Certificates have the type {@code cert}. */
     static List<NamedFactory<Signature>> ofTypes(Set<String> types) {
-        return Stream.concat(CERTIFICATES.stream(), PLAIN.stream())
+        return hostKeys(types, Optional.empty(), notice -> {}).stream()
                 .filter(factory -> isKnown(factory.getName(), types))
                 .toList();
     }
 
+    /** Whether the server presents one of these types with this algorithm, possibly within a certificate. */
     static boolean isKnown(String algorithm, Set<String> types) {
-        if (algorithm.contains("-cert-")) {
-            return types.contains("cert");
-        }
-        return types.contains(algorithm.startsWith("rsa-sha2-") ? "ssh-rsa" : algorithm);
+        return Preference.of(algorithm, types).compareTo(Preference.OTHER_KEY) < 0;
     }
 
     static List<KeyExchangeFactory> kex(String configured, Consumer<String> notices) {

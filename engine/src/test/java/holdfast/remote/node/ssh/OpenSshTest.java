@@ -499,6 +499,29 @@ class OpenSshTest {
     }
 
     @Test
+    void plainKeyVerifiesServerThatOffersItOnlyAsCertificate() throws Exception {
+        ssh.keygen("ca", "ed25519");
+        ssh.keygen("unknown", "ecdsa");
+        String hostKey = ssh.path("host_ed25519.pub").toString();
+        ssh.run(List.of("ssh-keygen", "-q", "-s", ssh.path("ca").toString(), "-I", "pve1", "-h", "-n", "x", hostKey));
+        ssh.close();
+        ssh.start(
+                "HostKey " + ssh.path("unknown"),
+                "HostCertificate " + ssh.path("host_ed25519-cert.pub"),
+                "HostKeyAlgorithms ecdsa-sha2-nistp256,ssh-ed25519-cert-v01@openssh.com");
+        String known = ssh.name() + " " + ssh.key("host_ed25519");
+
+        ssh.write(".ssh/known_hosts", known);
+        assertThat(whoami(ssh.target())).isEqualTo(ssh.user);
+
+        ssh.write(".ssh/known_hosts", ssh.name() + " " + ssh.key("ca"));
+        assertThat(failure(ssh.target())).contains("host key changed");
+
+        ssh.write(".ssh/known_hosts", known + "\n@revoked * " + ssh.key("host_ed25519"));
+        assertThat(failure(ssh.target())).contains("revoked");
+    }
+
+    @Test
     void expiredHostCertificateIsRejected() throws Exception {
         ssh.keygen("ca", "ed25519");
         ssh.run(List.of(
