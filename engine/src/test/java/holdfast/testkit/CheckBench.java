@@ -56,6 +56,8 @@ public final class CheckBench {
     private static final Map<String, List<String>> FOR_FAILURES = Map.of(
             "cluster.config",
             List.of("cluster.members"),
+            "sshd.break-glass",
+            List.of("service.sshd"),
             "certificate.names",
             List.of(KeyOutput.PROBE, RenewalRules.PROBE_NAME),
             "certificate.served",

@@ -6,7 +6,6 @@ import holdfast.checks.sshd.LoginKeys.LoginKey;
 import holdfast.checks.sshd.LoginKeys.State;
 import holdfast.model.accounts.Account;
 import holdfast.model.accounts.Accounts;
-import holdfast.model.accounts.AllowLists;
 import holdfast.model.accounts.KeyAccess;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.Probe;
@@ -46,7 +45,7 @@ public final class AdminLogin {
         Optional<EmergencyLogin> found = sshd.keys().logins().stream()
                 .filter(caller -> caller.user().equals(account.name()))
                 .min(CONTROLLER_FIRST)
-                .map(caller -> new EmergencyLogin(account, caller, sshd.keys(), accounts));
+                .map(caller -> new EmergencyLogin(account, caller, sshd, accounts));
         if (found.isEmpty()) {
             return new KeyAccess(
                     List.of(),
@@ -76,9 +75,10 @@ public final class AdminLogin {
     private static Optional<String> remainingFault(EmergencyLogin login) {
         Set<String> ignored = new HashSet<>(FIXED);
         if (login.keysForOtherSources().findAny().isPresent()) {
-            ignored.add(EmergencyLogin.KEY_OPTION);
+            ignored.add(ObstacleMessages.KEY_OPTION);
         }
-        return Stream.concat(login.accountFaults().stream(), login.sshdFault().stream())
+        return login.reportedObstacles().stream()
+                .map(new ObstacleMessages(login)::of)
                 .filter(fault -> !ignored.contains(fault.id().key()))
                 .map(FaultMessage::text)
                 .findFirst();
@@ -86,8 +86,9 @@ public final class AdminLogin {
 
     /** The user "nobody" represents every user that no Match block names. */
     private static KeyAccess predicted(String user, Sshd sshd) {
-        Optional<String> obstacle =
-                connection(user, sshd).or(() -> connection("nobody", sshd)).flatMap(caller -> obstacle(user, caller));
+        Optional<String> obstacle = connection(user, sshd)
+                .or(() -> connection("nobody", sshd))
+                .flatMap(caller -> obstacle(user, caller, sshd));
         return new KeyAccess(List.of(), Set.of(), Set.of(), obstacle, List.of());
     }
 
@@ -97,11 +98,13 @@ public final class AdminLogin {
                 .min(CONTROLLER_FIRST);
     }
 
-    private static Optional<String> obstacle(String user, Sshd.Caller caller) {
+    private static Optional<String> obstacle(String user, Sshd.Caller caller, Sshd sshd) {
         String methods = caller.settings().getOrDefault("authenticationmethods", "any");
-        if (!AllowLists.allows(caller.settings(), user, caller.address(), List.of(user))) {
-            return Optional.of(
-                    "AllowUsers, DenyUsers, AllowGroups or DenyGroups blocks the login from " + caller.from());
+        Sshd.Caller asUser = new Sshd.Caller(
+                user, caller.address(), caller.to(), caller.kind(), caller.settings(), caller.rootGroups());
+        List<Restriction> lists = Restriction.ofAllowLists(asUser, List.of(user));
+        if (!lists.isEmpty()) {
+            return Optional.of(ObstacleMessages.notAllowed(lists.getFirst(), sshd));
         }
         if (!caller.setting("pubkeyauthentication").equals("yes")) {
             return Optional.of("sshd does not accept public keys from " + caller.from());

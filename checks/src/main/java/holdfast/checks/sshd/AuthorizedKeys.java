@@ -154,7 +154,12 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
             Verdict.Fail failure, List<FailingKey> failing, Facts facts, Membership membership, Policy policy) {
         // Only the member itself knows its current key. A refusal here would block the removal that it proposes.
         if (failing.stream().allMatch(FailingKey::isDuplicate)) {
-            return failure.advice("run the fix on all members; do not list these keys in the policy");
+            Set<String> approved =
+                    KeyApproval.of(facts.sshd(), membership, policy).approved();
+            return failure.advice(failing.stream()
+                    .map(key -> KeyRemovalAdvice.keepingCurrentKey(key, approved))
+                    .distinct()
+                    .toList());
         }
         List<FailingKey> toRemove = failing.stream()
                 .filter(key -> !key.isDuplicate() && !wasInstalled(key, facts, policy))

@@ -66,8 +66,7 @@ record AuthorizedKeysFix(Sshd sshd, Membership membership, Policy policy) {
         List<FailingKey> others = new ArrayList<>();
         for (FailingKey failing : keys) {
             if (failing.isOfFormerMember() && !failing.isRemovable()) {
-                advice.add("delete the removed member's key %s from %s"
-                        .formatted(failing.key().describe(), failing.file().path()));
+                advice.add(KeyRemovalAdvice.deletion("delete the removed member's key", failing));
             } else {
                 others.add(failing);
             }
@@ -114,9 +113,10 @@ record AuthorizedKeysFix(Sshd sshd, Membership membership, Policy policy) {
     }
 
     private Remedy decisionNeeded(List<FailingKey> undecided, List<FailingKey> all) {
-        List<String> reinstalled = undecided.stream()
+        Set<String> approved = KeyApproval.of(sshd, membership, policy).approved();
+        List<Advice> reinstalled = undecided.stream()
                 .filter(this::isOneOfSeveral)
-                .map(AuthorizedKeysFix::keepCurrentKey)
+                .map(failing -> KeyRemovalAdvice.keepingCurrentKey(failing, approved))
                 .distinct()
                 .toList();
         if (!reinstalled.isEmpty()) {
@@ -124,12 +124,10 @@ record AuthorizedKeysFix(Sshd sshd, Membership membership, Policy policy) {
             return refused("a member has several keys, as after a reinstallation, and only one is current")
                     .advising(reinstalled);
         }
-        if (undecided.stream().anyMatch(FailingKey::isWeak)) {
-            return refused(
-                    "a weak key may still be needed until it has been replaced",
-                    "have the key's owner generate a new key: ssh-keygen -t ed25519",
-                    "add the new key next to the weak one, and to sshd.authorized_keys in the policy",
-                    "remove the weak key once a login with the new one works");
+        List<FailingKey> weak = undecided.stream().filter(FailingKey::isWeak).toList();
+        if (!weak.isEmpty()) {
+            return refused("a weak key may still be needed until it has been replaced")
+                    .advising(KeyRemovalAdvice.replacement(weak));
         }
         List<String> candidates = new ArrayList<>(policy.get(PolicyKeys.SSHD_AUTHORIZED_KEYS));
         undecided.stream().map(FailingKey::fingerprint).distinct().forEach(candidates::add);
@@ -152,12 +150,6 @@ record AuthorizedKeysFix(Sshd sshd, Membership membership, Policy policy) {
                 && isOfNode(failing.key())
                 && keysOfNode.size() > 1
                 && keysOfNode.contains(failing.key());
-    }
-
-    private static String keepCurrentKey(FailingKey failing) {
-        String node = failing.key().nodeInComment().orElseThrow();
-        return "keep only the key root@%s in %s that this command shows on %s: ssh-keygen -lf /root/.ssh/id_rsa.pub"
-                .formatted(node, failing.file().path(), node);
     }
 
     private Optional<Remedy> refusal(Removal removal) {

@@ -23,14 +23,17 @@ import holdfast.remote.probe.LoginTest.Result;
 import holdfast.remote.probe.Partial;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.remedy.Advice;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
  * Checks that the break-glass users can log in with a key and become root, and that at least one of them does not
- * depend on /etc/pve.
+ * depend on /etc/pve. It also reports a configuration that sshd rejects, because a restart then ends all logins.
  */
 @CheckInfo(
         id = "sshd.break-glass",
@@ -44,11 +47,12 @@ import java.util.stream.Stream;
             "HomeSecExplorer Proxmox Hardening Guide 2.1.4"
         },
         headlines = {
+            @Headline(subject = RejectedConfiguration.KEY, text = "sshd rejects its configuration"),
             @Headline(subject = "keys-only-in-pmxcfs", text = "No emergency login works while /etc/pve hangs"),
             @Headline(subject = "no-sudo|sudo-\\S+", text = "A break-glass user cannot become root"),
             @Headline(subject = "\\S+", text = "A break-glass user cannot log in")
         })
-public final class BreakGlass implements Check.OfNode<BreakGlass.Facts> {
+public final class BreakGlass implements Check.OfNode<BreakGlass.State> {
 
     record Configuration(Sshd sshd, Accounts accounts) implements Partial {
 
@@ -63,7 +67,7 @@ public final class BreakGlass implements Check.OfNode<BreakGlass.Facts> {
         List<EmergencyLogin> logins(Account account) {
             return sshd.keys().logins().stream()
                     .filter(caller -> caller.user().equals(account.name()))
-                    .map(caller -> new EmergencyLogin(account, caller, sshd.keys(), accounts))
+                    .map(caller -> new EmergencyLogin(account, caller, sshd, accounts))
                     .toList();
         }
 
@@ -104,16 +108,35 @@ public final class BreakGlass implements Check.OfNode<BreakGlass.Facts> {
         }
     }
 
-    @Override
-    public Probe<Facts> probe(Policy policy) {
-        Probe<Configuration> configuration = Probe.both(Sshd.probe(policy), Accounts.probe(policy), Configuration::new);
-        return policy.loginUsers().isEmpty()
-                ? Probe.both(configuration, new Probe.Login(), (known, _) -> new Facts(known, Map.of()))
-                : Probe.both(configuration, new Probe.Logins<>(configuration, Configuration::tests), Facts::new);
+    /** sshd reports no settings while it rejects its configuration, so the facts are then unknown. */
+    record State(Reading<Facts> facts, Optional<RejectedConfiguration> rejection) {
+
+        Verdict evaluate(Function<Facts, Verdict> evaluation) {
+            return switch (facts) {
+                case Reading.Known<Facts>(var known) -> evaluation.apply(known);
+                case Reading.Unknown<Facts>(var why) ->
+                    rejection.map(RejectedConfiguration::failure).orElseGet(() -> new Verdict.Unknown(why));
+            };
+        }
     }
 
     @Override
-    public Verdict evaluate(Facts facts, Policy policy) {
+    public Probe<State> probe(Policy policy) {
+        Probe<Configuration> configuration = Probe.both(Sshd.probe(policy), Accounts.probe(policy), Configuration::new);
+        Probe<Map<String, Result>> results = policy.loginUsers().isEmpty()
+                ? Probe.constant(Map.of())
+                : new Probe.Logins<>(configuration, Configuration::tests);
+        Probe<Reading<Facts>> facts = Probe.both(
+                Probe.attempt(configuration), results, (read, tests) -> read.map(known -> new Facts(known, tests)));
+        return Probe.both(facts, RejectedConfiguration.probe(policy), State::new);
+    }
+
+    @Override
+    public Verdict evaluate(State state, Policy policy) {
+        return state.evaluate(facts -> loaded(facts, policy));
+    }
+
+    private static Verdict loaded(Facts facts, Policy policy) {
         List<BreakGlassUser> users = assess(facts, policy);
         Verdict written = verdict(users, facts);
         boolean isCertain = users.isEmpty() || users.stream().anyMatch(BreakGlassUser::isCertain);
@@ -121,8 +144,8 @@ public final class BreakGlass implements Check.OfNode<BreakGlass.Facts> {
     }
 
     @Override
-    public Verdict evaluateWritten(Facts facts, Policy policy) {
-        return verdict(assess(facts, policy), facts);
+    public Verdict evaluateWritten(State state, Policy policy) {
+        return state.evaluate(facts -> verdict(assess(facts, policy), facts));
     }
 
     private static List<BreakGlassUser> assess(Facts facts, Policy policy) {
@@ -155,7 +178,7 @@ public final class BreakGlass implements Check.OfNode<BreakGlass.Facts> {
         if (users.stream().anyMatch(user -> !keys.commands(user.name()).isEmpty())) {
             return unknown("cannot determine whether AuthorizedKeysCommand returns a working key while /etc/pve hangs");
         }
-        return keysOnlyInPmxcfs(users);
+        return keysOnlyInPmxcfs(users, facts.configuration());
     }
 
     private static Verdict.Fail allFailed(List<BreakGlassUser> users) {
@@ -166,29 +189,44 @@ public final class BreakGlass implements Check.OfNode<BreakGlass.Facts> {
                 .expected("at least one of " + String.join(", ", names(users)))
                 .actual("none")
                 .evidence(evidence)
-                .advice("restore the login of at least one break-glass user while you still have access");
+                .advice(advice(users));
     }
 
     private static Verdict.Fail someFailed(List<BreakGlassUser> failed, List<BreakGlassUser> users) {
         List<String> evidence =
                 failed.stream().map(BreakGlassUser::describeFaults).toList();
+        List<Advice> advice = new ArrayList<>(advice(failed));
+        advice.add(Advice.or("remove %s from sshd.break_glass".formatted(String.join(", ", names(failed)))));
         return fail("%s", String.join("; ", evidence))
                 .comparedOn("user", names(users))
                 .expected("all of " + String.join(", ", names(users)))
                 .actual("not working: " + String.join(", ", names(failed)))
                 .evidence(evidence)
-                .advice("repair the account, or remove it from sshd.break_glass");
+                .advice(advice);
     }
 
-    private static Verdict keysOnlyInPmxcfs(List<BreakGlassUser> users) {
+    /** Of equal steps the last one stays, so that one reload follows all edits. */
+    private static List<Advice> advice(List<BreakGlassUser> failed) {
+        List<Advice> steps =
+                failed.stream().flatMap(user -> user.advice().stream()).toList();
+        return steps.reversed().stream().distinct().toList().reversed();
+    }
+
+    private static Verdict keysOnlyInPmxcfs(List<BreakGlassUser> users, Configuration configuration) {
+        Account first = configuration
+                .accounts()
+                .named(users.getFirst().name())
+                .orThrow()
+                .orElseThrow();
+        List<Advice> advice = new ArrayList<>(
+                new KeyFileAdvice(configuration.logins(first).getFirst()).addKey(KeyFileAdvice.ANY_KEY));
+        advice.add(PolicyEntry.add(PolicyKeys.SSHD_BREAK_GLASS, PolicyEntry.Placeholder.USER)
+                .alternative("add another break-glass user to the policy"));
         return fail("no break-glass user can log in while /etc/pve hangs, because all their keys are stored there")
                 .comparedOn("keys-only-in-pmxcfs", names(users))
                 .expected("keys that are stored on the node itself")
                 .actual("keys under /etc/pve only")
-                .advice(
-                        "add a key to a local file listed in AuthorizedKeysFile, by default /root/.ssh/authorized_keys2",
-                        PolicyEntry.add(PolicyKeys.SSHD_BREAK_GLASS, PolicyEntry.Placeholder.USER)
-                                .alternative("add another break-glass user to the policy"));
+                .advice(advice);
     }
 
     private static Verdict passed(List<BreakGlassUser> users) {

@@ -8,6 +8,7 @@ import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.probe.LoginTest.Outcome;
 import holdfast.remote.probe.LoginTest.Result;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.remedy.Advice;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -19,6 +20,7 @@ import java.util.stream.Stream;
 /**
  * Whether one break-glass user can log in and become root, according to the configuration and the test login.
  *
+ * @param advice the steps that remove the faults
  * @param isCertain whether the faults apply regardless of the configuration that the running sshd has loaded
  * @param isVerified whether a real login became root
  * @param isIndependent whether the login works while /etc/pve hangs
@@ -26,21 +28,31 @@ import java.util.stream.Stream;
 record BreakGlassUser(
         String name,
         List<FaultMessage> faults,
+        List<Advice> advice,
         boolean isCertain,
         List<String> uncertainties,
         boolean isVerified,
         boolean isIndependent) {
 
-    private static BreakGlassUser failed(String name, List<FaultMessage> faults) {
-        return new BreakGlassUser(
-                name, faults, /* isCertain= */ true, List.of(), /* isVerified= */ false, /* isIndependent= */ false);
-    }
-
-    private static BreakGlassUser blockedBySshd(String name, FaultMessage fault) {
+    private static BreakGlassUser failed(String name, FaultMessage fault, List<Advice> advice) {
         return new BreakGlassUser(
                 name,
                 List.of(fault),
-                /* isCertain= */ false,
+                advice,
+                /* isCertain= */ true,
+                List.of(),
+                /* isVerified= */ false,
+                /* isIndependent= */ false);
+    }
+
+    private static BreakGlassUser obstructed(EmergencyLogin login, Policy policy) {
+        return new BreakGlassUser(
+                login.account().name(),
+                login.reportedObstacles().stream()
+                        .map(new ObstacleMessages(login)::of)
+                        .toList(),
+                new ObstacleAdvice(login, policy).steps(),
+                /* isCertain= */ !login.accountObstacles().isEmpty(),
                 List.of(),
                 /* isVerified= */ false,
                 /* isIndependent= */ false);
@@ -49,6 +61,7 @@ record BreakGlassUser(
     private static BreakGlassUser uncertain(String name, String uncertainty) {
         return new BreakGlassUser(
                 name,
+                List.of(),
                 List.of(),
                 /* isCertain= */ false,
                 List.of(uncertainty),
@@ -79,7 +92,10 @@ record BreakGlassUser(
             return uncertain(name, "the account lookup timed out");
         }
         if (account.isEmpty()) {
-            return failed(name, List.of(new FaultMessage(FaultId.of("no-account"), "the user does not exist")));
+            return failed(
+                    name,
+                    new FaultMessage(FaultId.of("no-account"), "the user does not exist"),
+                    ObstacleAdvice.forMissingAccount(name));
         }
         List<EmergencyLogin> logins = configuration.logins(account.get());
         List<Cidr> adminNetworks = policy.get(PolicyKeys.FIREWALL_ADMIN_NETWORKS);
@@ -89,8 +105,8 @@ record BreakGlassUser(
         if (test.isPresent() && test.get().outcome() == Outcome.FAILED) {
             return failed(
                     name,
-                    List.of(new FaultMessage(
-                            FaultId.of("test-login-failed"), test.get().detail())));
+                    new FaultMessage(FaultId.of("test-login-failed"), test.get().detail()),
+                    ObstacleAdvice.forFailedTest(logins, policy));
         }
         Optional<String> keyError = configuration.sshd().keys().error();
         if (keyError.isPresent()) {
@@ -98,7 +114,7 @@ record BreakGlassUser(
         }
         // One admin network is enough, so the best result counts.
         return relevantLogins(logins, adminNetworks)
-                .map(login -> assess(login, test))
+                .map(login -> assess(login, test, policy))
                 .min(Comparator.comparingInt(
                                 (BreakGlassUser user) -> user.faults().size())
                         .thenComparingInt(user -> user.uncertainties().size()))
@@ -138,26 +154,17 @@ record BreakGlassUser(
                         .anyMatch(key -> login.usableKeys().anyMatch(key::equals));
     }
 
-    private static BreakGlassUser assess(EmergencyLogin login, Optional<Result> test) {
+    private static BreakGlassUser assess(EmergencyLogin login, Optional<Result> test, Policy policy) {
         String name = login.account().name();
-        List<FaultMessage> accountFaults = login.accountFaults();
         boolean isVerified = outcome(test) == Outcome.ROOT;
         // A successful test overrules the configuration, but only for the address that it came from.
         boolean isVerifiedForAddress = isVerified && login.isFromController();
-        if (!isVerifiedForAddress) {
-            Optional<FaultMessage> sshdFault = login.sshdFault();
-            if (!accountFaults.isEmpty()) {
-                return failed(
-                        name,
-                        Stream.concat(accountFaults.stream(), sshdFault.stream())
-                                .toList());
-            }
-            if (sshdFault.isPresent()) {
-                return blockedBySshd(name, sshdFault.get());
-            }
+        if (!isVerifiedForAddress && !login.reportedObstacles().isEmpty()) {
+            return obstructed(login, policy);
         }
         return new BreakGlassUser(
                 name,
+                List.of(),
                 List.of(),
                 /* isCertain= */ false,
                 uncertainties(login, test),

@@ -258,6 +258,24 @@ record ConfigLines(String main, List<Line> lines, Optional<Line> include, List<L
                 .or(() -> candidates.stream().filter(Line::isGlobal).findFirst());
     }
 
+    /** Like {@link #winner(Predicate, Sshd.Caller)}, for a user whose groups are known. */
+    Optional<Line> winner(Predicate<Line> canBeSource, Sshd.Caller caller, List<String> groups) {
+        return winner(canBeSource.and(line -> mayApplyToGroups(line.match(), groups)), caller);
+    }
+
+    private static boolean mayApplyToGroups(String match, List<String> groups) {
+        List<String> words = Globs.words(match).toList();
+        Globs.requireShort(match.length(), String.join(" ", groups));
+        for (int i = 0; i + 1 < words.size(); i += 2) {
+            String patterns = words.get(i + 1);
+            if (words.get(i).equalsIgnoreCase("group")
+                    && groups.stream().noneMatch(group -> Globs.list(patterns, group, /* addresses= */ false))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /**
      * Whether AllowGroups is certain to refuse a connection. The groups of most users are not read, but sshd's result
      * shows that a user is in none of them: a member would have the AuthenticationMethods of that group's Match block.

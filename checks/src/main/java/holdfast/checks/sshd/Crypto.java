@@ -20,10 +20,8 @@ import holdfast.model.accounts.Globs;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.OfferedAlgorithms;
 import holdfast.remote.probe.Probe;
-import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
-import holdfast.remote.remedy.Service;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -287,19 +285,26 @@ public final class Crypto implements Check.WithFiles<Sshd> {
             if (removed.isEmpty()) {
                 return Remedy.refused(
                         "the sshd configuration no longer allows these algorithms, but sshd has not been reloaded",
-                        Advice.onNode("", "systemctl reload ssh").loading(Service.SSHD.reload()));
+                        sshd.reloadAdvice());
             }
             List<String> remaining =
                     configured.stream().filter(name -> !removed.contains(name)).toList();
             if (remaining.isEmpty()) {
-                return Remedy.refused(
-                        "no strong algorithm would remain in %s".formatted(keyword),
-                        "enable at least one strong algorithm in the sshd configuration: see man sshd_config");
+                return withoutStrongAlgorithm(sshd, keyword);
             }
             settings.add(setting(sshd, keyword, removed, remaining));
             causes.add(new DropInFix.Cause(keyword.toLowerCase(Locale.ROOT), anyClient));
         }
         return DropInFix.refusal(sshd, DROP_IN, causes).orElseGet(() -> steps(sshd, settings, weak.of(MACS)));
+    }
+
+    private static Remedy withoutStrongAlgorithm(Sshd sshd, String keyword) {
+        String place =
+                lines(sshd, keyword).findFirst().map(ConfigLines.Line::place).orElse("sshd's options");
+        return Remedy.refused(
+                "no strong algorithm would remain in %s".formatted(keyword),
+                "remove %s in %s, so that sshd uses its default list".formatted(keyword, place),
+                sshd.reloadAdvice());
     }
 
     private static Remedy.Steps steps(Sshd sshd, List<AlgorithmSetting> settings, List<String> weakMacs) {

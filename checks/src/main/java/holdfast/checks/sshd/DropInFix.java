@@ -37,13 +37,13 @@ final class DropInFix {
             return sshd.otherServer().map(DropInFix::secondServer);
         }
         if (!written.main().equals(MAIN)) {
-            return Optional.of(otherMainFile(written.main()));
+            return Optional.of(otherMainFile(sshd));
         }
         return failing.stream()
                 .flatMap(cause -> cause.winner(written).stream())
                 .filter(line -> isEarlier(line, path))
                 .findFirst()
-                .map(line -> earlierFile(line, path));
+                .map(line -> earlierFile(sshd, line, path));
     }
 
     private static Remedy secondServer(String reason) {
@@ -52,28 +52,31 @@ final class DropInFix {
                 "stop the second SSH server once a login through the first one works, or apply the same settings to it manually");
     }
 
-    private static Remedy otherMainFile(String main) {
+    private static Remedy otherMainFile(Sshd sshd) {
+        String main = sshd.written().main();
         String reason = main.isEmpty()
                 ? "the sshd configuration files could not be found"
                 : "sshd was started with the configuration file %s, so a drop-in file may have no effect"
                         .formatted(main);
-        return Remedy.refused(reason, "make the change in that file, or start sshd without -f");
+        return Remedy.refused(reason, "make the change in that file, or start sshd without -f", sshd.reloadAdvice());
     }
 
-    private static Remedy earlierFile(ConfigLines.Line line, String path) {
+    private static Remedy earlierFile(Sshd sshd, ConfigLines.Line line, String path) {
         return Remedy.refused(
                 "%s %s in %s is read before holdfast's drop-in file, and sshd uses the first value"
                         .formatted(ConfigLines.canonicalName(line.keyword()), line.value(), line.place()),
-                "remove that line from %s, or rename the file so that it sorts after %s"
-                        .formatted(line.file(), path.substring(DIRECTORY.length())));
+                "remove the line %s, or rename the file so that it sorts after %s"
+                        .formatted(line.place(), path.substring(DIRECTORY.length())),
+                sshd.reloadAdvice());
     }
 
     /** Returns the refusal for a line that {@link #laterMatch} has found, if the drop-in must not override it. */
-    static Remedy notOverridden(ConfigLines.Line line) {
+    static Remedy notOverridden(Sshd sshd, ConfigLines.Line line) {
         return Remedy.refused(
                 "%s %s in %s is in the block 'Match %s', which a drop-in file does not override"
                         .formatted(ConfigLines.canonicalName(line.keyword()), line.value(), line.place(), line.match()),
-                "edit that line manually");
+                "remove the line %s, or give it a value that the policy allows".formatted(line.place()),
+                sshd.reloadAdvice());
     }
 
     /** Also considers blocked connections. The drop-in admits them in a Match block, which precedes any global line. */

@@ -1,14 +1,14 @@
 package holdfast.checks.sshd;
 
-import holdfast.audit.check.FaultId;
-import holdfast.audit.check.FaultMessage;
 import holdfast.checks.sshd.LoginKeys.KeyFile;
 import holdfast.checks.sshd.LoginKeys.LoginKey;
 import holdfast.checks.sshd.LoginKeys.State;
+import holdfast.checks.sshd.LoginObstacle.KeyFault;
+import holdfast.checks.sshd.LoginObstacle.OfAccount;
+import holdfast.checks.sshd.LoginObstacle.Setting;
 import holdfast.model.accounts.Account;
 import holdfast.model.accounts.Account.Password;
 import holdfast.model.accounts.Accounts;
-import holdfast.model.accounts.AllowLists;
 import holdfast.model.accounts.SudoRules.Rule;
 import holdfast.remote.probe.LoginTest;
 import java.util.ArrayList;
@@ -16,117 +16,94 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Evaluates a node's configuration for one break-glass user's login from one address. */
-record EmergencyLogin(Account account, Sshd.Caller caller, LoginKeys keys, Accounts accounts) {
-
-    static final String KEY_OPTION = "key-option";
+record EmergencyLogin(Account account, Sshd.Caller caller, Sshd sshd, Accounts accounts) {
 
     private static final String SHELLS = ".*/((ba|da|z|k|mk|c|tc|fi|a)?sh)";
 
     /** Returns what prevents the account from getting a shell or becoming root, regardless of sshd's settings. */
-    List<FaultMessage> accountFaults() {
-        List<FaultMessage> faults = new ArrayList<>();
+    List<LoginObstacle> accountObstacles() {
+        List<LoginObstacle> found = new ArrayList<>();
         if (account.isExpired()) {
-            faults.add(new FaultMessage(FaultId.of("account-expired"), "the account has expired"));
+            found.add(OfAccount.EXPIRED);
         }
         if (account.hasExpiredPassword()) {
-            faults.add(new FaultMessage(
-                    FaultId.of("password-expired"), "the password has expired and must be changed at login"));
+            found.add(OfAccount.PASSWORD_EXPIRED);
         }
         if (!account.hasShell()) {
-            faults.add(new FaultMessage(FaultId.of("no-shell"), "the account has no usable login shell"));
+            found.add(OfAccount.NO_SHELL);
         }
         if (!account.isRoot() && !accounts.nologin().isEmpty()) {
-            faults.add(new FaultMessage(
-                    FaultId.of("nologin", accounts.nologin()),
-                    "%s blocks all logins except root's"
-                            .formatted(accounts.nologin().getFirst())));
+            found.add(new LoginObstacle.NoLogin(accounts.nologin()));
         }
         if (!hasKeyOrAuthority() && !usesKeysCommand()) {
-            faults.add(whyNoKey());
+            found.add(whyNoKey());
         }
         if (!account.isRoot() && accounts.sudo().isKnown(account)) {
-            sudoFault().ifPresent(faults::add);
+            sudoObstacle().ifPresent(found::add);
         }
-        return faults;
+        return found;
     }
 
-    private Optional<FaultMessage> sudoFault() {
+    private Optional<LoginObstacle> sudoObstacle() {
         if (rootShellRule().isEmpty()) {
-            return fault(FaultId.of("no-sudo"), "the user cannot become root with sudo");
+            return Optional.of(OfAccount.NO_SUDO);
         }
-        return rootShellRule().flatMap(Rule::passwordOf).filter(this::isLocked).map(this::sudoPasswordLocked);
+        return rootShellRule()
+                .flatMap(Rule::passwordOf)
+                .filter(this::isLocked)
+                .map(LoginObstacle.SudoPasswordLocked::new);
     }
 
-    private FaultMessage sudoPasswordLocked(String owner) {
-        String text = owner.equals(account.name())
-                ? "sudo requires the user's password, but none is set"
-                : "sudo requires the password of %s, but none is set".formatted(owner);
-        return new FaultMessage(FaultId.of("sudo-password-locked", owner), text);
-    }
-
-    /** Returns the sshd setting that prevents the account from getting a shell. */
-    Optional<FaultMessage> sshdFault() {
-        return authenticationFault().or(this::sessionFault);
-    }
-
-    private Optional<FaultMessage> authenticationFault() {
-        String rootLogin = caller.setting("permitrootlogin");
-        String methods = caller.setting("authenticationmethods");
+    /** Returns the settings that prevent the account from getting a shell, in the order in which a login meets them. */
+    List<LoginObstacle> sshdObstacles() {
+        List<LoginObstacle> found = new ArrayList<>();
         if (!caller.setting("pubkeyauthentication").equals("yes")) {
-            return fault(
-                    FaultId.of("pubkey-disabled", caller.origin()),
-                    "sshd does not accept public keys from " + caller.from());
+            found.add(Setting.PUBKEY_AUTHENTICATION);
         }
-        if (!AllowLists.allows(caller.settings(), account.name(), caller.address(), account.groups())) {
-            return fault(
-                    FaultId.of("not-allowed", caller.origin()),
-                    "AllowUsers, DenyUsers, AllowGroups or DenyGroups blocks the login from " + caller.from());
+        Restriction.ofAllowLists(caller, account.groups())
+                .forEach(list -> found.add(new LoginObstacle.NotAllowed(list)));
+        if (account.isRoot() && caller.setting("permitrootlogin").matches("no|forced-commands-only")) {
+            found.add(Setting.PERMIT_ROOT_LOGIN);
         }
-        if (account.isRoot() && (rootLogin.equals("no") || rootLogin.equals("forced-commands-only"))) {
-            return fault(
-                    FaultId.of("permit-root-login", rootLogin, caller.origin()),
-                    "PermitRootLogin %s blocks the login from %s".formatted(rootLogin, caller.from()));
-        }
-        if (Stream.of(methods.split(" ")).noneMatch(this::canAuthenticate)) {
-            return fault(FaultId.of("authentication-methods", methods), caller.whyKeyIsNotEnough("the user's key"));
+        if (!canAuthenticate(account.hasPassword())) {
+            boolean lacksOnlyPassword = canAuthenticate(/* hasPassword= */ true);
+            found.add(lacksOnlyPassword ? OfAccount.NO_SECOND_FACTOR : Setting.AUTHENTICATION_METHODS);
         }
         if (!usesPam() && account.password() == Password.LOCKED) {
-            return fault(
-                    FaultId.of("locked-without-pam"),
-                    "with UsePAM no, sshd rejects an account whose password is locked; usermod -p '*' unlocks it without setting a password");
+            found.add(OfAccount.LOCKED_WITHOUT_PAM);
         }
-        return Optional.empty();
+        if (settingOrEmpty("refuseconnection").equals("yes")) {
+            found.add(Setting.REFUSE_CONNECTION);
+        }
+        if (caller.setting("maxsessions").equals("0")) {
+            found.add(Setting.MAX_SESSIONS);
+        }
+        if (!caller.setting("chrootdirectory").matches("none|/")) {
+            found.add(Setting.CHROOT_DIRECTORY);
+        }
+        if (isSet("forcecommand")) {
+            found.add(Setting.FORCE_COMMAND);
+        }
+        return found;
     }
 
-    private Optional<FaultMessage> sessionFault() {
-        if (settingOrEmpty("refuseconnection").equals("yes")
-                || caller.setting("maxsessions").equals("0")) {
-            return fault(
-                    FaultId.of("connection-refused", caller.origin()),
-                    "RefuseConnection or MaxSessions 0 blocks the login from " + caller.from());
-        }
-        String chroot = caller.setting("chrootdirectory");
-        if (!chroot.matches("none|/")) {
-            return fault(
-                    FaultId.of("chroot", chroot, caller.origin()),
-                    "ChrootDirectory %s confines logins from %s".formatted(chroot, caller.from()));
-        }
-        String command = caller.setting("forcecommand");
-        if (!command.equals("none")) {
-            return fault(
-                    FaultId.of("force-command", command, caller.origin()),
-                    "ForceCommand %s replaces the shell for logins from %s".formatted(command, caller.from()));
-        }
-        return Optional.empty();
+    /** Returns the obstacles that a result reports. The first of sshd's settings already ends the login. */
+    List<LoginObstacle> reportedObstacles() {
+        return Stream.concat(
+                        accountObstacles().stream(), sshdObstacles().stream().limit(1))
+                .toList();
     }
 
-    private static Optional<FaultMessage> fault(FaultId id, String text) {
-        return Optional.of(new FaultMessage(id, text));
+    /** Returns the line that sets a keyword for this login; empty for a default or a command-line option. */
+    Optional<ConfigLines.Line> lineOf(String keyword) {
+        Predicate<ConfigLines.Line> hasKeyword =
+                line -> SshdKeyword.of(line.keyword()).equalsIgnoreCase(keyword);
+        return sshd.written().winner(hasKeyword, caller, account.groups());
     }
 
     /** Returns what might reject the login, which only a real login can show. */
@@ -225,7 +202,7 @@ record EmergencyLogin(Account account, Sshd.Caller caller, LoginKeys keys, Accou
      * not enough.
      */
     Optional<LoginTest> test() {
-        if (!accountFaults().isEmpty() || sshdFault().isPresent() || !needsOnlyKey()) {
+        if (!reportedObstacles().isEmpty() || !needsOnlyKey()) {
             return Optional.empty();
         }
         // A rule for a shell alone does not allow the test's command.
@@ -271,8 +248,12 @@ record EmergencyLogin(Account account, Sshd.Caller caller, LoginKeys keys, Accou
                 .anyMatch(list -> list.matches("any|publickey"));
     }
 
+    private boolean canAuthenticate(boolean hasPassword) {
+        return caller.methodLists().stream().anyMatch(list -> satisfies(list, hasPassword));
+    }
+
     /** Whether the account's keys, and its password if it has one, satisfy a list of methods. */
-    private boolean canAuthenticate(String list) {
+    private boolean satisfies(String list, boolean hasPassword) {
         List<String> methods = List.of(list.replace("any", "publickey").split(","));
         int neededKeys = Collections.frequency(methods, "publickey");
         if (neededKeys == 0) {
@@ -280,16 +261,16 @@ record EmergencyLogin(Account account, Sshd.Caller caller, LoginKeys keys, Accou
         }
         // A certificate or a key from a command counts as one key.
         int availableKeys = Math.max(1, fingerprints(usableKeys()).size());
-        return neededKeys <= availableKeys && methods.stream().allMatch(this::canUse);
+        return neededKeys <= availableKeys && methods.stream().allMatch(method -> canUse(method, hasPassword));
     }
 
-    private boolean canUse(String method) {
+    private static boolean canUse(String method, boolean hasPassword) {
         boolean takesPassword = method.matches("password|keyboard-interactive.*");
-        return method.equals("publickey") || (takesPassword && account.hasPassword());
+        return method.equals("publickey") || (takesPassword && hasPassword);
     }
 
     private Stream<KeyFile> files(String owner) {
-        return keys.of(owner).stream().filter(file -> file.isReadFor(caller));
+        return sshd.keys().of(owner).stream().filter(file -> file.isReadFor(caller));
     }
 
     private Stream<LoginKey> readableKeys(String owner) {
@@ -323,43 +304,32 @@ record EmergencyLogin(Account account, Sshd.Caller caller, LoginKeys keys, Accou
                 .collect(Collectors.toSet());
     }
 
-    private FaultMessage whyNoKey() {
+    private LoginObstacle whyNoKey() {
         Optional<KeyFile> unusable =
                 files(account.name()).filter(file -> file.state() != State.READ).findFirst();
         if (unusable.isPresent()) {
-            KeyFile file = unusable.get();
-            return new FaultMessage(
-                    FaultId.of("key-file", file.state(), file.culprit()), file.state().messagePrefix + file.culprit());
+            return new LoginObstacle.UnusableKeyFile(unusable.get());
         }
-        Optional<FaultMessage> rejected = readableKeys(account.name())
-                .filter(key -> !key.isOfMember())
-                .flatMap(key -> keyFault(key).stream())
-                .findFirst();
+        Optional<LoginObstacle> rejected =
+                files(account.name()).flatMap(this::rejectedKeys).findFirst();
         if (rejected.isPresent()) {
-            return new FaultMessage(
-                    rejected.get().id(),
-                    "sshd accepts none of the user's keys: " + rejected.get().text());
+            return rejected.get();
         }
-        if (readableKeys(LoginKeys.AUTHORITIES).findAny().isPresent()) {
-            return new FaultMessage(
-                    FaultId.of("no-principal"), "the user has no key, and no principal in AuthorizedPrincipalsFile");
-        }
-        return new FaultMessage(FaultId.of("no-key"), "the user has no authorized key");
+        return readableKeys(LoginKeys.AUTHORITIES).findAny().isPresent() ? OfAccount.NO_PRINCIPAL : OfAccount.NO_KEY;
+    }
+
+    private Stream<LoginObstacle> rejectedKeys(KeyFile file) {
+        return file.keys().stream()
+                .filter(key -> !key.isOfMember())
+                .flatMap(key -> keyFault(key).map(why -> new LoginObstacle.RejectedKey(file, key, why)).stream());
     }
 
     /** Returns why a key does not give a shell. */
-    private Optional<FaultMessage> keyFault(LoginKey key) {
+    private Optional<KeyFault> keyFault(LoginKey key) {
         if (key.isRsa() && key.bits() < Integer.parseInt(caller.settings().getOrDefault("requiredrsasize", "1024"))) {
-            String required = settingOrEmpty("requiredrsasize");
-            return fault(
-                    FaultId.of("rsa-too-small", required, key.bits()),
-                    "RequiredRSASize %s excludes a %d-bit RSA key".formatted(required, key.bits()));
+            return Optional.of(KeyFault.TOO_SMALL);
         }
-        if (!acceptsAlgorithmOf(key)) {
-            return fault(
-                    FaultId.of("algorithm-excluded", key.type()), "PubkeyAcceptedAlgorithms excludes " + key.type());
-        }
-        return optionFault(key);
+        return acceptsAlgorithmOf(key) ? optionFault(key) : Optional.of(KeyFault.ALGORITHM);
     }
 
     private boolean acceptsAlgorithmOf(LoginKey key) {
@@ -379,33 +349,29 @@ record EmergencyLogin(Account account, Sshd.Caller caller, LoginKeys keys, Accou
         return Stream.of(caller.setting(keyword).split(",")).anyMatch(name -> name.matches(algorithm));
     }
 
-    private Optional<FaultMessage> optionFault(LoginKey key) {
-        for (String mark : new TreeSet<>(key.marks())) {
-            Optional<String> why = whyMarkDeniesShell(key, mark);
-            if (why.isPresent()) {
-                return fault(FaultId.of(KEY_OPTION, mark), why.get());
-            }
-        }
-        return Optional.empty();
+    private Optional<KeyFault> optionFault(LoginKey key) {
+        return key.marks().stream()
+                .sorted()
+                .flatMap(mark -> faultOfMark(key, mark).stream())
+                .findFirst();
     }
 
-    private Optional<String> whyMarkDeniesShell(LoginKey key, String mark) {
+    private Optional<KeyFault> faultOfMark(LoginKey key, String mark) {
         if (mark.equals(excludedSourceMark())) {
-            return Optional.of("from= excludes " + caller.from());
+            return Optional.of(KeyFault.SOURCE);
         }
         return switch (mark) {
-            case "command" -> Optional.of("command= replaces the shell");
-            case "expired" -> Optional.of("expiry-time= has passed");
-            case "invalid" -> Optional.of("a key option is invalid");
-            case "member" -> Optional.of("the key belongs to a cluster member");
-            case "principals" ->
-                key.isAuthority() ? Optional.empty() : Optional.of("principals= requires cert-authority");
+            case "command" -> Optional.of(KeyFault.COMMAND);
+            case "expired" -> Optional.of(KeyFault.EXPIRED);
+            case "invalid" -> Optional.of(KeyFault.INVALID);
+            case "member" -> Optional.of(KeyFault.MEMBER);
+            case "principals" -> key.isAuthority() ? Optional.empty() : Optional.of(KeyFault.PRINCIPALS);
             default -> Optional.empty();
         };
     }
 
     /** The mark of a key whose {@code from=} excludes this address. */
-    private String excludedSourceMark() {
+    String excludedSourceMark() {
         return "not-from=" + caller.address();
     }
 }

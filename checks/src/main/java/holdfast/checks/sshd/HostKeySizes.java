@@ -10,7 +10,7 @@ import holdfast.base.text.Shell;
 import holdfast.checks.sshd.LoginKeys.KeyFile;
 import holdfast.checks.sshd.LoginKeys.LoginKey;
 import holdfast.remote.probe.OfferedAlgorithms;
-import holdfast.remote.remedy.Advice;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Checks the size of the RSA host key. For the other types, the algorithm's name determines the size. */
@@ -34,10 +34,13 @@ final class HostKeySizes {
 
         List<CharSequence> advice(Sshd sshd) {
             String generate = "ssh-keygen -t rsa -b 4096 -N '' -f " + Shell.quote(path);
-            return List.of(
-                    "replace the key (clients will warn that the host key has changed): " + generate,
-                    Advice.onNode("", sshd.reloadCommand()).loading(sshd.reloadLoads()),
-                    "on a cluster member, publish the new key: pvecm updatecerts");
+            List<CharSequence> steps = new ArrayList<>();
+            steps.add("replace the key (clients will warn that the host key has changed): " + generate);
+            steps.add(sshd.reloadAdvice());
+            if (sshd.hasPeers()) {
+                steps.add("on the same node, publish the new key to the cluster: pvecm updatecerts");
+            }
+            return steps;
         }
     }
 

@@ -105,7 +105,7 @@ public final class MaxAuthTries implements Check.WithFiles<Sshd> {
         List<DropInFix.Cause> causes = DropInFix.Cause.of(KEYWORD, failing);
         Optional<Remedy> refusal = DropInFix.refusal(sshd, DROP_IN, causes)
                 // Overriding every block would raise the limit for those that set a lower one.
-                .or(() -> DropInFix.laterMatch(sshd, DROP_IN, causes).map(DropInFix::notOverridden));
+                .or(() -> DropInFix.laterMatch(sshd, DROP_IN, causes).map(line -> DropInFix.notOverridden(sshd, line)));
         if (refusal.isPresent()) {
             return refusal.get();
         }

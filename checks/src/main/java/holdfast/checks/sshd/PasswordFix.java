@@ -47,7 +47,7 @@ record PasswordFix(PasswordSources sources, Policy policy) {
         Optional<Remedy> refusal = Restriction.refusal(sshd, restrictions, sources.sources())
                 .or(this::allowedForAll)
                 .or(() -> DropInFix.refusal(sshd, DROP_IN, causes, DropInFix.Cause.of(PLAIN, blocked)))
-                .or(this::secondFactor);
+                .or(() -> secondFactor(open));
         if (refusal.isPresent()) {
             return refusal.get();
         }
@@ -192,11 +192,11 @@ record PasswordFix(PasswordSources sources, Policy policy) {
     }
 
     /** Refuses if users need a password or code in addition to a key, because they would be locked out. */
-    private Optional<Remedy> secondFactor() {
+    private Optional<Remedy> secondFactor(List<Sshd.Caller> open) {
         return sources.sshd().callers().stream()
                 .filter(PasswordFix::requiresPasswordOrCode)
                 .findFirst()
-                .map(PasswordFix::secondFactorRefusal);
+                .map(caller -> secondFactorRefusal(caller, open));
     }
 
     private static boolean requiresPasswordOrCode(Sshd.Caller caller) {
@@ -204,11 +204,27 @@ record PasswordFix(PasswordSources sources, Policy policy) {
                 .allMatch(list -> list.contains("password") || list.contains("keyboard-interactive"));
     }
 
-    private static Remedy secondFactorRefusal(Sshd.Caller caller) {
+    private Remedy secondFactorRefusal(Sshd.Caller caller, List<Sshd.Caller> open) {
         String users = caller.user().equals("nobody") ? "users" : caller.user();
         return Remedy.refused(
                 "AuthenticationMethods %s requires a password or code from %s, so disabling those methods would block the login"
                         .formatted(caller.setting("authenticationmethods"), users),
-                "manually set PasswordAuthentication no, and KbdInteractiveAuthentication no for users who need no second factor");
+                "install an SSH key for each user who logs in with only a password",
+                open.isEmpty() ? admittingListedLogins() : requiringKey(open.getFirst()),
+                sources.sshd().reloadAdvice());
+    }
+
+    private static String admittingListedLogins() {
+        return "for each entry of sshd.password_logins, append the lines 'Match User USER Address ADDRESS' and 'PasswordAuthentication yes' to "
+                + UserBlock.FILE;
+    }
+
+    /** A global value leaves the second factor of a Match block as it is. */
+    private String requiringKey(Sshd.Caller caller) {
+        ConfigLines written = sources.sshd().written();
+        return written.winner(line -> line.keyword().equals("authenticationmethods"), caller)
+                .map(line -> "add publickey to each list of AuthenticationMethods in %s, as in 'publickey,password'"
+                        .formatted(line.place()))
+                .orElse("make 'AuthenticationMethods publickey' the first line of " + written.main());
     }
 }

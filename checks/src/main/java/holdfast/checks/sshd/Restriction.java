@@ -2,6 +2,7 @@ package holdfast.checks.sshd;
 
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Plural;
+import holdfast.base.text.Shell;
 import holdfast.model.accounts.AllowLists;
 import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Remedy;
@@ -11,18 +12,24 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** A setting that blocks a required login, and that no drop-in of holdfast changes. */
-record Restriction(String keyword, Sshd.Caller caller) {
+/**
+ * A setting that blocks a required login, and that no drop-in of holdfast changes.
+ *
+ * @param groups the user's groups, the primary one first
+ */
+record Restriction(String keyword, Sshd.Caller caller, List<String> groups) {
 
     static List<Restriction> ofKeyLogin(Sshd.Caller caller, List<String> groups) {
         List<Restriction> restrictions = new ArrayList<>(ofAllowLists(caller, groups));
         if (!caller.acceptsKeys()) {
-            restrictions.add(new Restriction("pubkeyauthentication", caller));
+            restrictions.add(new Restriction("pubkeyauthentication", caller, groups));
         }
         if (caller.methodLists().stream().noneMatch(List.of("any", "publickey", "hostbased")::contains)) {
-            restrictions.add(new Restriction("authenticationmethods", caller));
+            restrictions.add(new Restriction("authenticationmethods", caller, groups));
         }
         return restrictions;
     }
@@ -30,14 +37,14 @@ record Restriction(String keyword, Sshd.Caller caller) {
     static List<Restriction> ofPasswordLogin(Sshd.Caller caller, List<String> groups) {
         List<Restriction> restrictions = new ArrayList<>(ofAllowLists(caller, groups));
         if (!caller.with("passwordauthentication", "yes").allowsPassword()) {
-            restrictions.add(new Restriction("authenticationmethods", caller));
+            restrictions.add(new Restriction("authenticationmethods", caller, groups));
         }
         return restrictions;
     }
 
-    private static List<Restriction> ofAllowLists(Sshd.Caller caller, List<String> groups) {
+    static List<Restriction> ofAllowLists(Sshd.Caller caller, List<String> groups) {
         return AllowLists.blocking(caller.settings(), caller.user(), caller.address(), groups).stream()
-                .map(keyword -> new Restriction(keyword, caller))
+                .map(keyword -> new Restriction(keyword, caller, groups))
                 .toList();
     }
 
@@ -45,12 +52,21 @@ record Restriction(String keyword, Sshd.Caller caller) {
         return "%s blocks %s".formatted(setting(sshd), caller.user());
     }
 
-    private String setting(Sshd sshd) {
+    /** Returns the keyword with its file and line. */
+    String setting(Sshd sshd) {
         return ConfigLines.canonicalName(keyword)
-                + sshd.written()
-                        .winner(line -> line.keyword().equals(keyword), caller)
-                        .map(line -> " in " + line.place())
-                        .orElse("");
+                + line(sshd).map(line -> " in " + line.place()).orElse("");
+    }
+
+    /** The lines of a list add up, so an entry that denies the user can be in any of them. */
+    private Optional<ConfigLines.Line> line(Sshd sshd) {
+        Predicate<ConfigLines.Line> isCause =
+                line -> line.keyword().equals(keyword) && (!keyword.startsWith("deny") || isDeniedBy(line.value()));
+        return sshd.written().winner(isCause, caller, groups);
+    }
+
+    private boolean isDeniedBy(String patterns) {
+        return !AllowLists.allows(Map.of(keyword, patterns), caller.user(), caller.address(), groups);
     }
 
     /**
@@ -72,8 +88,7 @@ record Restriction(String keyword, Sshd.Caller caller) {
             reasons.add(cause + " from " + Plural.list(from, 5));
             advice.add(same.getFirst().advice(sshd, String.join(",", from)));
         });
-        advice.add(Advice.onNode("then reload sshd, and run the fix again", "sshd -t && " + sshd.reloadCommand())
-                .loading(sshd.reloadLoads()));
+        advice.add(sshd.reloadAdvice());
         String reason = String.join("; ", reasons) + "; holdfast does not remove a restriction that may be intentional";
         return Optional.of(Remedy.refused(reason, advice.toArray(CharSequence[]::new)));
     }
@@ -87,19 +102,60 @@ record Restriction(String keyword, Sshd.Caller caller) {
                 .orElse(caller.address());
     }
 
-    private String advice(Sshd sshd, String from) {
-        String user = caller.user();
+    /**
+     * Returns the edit that admits the user. sshd must then be reloaded.
+     *
+     * @param from the sources, separated by commas; empty for any address
+     */
+    CharSequence advice(Sshd sshd, String from) {
+        UserBlock block = new UserBlock(sshd.written(), caller.user(), from);
         return switch (keyword) {
-            case "allowusers" -> "append this to %s: %s@%s".formatted(setting(sshd), user, from);
-            case "allowgroups" -> "append a group of %s to %s".formatted(user, setting(sshd));
-            case "denyusers", "denygroups" -> "remove what matches %s from %s".formatted(user, setting(sshd));
-            case "pubkeyauthentication" -> matchBlockAdvice(from, "PubkeyAuthentication yes");
-            default -> matchBlockAdvice(from, "AuthenticationMethods any");
+            case "allowusers" -> addition(sshd, from.isEmpty() ? caller.user() : caller.user() + "@" + from);
+            case "allowgroups" -> addition(sshd, groups.isEmpty() ? caller.user() : groups.getFirst());
+            case "denygroups" -> leavingGroups(sshd).orElseGet(() -> removal(sshd));
+            case "denyusers" -> removal(sshd);
+            case "pubkeyauthentication" -> block.overriding("PubkeyAuthentication", "yes", line(sshd));
+            default ->
+                block.overriding("AuthenticationMethods", "any", line(sshd))
+                        .prefixed("if one factor is enough for this login, ");
         };
     }
 
-    private String matchBlockAdvice(String from, String setting) {
-        return "if one factor is enough for this login, add the lines 'Match User %s Address %s' and '%s' to %s01-logins.conf"
-                .formatted(caller.user(), from, setting, DropInFix.DIRECTORY);
+    /** The entry comes first, because the line can end with a comment. */
+    private Advice addition(Sshd sshd, String entry) {
+        String instruction = "add %s to %s".formatted(entry, setting(sshd));
+        Optional<ConfigLines.Line> line = line(sshd);
+        if (line.isEmpty() || !entry.matches("[\\w.@:/,-]+")) {
+            return Advice.of(instruction);
+        }
+        String script =
+                "%ds#%s[[:blank:]=]+#&%s #I".formatted(line.get().number(), ConfigLines.canonicalName(keyword), entry);
+        return Advice.onNode(
+                instruction,
+                "sed -Ei %s %s"
+                        .formatted(Shell.quote(script), Shell.word(line.get().file())));
+    }
+
+    /** Unlike the removal of a group from the list, this admits no other user. It cannot change the primary group. */
+    private Optional<Advice> leavingGroups(Sshd sshd) {
+        List<String> denied = groups.stream()
+                .filter(group -> new Restriction(keyword, caller, List.of(group)).isDeniedBy(caller.setting(keyword)))
+                .toList();
+        if (denied.isEmpty() || denied.contains(groups.getFirst())) {
+            return Optional.empty();
+        }
+        String command = denied.stream()
+                .map(group -> "gpasswd -d %s %s".formatted(Shell.word(caller.user()), Shell.word(group)))
+                .collect(Collectors.joining(" && "));
+        String instruction = "remove %s from the groups of %s".formatted(caller.user(), setting(sshd));
+        return Optional.of(Advice.onNode(instruction, command));
+    }
+
+    private Advice removal(Sshd sshd) {
+        List<String> entries = Stream.of(caller.setting(keyword).split(" "))
+                .filter(this::isDeniedBy)
+                .toList();
+        return Advice.of("remove %s from %s, or the entire line if it has no other entry"
+                .formatted(Plural.list(entries, 5), setting(sshd)));
     }
 }

@@ -97,7 +97,7 @@ final class RootLoginFix {
                 .or(() -> DropInFix.refusal(sshd, DROP_IN, tooOpen, DropInFix.Cause.of(KEYWORD, blocked)))
                 .or(this::clusterBreaks)
                 .or(this::membersNeedPasswords)
-                .or(() -> mayOverride ? Optional.empty() : laterMatch.map(DropInFix::notOverridden));
+                .or(() -> mayOverride ? Optional.empty() : laterMatch.map(line -> DropInFix.notOverridden(sshd, line)));
     }
 
     private List<Cidr> admittedSources() {

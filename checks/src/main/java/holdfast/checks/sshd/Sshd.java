@@ -15,6 +15,7 @@ import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Sections;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Remedy;
 import holdfast.remote.remedy.Service;
 import holdfast.remote.remedy.ServiceLoads;
@@ -399,6 +400,12 @@ record Sshd(
     /** A reload terminates a socket-activated sshd, which cannot bind the port that systemd holds. */
     String reloadCommand() {
         return socketActivated ? "systemctl try-restart ssh" : "systemctl reload ssh";
+    }
+
+    /** The last step after a manual edit. */
+    Advice reloadAdvice() {
+        return Advice.onNode("test the configuration, and reload sshd", "sshd -t && " + reloadCommand())
+                .loading(reloadLoads());
     }
 
     ServiceLoads reloadLoads() {

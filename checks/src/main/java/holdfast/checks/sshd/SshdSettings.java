@@ -21,6 +21,7 @@ final class SshdSettings {
             "authenticationmethods (any|((none|%1$s(,%1$s)*+)( |$))++)".formatted(METHOD),
             "(maxauthtries|maxsessions|requiredrsasize|revokedkeyschanged) \\d{1,10}",
             "((allow|deny)(users|groups)|pubkeyaccepted(algorithms|keytypes)|principals) .+",
+            "(home|authorizedkeysfile) .+",
             "(forcecommand|chrootdirectory|revokedkeys|authorized(keys|principals)command) .+"));
 
     private SshdSettings() {}

@@ -19,7 +19,7 @@ $#people = 199 if @people > 200;
 my @origins = ((@connection >= 4 ? [$connection[0], "CLIENT"] : ()), map { [$_, "ADMIN"] } split ' ', $admins);
 @origins = [(split ' ', $outside)[0], "OUTSIDE"] unless @origins;
 my @sources = map { $_->[0] } @origins;
-my $login_keywords = "$keywords|pubkeyacceptedalgorithms|pubkeyacceptedkeytypes|requiredrsasize|maxsessions|refuseconnection|chrootdirectory|revokedkeys";
+my $login_keywords = "$keywords|pubkeyacceptedalgorithms|pubkeyacceptedkeytypes|requiredrsasize|maxsessions|refuseconnection|chrootdirectory|revokedkeys|authorizedkeysfile";
 # OpenSSH 10.0 introduced both this keyword and wildcards in AuthorizedKeysFile.
 my $wildcards = $general =~ /^sshdauthpath /m;
 
@@ -72,7 +72,7 @@ for my $user (@people) {
         want_files($user, $response, "$user/$address");
         my @programs = $response =~ /^((?:forcecommand|authorized(?:keys|principals)command) \S+)/mg;
         my @revoked = map { "revokedkeyschanged $_" } (sort { $b <=> $a } map { (stat)[10] // 0 } revoked_key_files($response))[0] // ();
-        section("login $user @$origin", join "\n", $response =~ /^((?:$login_keywords) .*)$/mg, @programs, @revoked, map { "principals $_" } principals($user, $response));
+        section("login $user @$origin", join "\n", $response =~ /^((?:$login_keywords) .*)$/mg, "home " . expanded("%h/", $user), @programs, @revoked, map { "principals $_" } principals($user, $response));
     }
     # Unless a Match block can change the files, one connection represents all.
     my @callers = $keys_in_match ? map { my $address = $_->[1]; map { [$address, $_] } @locals } @addresses : [$addresses[0][1], $locals[0]];

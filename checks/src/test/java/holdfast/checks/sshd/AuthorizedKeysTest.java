@@ -149,6 +149,24 @@ final class AuthorizedKeysTest {
     }
 
     @Test
+    void commandDeletesAKeyOnlyIfNoOtherHasItsComment() {
+        String weak = key("RSA", 2048, "SHA256:weak", "", "bob@old.example");
+        on(with(weak)).advising("sed -i '/\\sbob@old\\.example\\s*$/d' " + SHARED);
+        on(with(weak, key("ED25519", 256, "SHA256:new", "", "bob@old.example"))).notAdvising("sed ");
+        on(with(key("RSA", 2048, "SHA256:weak", "", "x/e rm"))).notAdvising("sed ");
+    }
+
+    @Test
+    void memberReplacesItsKeysUnlessOneOfThemIsApproved() {
+        on(with(key("RSA", 4096, "SHA256:other", "member", "root@pve2")))
+                .advising("on pve2, replace the keys root@pve2")
+                .advising("cat /root/.ssh/id_rsa.pub >> " + SHARED);
+        on(with(key("RSA", 4096, ANNAS, "member", "root@pve2")))
+                .under(LIST.formatted(ANNAS))
+                .notAdvising("sed ");
+    }
+
+    @Test
     void personalKeyMayHaveRootComment() {
         on(new SshdNode().keys("root", SHARED, "read\t-", PVE1, PVE2, key("ED25519", 256, MINE, "", "root@vm"), ANNA))
                 .under(LIST.formatted(MINE))

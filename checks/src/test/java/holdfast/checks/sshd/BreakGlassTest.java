@@ -1,6 +1,7 @@
 package holdfast.checks.sshd;
 
 import static holdfast.testkit.CheckBench.bench;
+import static holdfast.testkit.SectionOutput.section;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.audit.check.Severity;
@@ -21,6 +22,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class BreakGlassTest {
 
+    private static final String MAIN = "/etc/ssh/sshd_config";
+    private static final String SITE = "/etc/ssh/sshd_config.d/50-site.conf";
     private static final String OPS_FILE = "/home/ops/.ssh/authorized_keys";
     private static final String KEY = SshdNode.key("ED25519", 256, "SHA256:ops", "", "ops@desk");
 
@@ -192,16 +195,18 @@ final class BreakGlassTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            0 | locked | 0,0 | free  | no usable login shell
-            1 | locked | 1,0 | free  | the account has expired
-            1 | locked | 0,1 | free  | the password has expired
-            1 | set    | 0,0 | none  | the user cannot become root with sudo
-            1 | locked | 0,0 | asked | sudo requires the user's password, but none is set
+            0 | locked | 0,0 | free  | no usable login shell                              | usermod -s /bin/bash ops
+            1 | locked | 1,0 | free  | the account has expired                            | chage -E -1 ops
+            1 | locked | 0,1 | free  | the password has expired                           | chage -d -1 -M -1 ops
+            1 | set    | 0,0 | none  | the user cannot become root with sudo              | >> /etc/sudoers.d/zz-ops
+            1 | locked | 0,0 | asked | sudo requires the user's password, but none is set | passwd ops
             """)
-    void accountProblemsAreReported(int shell, String password, String expired, String sudo, String why) {
+    void accountProblemsAreReported(
+            int shell, String password, String expired, String sudo, String why, String command) {
         node(openToOps().user("ops", shell, password, expired.replace(',', '\t'), sudo))
                 .fails("ops: ")
-                .fails(why);
+                .fails(why)
+                .advising(command);
     }
 
     @Test
@@ -242,10 +247,128 @@ final class BreakGlassTest {
                         "no break-glass user can log in and become root: ops: the user does not exist");
     }
 
+    /** Returns a node whose main file includes a drop-in with these lines. */
+    private static SshdNode withDropIn(SshdNode node, String... lines) {
+        node.line(MAIN, 1, "include /etc/ssh/sshd_config.d/*.conf");
+        for (int i = 0; i < lines.length; i++) {
+            node.line(SITE, i + 1, lines[i]);
+        }
+        return node.end(SITE).end(MAIN);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            allowusers  | root          | AllowUsers  | '1s#AllowUsers[[:blank:]=]+#&ops #I'
+            allowusers  | root@10.0.0.* | AllowUsers  | &ops@192.0.2.7 #I'
+            allowgroups | staff         | AllowGroups | '1s#AllowGroups[[:blank:]=]+#&ops #I'
+            denyusers   | guest op*     | DenyUsers   | remove op* from DenyUsers
+            denygroups  | sudo          | DenyGroups  | gpasswd -d ops sudo
+            denygroups  | ops           | DenyGroups  | remove ops from DenyGroups
+            """)
+    void blockingListIsNamedWithItsLineAndRepair(String keyword, String value, String name, String step) {
+        ops(withDropIn(openToOps().setting(keyword, value), keyword + " " + value)
+                        .source())
+                .failsAs(Severity.CRITICAL, "%s in %s:1 blocks the login".formatted(name, SITE))
+                .withSubjects("not-allowed ops CLIENT")
+                .advising(step)
+                .advising("sshd -t && systemctl reload ssh");
+    }
+
     @Test
-    void allowUsersBlocksUnlistedUsers() {
-        node(openToOps().setting("allowusers", "root@10.0.0.*"))
-                .failsAs(Severity.CRITICAL, "AllowUsers, DenyUsers, AllowGroups or DenyGroups blocks the login");
+    void blockOfTheUsersGroupIsOverriddenOnlyForTheUser() {
+        SshdNode node = openToOps().forLogins("forcecommand", "internal-sftp").forLogins("chrootdirectory", "/srv");
+        withDropIn(node, "match Group web", "chrootdirectory", "match Group sudo", "chrootdirectory", "forcecommand");
+        ops(node.source())
+                .fails("ChrootDirectory is set in %s:4".formatted(SITE))
+                .withSubjects("chroot ops /srv CLIENT")
+                .advising("'Match User ops' 'ChrootDirectory none' >> " + UserBlock.FILE)
+                .advising("override ForceCommand in %s:5 for ops".formatted(SITE));
+    }
+
+    @Test
+    void blockIsOverriddenInPlaceIfNoDropInIsRead() {
+        SshdNode node = openToOps().forLogins("maxsessions", "0");
+        ops(node.line(MAIN, 8, "match User ops").line(MAIN, 9, "maxsessions").source())
+                .advising("'MaxSessions 10' above the Match block that contains %s:9".formatted(MAIN));
+    }
+
+    @Test
+    void rootIsAdmittedOnlyFromTheAdminNetworkAndWithAnApproval() {
+        bench(
+                        new BreakGlass(),
+                        open().admin("10.1.0.1")
+                                .setting("permitrootlogin", "no")
+                                .source())
+                .under("{ sshd: { break_glass: [root] }, firewall: { admin_networks: [10.1.0.0/24] } }")
+                .advising("holdfast policy add sshd.root_login_from 10.1.0.0/24")
+                .advising("'Match User root Address 10.1.0.0/24' 'PermitRootLogin prohibit-password'");
+    }
+
+    @Test
+    void secondFactorIsKeptIfOnlyThePasswordIsMissing() {
+        ops(openToOps().forLogins("authenticationmethods", "publickey,password").source())
+                .advising("passwd ops")
+                .notAdvising("Match User");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            unsafe     | /home/ops      | chown ops /home/ops && chmod u+rX,go-w /home/ops
+            unreadable | /home/ops/keys | chown ops /home/ops /home/ops/keys && chmod
+            unsafe     | /etc/ssh       | chmod go-w /etc/ssh
+            unreadable | /etc/keys/ops  | chmod a+x /etc/keys && chmod a+r /etc/keys/ops
+            hangs      | /home/ops/keys | usermod -d /var/local/ops ops
+            """)
+    void unusableKeyFileGetsItsCommand(String state, String culprit, String command) {
+        ops(open().user("ops")
+                        .keys("ops", OPS_FILE, state + "\t" + culprit, KEY)
+                        .source())
+                .advising(command);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            %h/keys .ssh/other | >> /srv/ops/keys && chown ops
+            /etc/keys/%u       | >> /etc/keys/ops && chmod 644
+            none               | AuthorizedKeysFile /etc/ssh/keys/ops none
+            """)
+    void missingKeyIsAddedWhereSshdReadsIt(String files, String command) {
+        ops(open().user("ops")
+                        .forLogins("home", "/srv/ops/")
+                        .forLogins("authorizedkeysfile", files)
+                        .source())
+                .advising(command);
+    }
+
+    @Test
+    void missingAccountIsCreatedWithKeyAndSudo() {
+        ops(open().source()).advising("useradd").advising(">> " + OPS_FILE).advising("NOPASSWD");
+    }
+
+    @Test
+    void failedTestLoginLeadsToTheLogAndToANewTest() {
+        ops(openToOps().pam("sshd account pam_access").source().loginTest("ops", Outcome.FAILED, "rejected"))
+                .advising("journalctl")
+                .advising("'1i +:ops:192.0.2.7' /etc/security/access.conf")
+                .advising("scan --checks sshd.break-glass --deep");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            /etc/ssh/sshd_config: line 9: Bad configuration option: Foo | /etc/ssh/sshd_config:9
+            Invalid Match address argument '10.0.0.1/8' at line 4       | /etc/ssh/sshd_config:4
+            Unsupported Match attribute Foo                             | /etc/ssh/sshd_config
+            """)
+    void rejectedConfigurationFailsEvenWithoutUsers(String error, String place) {
+        FakeSource unreadable = new SshdNode().source().fails("sshd.effective", 1, error);
+        bench(new BreakGlass(), unreadable).isUnknown(error);
+        String state = section("changed", MAIN) + section("rejected", error) + section("state", "examined");
+        bench(new BreakGlass(), unreadable.outputs("service.sshd", state))
+                .fails(error)
+                .withSubjects("sshd-config-invalid")
+                .advising("do not restart")
+                .advising("correct the error in " + place)
+                .advising("sshd -t && systemctl reload ssh");
     }
 
     @Test

@@ -76,6 +76,13 @@ final class CryptoTest {
         on(new SshdNode(), offered).passes("strong");
     }
 
+    @Test
+    void onlyAMemberPublishesItsNewHostKey() {
+        OfferedAlgorithms strong = offer("curve25519-sha256", "aes256-ctr", "hmac-sha2-512-etm@openssh.com");
+        on(node().rsaHostKey(2048), strong).notAdvising("pvecm");
+        on(node().rsaHostKey(2048).clustered(), strong).advising("on the same node, publish");
+    }
+
     @ParameterizedTest
     @CsvSource({"1024, MEDIUM", "2048, LOW"})
     void smallRsaHostKeyFails(int bits, Severity severity) {
@@ -219,9 +226,11 @@ final class CryptoTest {
     @Test
     void listWithoutStrongAlgorithmIsNotEmptied() {
         on(
-                        node().allows("ciphers", "aes256-cbc"),
+                        node().allows("ciphers", "aes256-cbc").line("/etc/ssh/sshd_config", 7, "ciphers aes256-cbc"),
                         offer("curve25519-sha256", "aes256-cbc", "hmac-sha2-512-etm@openssh.com"))
-                .refusesToFix("no strong algorithm would remain in Ciphers");
+                .refusesToFix("no strong algorithm would remain in Ciphers")
+                .advising("remove Ciphers in /etc/ssh/sshd_config:7")
+                .advising("systemctl reload ssh");
     }
 
     @ParameterizedTest

@@ -196,7 +196,7 @@ final class LoginExceptionsTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             AllowUsers ops                           | root@10.5.0.40,fd00::/64 | backup@10.5.0.40/31
-            AllowGroups sudo                         | a group of root          | a group of backup
+            AllowGroups sudo                         | add root to AllowGroups  | to AllowGroups in
             DenyUsers *@10.5.0.*                     | DenyUsers in             | DenyUsers in
             AuthenticationMethods publickey,publickey | Match User root Address  | Match User backup Address
             """)

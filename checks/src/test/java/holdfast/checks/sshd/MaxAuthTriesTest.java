@@ -74,7 +74,9 @@ final class MaxAuthTriesTest {
                         .line(MAIN, 81, "MaxAuthTries 20")
                         .end(MAIN))
                 .fails("20 login attempts per connection instead of 6")
-                .refusesToFix("MaxAuthTries 20 in /etc/ssh/sshd_config:81 is in the block 'Match Address 10.9.0.0/16'");
+                .refusesToFix("MaxAuthTries 20 in /etc/ssh/sshd_config:81 is in the block 'Match Address 10.9.0.0/16'")
+                .advising("remove the line /etc/ssh/sshd_config:81")
+                .advising("sshd -t && systemctl reload ssh");
     }
 
     @Test

@@ -241,7 +241,9 @@ final class PasswordAuthenticationTest {
                         .line(MAIN, 12, "Include /etc/ssh/sshd_config.d/*.conf")
                         .end(MAIN))
                 .refusesToFix(
-                        "AuthenticationMethods publickey,keyboard-interactive requires a password or code from carl");
+                        "AuthenticationMethods publickey,keyboard-interactive requires a password or code from carl")
+                .advising("make 'AuthenticationMethods publickey' the first line of " + MAIN)
+                .advising("systemctl reload ssh");
     }
 
     @Test

@@ -265,6 +265,7 @@ final class SshdNode {
                 .outputs("host.managed-accounts", section("created", "") + section("rules", ""))
                 .outputs("accounts.key-options", section("keys", "") + section("gaps", "") + section("finished", ""))
                 .outputs("sshd.effective", text.toString())
+                .outputs("service.sshd", section("state", "loaded"))
                 .outputs("sshd.refused-keys", section("logins", "") + section("finished", ""))
                 .outputs("fact.sshd", text.toString())
                 .outputs(

@@ -6,6 +6,7 @@ import holdfast.audit.result.PlanDocument;
 import holdfast.audit.scan.Scan;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.template.Templates;
+import holdfast.checks.sshd.BreakGlass;
 import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.arguments.Repeated.Journal;
 import holdfast.cli.baseline.BaselineOptions;
@@ -310,8 +311,9 @@ public final class FixCommand implements Callable<Integer> {
                 review,
                 selected,
                 saved);
-        FixWorkflow.Result<FixConsole.Shown> result =
-                new FixWorkflow(fleet.sessions(), scan, editor, request, past::accessLedger).run(console);
+        FixWorkflow.Result<FixConsole.Shown> result = new FixWorkflow(
+                        fleet.sessions(), scan, editor, request, new BreakGlass(), past::accessLedger)
+                .run(console);
         if (!fixing.confirmation().isDryRun()) {
             past.saveAuthorities();
         }

@@ -251,16 +251,8 @@ class FixRealTest {
                 before,
                 node,
                 "needs a second administrator login");
-        refused(
-                fix.plan(breakGlassPolicy.formatted("plain"), SSHD, node),
-                before,
-                node,
-                "plain cannot log in with a key and become root");
-        refused(
-                fix.plan(breakGlassPolicy.formatted("nobody"), SSHD, node),
-                before,
-                node,
-                "nobody cannot log in with a key");
+        refused(fix.plan(breakGlassPolicy.formatted("plain"), SSHD, node), before, node, ": plain: ");
+        refused(fix.plan(breakGlassPolicy.formatted("nobody"), SSHD, node), before, node, ": nobody: ");
         refused(
                 fix.planAs("root", "", "sshd.root-login", node),
                 before,

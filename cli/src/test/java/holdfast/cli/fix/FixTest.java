@@ -556,6 +556,18 @@ final class FixTest extends OwnState {
     }
 
     @Test
+    void refusalForABrokenBreakGlassLoginHasTheAdviceOfAScan() throws IOException {
+        Path policy = Files.writeString(directory.resolve("policy.yml"), "sshd: { break_glass: [ghost] }\n");
+        try (SimulatedCluster cluster = SimulatedCluster.start(1).withDemoFaults()) {
+            cluster.node(1).file("/state/refuse-ghost", "");
+
+            Invocation run = fix(cluster, "--checks", "sshd.password-authentication", "--policy", policy.toString());
+
+            assertThat(run.out()).as(run.err()).contains("no break-glass login was verified", "useradd");
+        }
+    }
+
+    @Test
     void failedValidationIsRolledBackWithReason() throws IOException, JournalException {
         try (SimulatedCluster cluster = SimulatedCluster.start(1).withDemoFaults()) {
             cluster.node(1)

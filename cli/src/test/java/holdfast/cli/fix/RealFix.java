@@ -9,6 +9,7 @@ import holdfast.base.problem.Problems;
 import holdfast.base.template.Templates;
 import holdfast.base.yaml.Yaml;
 import holdfast.checks.Catalogue;
+import holdfast.checks.sshd.BreakGlass;
 import holdfast.cli.Invocation;
 import holdfast.cli.Program;
 import holdfast.inventory.Assignment;
@@ -184,7 +185,7 @@ final class RealFix {
                             .map(node -> new Assignment(target(node, user), wanted))
                             .toList());
             OperatorGuard guard = OperatorGuard.of(sessions(connector), List.of(), 4, false);
-            return new Planner(sessions(connector), selected, templates, 4, List.of(), guard)
+            return new Planner(sessions(connector), selected, templates, 4, List.of(), guard, new BreakGlass())
                     .plan(scanned, InventoryLogins.READ_ONLY, List.of());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -19,6 +19,7 @@ public final class Causes {
     private static final String ROOT_TOKENS = "access.root-tokens";
     public static final String FIREWALL = "firewall.enabled";
     public static final String FILE_SYSTEM = "cluster.filesystem";
+    public static final String BREAK_GLASS = "sshd.break-glass";
     private static final String QUORUM = "cluster.quorum";
 
     /** For each check, the check that reports its possible cause. */
@@ -32,6 +33,7 @@ public final class Causes {
             Map.entry("firewall.exposure", FIREWALL),
             Map.entry("network.guest-separation", FIREWALL),
             Map.entry("pveproxy.listening", FILE_SYSTEM),
+            Map.entry("host.boots", BREAK_GLASS),
             Map.entry("ha.fencing", "ha.state"),
             Map.entry("cluster.margin", QUORUM),
             Map.entry("cluster.votes", QUORUM));
@@ -52,6 +54,8 @@ public final class Causes {
             Set.of("datacenter-disabled", "node-disabled", "service-inactive", "rules-not-loaded", "table-missing");
 
     private static final List<String> PMXCFS_DOWN = List.of("pmxcfs-down");
+
+    private static final List<String> SSHD_REJECTS = List.of("sshd-config-invalid");
 
     private static final List<String> UNFILTERED = List.of("unfiltered-ports");
 
@@ -77,6 +81,8 @@ public final class Causes {
                         : List.of();
             case FILE_SYSTEM -> texts.contains("unmounted") || texts.contains("hung") ? PMXCFS_DOWN : List.of();
             case "pveproxy.listening" -> texts.equals(PMXCFS_DOWN) ? PMXCFS_DOWN : List.of();
+            case BREAK_GLASS, "host.boots" ->
+                identity.stream().map(FaultEntry::key).toList().equals(SSHD_REJECTS) ? SSHD_REJECTS : List.of();
             case QUORUM -> members(values(identity, "corosync-stopped"));
             case "cluster.votes" ->
                 values(identity, "no-qdevice-vote").isEmpty() ? members(values(identity, "missing-member")) : List.of();
@@ -110,6 +116,12 @@ public final class Causes {
             return others.stream()
                     .filter(other ->
                             other.check().equals(FILE_SYSTEM) && !other.causes().isEmpty())
+                    .findFirst();
+        }
+        if (finding.status() == Finding.Status.UNKNOWN && needsSshdSettings(finding.check())) {
+            return others.stream()
+                    .filter(other ->
+                            other.check().equals(BREAK_GLASS) && !other.causes().isEmpty())
                     .findFirst();
         }
         if (finding.status() == Finding.Status.UNKNOWN) {
@@ -183,6 +195,10 @@ public final class Causes {
     private static boolean isOnlyFrom(List<String> causes, List<String> evidence) {
         return causes.containsAll(
                 members(evidence.stream().map(line -> line.split(": ", 2)[0]).toList()));
+    }
+
+    private static boolean needsSshdSettings(String check) {
+        return check.startsWith("sshd.") || check.equals("host.admin-account");
     }
 
     private static boolean isHaState(FaultEntry entry) {

@@ -1,6 +1,7 @@
 package holdfast.audit.scan;
 
 import holdfast.audit.check.Verdict;
+import holdfast.audit.result.Causes;
 import holdfast.model.service.LoadFault;
 import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Remedy;
@@ -61,6 +62,7 @@ final class ReloadAdvice {
         if (fault.kind() == LoadFault.Kind.CERTIFICATE) {
             return check.startsWith("certificate.") || check.equals("pveproxy.listening");
         }
-        return fault.service() == Service.SSHD && check.equals("host.boots");
+        boolean isReportedRejection = fault.kind() == LoadFault.Kind.REJECTED && check.equals(Causes.BREAK_GLASS);
+        return fault.service() == Service.SSHD && (isReportedRejection || check.equals("host.boots"));
     }
 }

@@ -27,14 +27,14 @@ public record AdviceLayout(String instruction, String command) {
             ProxyCommand age-keygen ansible-inventory ansible-vault apt apt-cache apt-get apt-mark augenrules awk bash
             bridge btrfs cat ceph chage chgrp chmod chown chronyc chronyd corosync corosync-cfgtool corosync-cmapctl
             corosync-keygen corosync-qdevice-tool corosync-qnetd-tool corosync-quorumtool cp curl cut
-            debconf-set-selections df diff dpkg du echo fail2ban-client false findmnt fuser getent git grep ha-manager holdfast hostnamectl
+            debconf-set-selections df diff dpkg du echo fail2ban-client false findmnt fuser getent git gpasswd grep ha-manager holdfast hostnamectl
             ifreload install ip ip6tables ip6tables-legacy ip6tables-nft iptables iptables-legacy iptables-nft
             iptables-save journalctl loginctl ls lsblk lvconvert lvextend lvs mdadm mount multipath mv nft
             openssl pam-auth-update passwd pct postqueue printf proxmox-backup-client proxmox-boot-tool
             pve-firewall pve8to9 pveceph pvecm pvenode pvesh pvesm pvesr pvesubscription pveum qm readlink rm
             scp sed setfacl setpriv sgdisk sh sha256sum shutdown sleep smartctl sort ss ssh ssh-copy-id ssh-keygen ssh-keyscan sshd
             su sudo sync sysctl systemctl systemd-analyze tail test timedatectl timeout touch typeset udevadm ufw
-            update-ca-certificates update-grub update-initramfs useradd visudo zfs zpool""".split("\\s"));
+            update-ca-certificates update-grub update-initramfs useradd usermod visudo zfs zpool""".split("\\s"));
 
     private static final Pattern QUOTED = Pattern.compile("'[^']*+'|\"(?:[^\"\\\\]++|\\\\.)*+\"");
 

@@ -45,10 +45,20 @@ public record NextLoad(List<String> changed, List<LoadFault> faults) {
         }
     }
 
+    /** Returns the fault if the service rejects its files. */
+    public static Optional<LoadFault> rejection(Service service, Sections output) {
+        return output.section("rejected").map(_ -> rejection(service, output.required("rejected"), changed(output)));
+    }
+
+    private static List<String> changed(Sections output) {
+        return output.required("changed").lines().distinct().toList();
+    }
+
     private static NextLoad examined(Service service, Sections output, Clients clients) {
-        List<String> changed = output.required("changed").lines().distinct().toList();
-        if (output.section("rejected").isPresent()) {
-            return new NextLoad(changed, List.of(rejection(service, output.required("rejected"), changed)));
+        List<String> changed = changed(output);
+        Optional<LoadFault> rejection = rejection(service, output);
+        if (rejection.isPresent()) {
+            return new NextLoad(changed, List.of(rejection.get()));
         }
         List<LoadFault> faults = switch (service) {
             case SSHD -> new SshdLoad(output, changed, clients).faults();

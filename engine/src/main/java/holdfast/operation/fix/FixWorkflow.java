@@ -1,5 +1,6 @@
 package holdfast.operation.fix;
 
+import holdfast.audit.check.Check;
 import holdfast.audit.scan.Scan;
 import holdfast.inventory.Assignment;
 import holdfast.operation.fix.guard.KeyRemovals;
@@ -46,7 +47,7 @@ import java.util.function.Function;
  *
  * @param scan runs the selected checks
  * @param logins switches the inventory to the administrator account, if the fix creates one
- *
+ * @param breakGlassCheck explains a failed break-glass login
  * @param ledgers returns what the history has about the ended access of a cluster, given its key
  */
 public record FixWorkflow(
@@ -54,6 +55,7 @@ public record FixWorkflow(
         Scan scan,
         InventoryLogins logins,
         FixRequest request,
+        Check.OfNode<?> breakGlassCheck,
         Function<String, AccessLedger> ledgers) {
 
     /**
@@ -243,7 +245,8 @@ public record FixWorkflow(
                         request.templates(),
                         request.changeForks(),
                         request.ignoreQuorum(),
-                        guard)
+                        guard,
+                        breakGlassCheck)
                 .overwriting(new ManualEdits.Overwriting(request.overwritten(), request.reconciles()));
         Scan.Result findings = blocked.withheld(permitted.findings());
         return blocked.appliedTo(planner.plan(findings, logins, permitted.endedAccess()));

@@ -45,6 +45,15 @@ final class CausesTest {
                 .isEmpty();
     }
 
+    @Test
+    void rejectedSshdConfigurationExplainsOnlyThatBootFault() {
+        List<String> rejected = causes("sshd.break-glass", List.of("sshd-config-invalid"));
+        assertThat(rejected).isNotEmpty().isEqualTo(causes("host.boots", List.of("sshd-config-invalid=")));
+        assertThat(causes("host.boots", List.of("hostname-differs=pve9", "sshd-config-invalid=")))
+                .isEmpty();
+        assertThat(causes("sshd.break-glass", List.of("no-key=ops"))).isEmpty();
+    }
+
     private static List<String> causes(String check, List<String> entries) {
         return Causes.of(check, entries.stream().map(FaultEntry::parse).toList());
     }

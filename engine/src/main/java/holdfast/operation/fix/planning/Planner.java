@@ -81,6 +81,7 @@ public final class Planner {
     private final List<String> ignoreQuorum;
     private final PlanQueries queries = new PlanQueries();
     private final OperatorGuard operatorGuard;
+    private final Check.OfNode<?> breakGlassCheck;
     private ManualEdits.Overwriting overwriting = new ManualEdits.Overwriting(Set.of(), false);
 
     /**
@@ -89,6 +90,7 @@ public final class Planner {
      * @param checks the selected checks
      * @param forks how many nodes are queried in parallel
      * @param ignoreQuorum the clusters for which the operator disabled the quorum check
+     * @param breakGlassCheck explains a failed break-glass login, even if it is not selected
      */
     public Planner(
             Sessions sessions,
@@ -96,7 +98,9 @@ public final class Planner {
             Templates templates,
             int forks,
             List<String> ignoreQuorum,
-            OperatorGuard operatorGuard) {
+            OperatorGuard operatorGuard,
+            Check.OfNode<?> breakGlassCheck) {
+        this.breakGlassCheck = breakGlassCheck;
         this.operatorGuard = operatorGuard;
         this.ignoreQuorum = List.copyOf(ignoreQuorum);
         this.sessions = sessions;
@@ -167,8 +171,8 @@ public final class Planner {
     private List<TargetPlan> make(
             List<Draft> drafts, Map<String, AdminHandover> handovers, InventoryLogins inventory, List<Refusal> refusals)
             throws InterruptedException {
-        Preconditions preconditions =
-                new Preconditions(sessions, handovers, inventory, ignoreQuorum, queries, operatorGuard);
+        Preconditions preconditions = new Preconditions(
+                sessions, handovers, inventory, ignoreQuorum, queries, operatorGuard, breakGlassCheck);
         List<TargetPlan> targets = new ArrayList<>();
         for (PlanResult result : Parallel.map(forks, drafts, draft -> make(draft, preconditions))) {
             result.plan().ifPresent(targets::add);

@@ -1,5 +1,6 @@
 package holdfast.operation.fix.planning;
 
+import holdfast.audit.check.Check;
 import holdfast.audit.scan.FixObstacles;
 import holdfast.audit.scan.OwnCluster;
 import holdfast.audit.scan.Scan;
@@ -50,6 +51,7 @@ public final class Preconditions {
     private final List<String> ignoreQuorum;
     private final PlanQueries queries;
     private final OperatorGuard operatorGuard;
+    private final BreakGlassDiagnosis diagnosis;
 
     /**
      * Creates an instance.
@@ -62,7 +64,9 @@ public final class Preconditions {
             InventoryLogins inventory,
             List<String> ignoreQuorum,
             PlanQueries queries,
-            OperatorGuard operatorGuard) {
+            OperatorGuard operatorGuard,
+            Check.OfNode<?> breakGlassCheck) {
+        this.diagnosis = new BreakGlassDiagnosis(breakGlassCheck, sessions);
         this.operatorGuard = operatorGuard;
         this.queries = queries;
         this.ignoreQuorum = ignoreQuorum;
@@ -269,15 +273,25 @@ public final class Preconditions {
                 return unready;
             }
             if (problem.isPresent()) {
-                return Optional.of(new RefusalReason(
-                        "no break-glass login was verified on %s: %s cannot log in with a key and become root: %s"
-                                .formatted(target.name(), user, Clean.line(problem.get(), TextSize.SENTENCE)),
-                        List.of(breakGlassAdvice(user, Logins.usedBy(seen)))));
+                return Optional.of(failedBreakGlass(seen, user, problem.get()));
             }
         }
         return Optional.empty();
     }
 
+    private RefusalReason failedBreakGlass(Scan.Seen seen, String user, String error) {
+        RefusalReason cause = diagnosis
+                .of(seen.assignment(), user)
+                .orElseGet(() -> new RefusalReason(
+                        "%s cannot log in with a key and become root: %s"
+                                .formatted(user, Clean.line(error, TextSize.SENTENCE)),
+                        List.of(breakGlassAdvice(user, Logins.usedBy(seen)))));
+        String node = seen.assignment().target().name();
+        return new RefusalReason(
+                "no break-glass login was verified on %s: %s".formatted(node, cause.why()), cause.instead());
+    }
+
+    /** For an account without a fault. It works for others, but holdfast needs a key and no password to test it. */
     private static String breakGlassAdvice(String user, LoginUsed login) {
         if (!user.equals(login.user())) {
             return "authorize one of this machine's SSH keys for %s, set NOPASSWD in sudoers, then try again"
