@@ -62,11 +62,13 @@ record KeyFileAdvice(EmergencyLogin login) {
         if (file.state() == State.HANGS) {
             return avoidingHungFile(file.path());
         }
-        if (file.isShared() || !file.culprit().startsWith("/")) {
-            return addKeyInNewFile(ANY_KEY);
-        }
-        if (isInHome(file.culprit())) {
+        boolean isLink = file.state() == State.UNREADABLE && !file.culprit().equals(file.path());
+        if (!isLink && isInHome(file.culprit())) {
             return List.of(returningToUser(file.culprit()));
+        }
+        // Other programs can depend on the permissions of a link's target, or of a shared directory.
+        if (isLink || file.isShared() || !(file.culprit() + "/").startsWith("/etc/")) {
+            return addKeyInNewFile(ANY_KEY);
         }
         String path = Shell.word(file.culprit());
         if (file.state() == State.UNREADABLE) {

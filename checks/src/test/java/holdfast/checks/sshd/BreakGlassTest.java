@@ -313,16 +313,16 @@ final class BreakGlassTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            unsafe     | /home/ops      | chown ops /home/ops && chmod u+rX,go-w /home/ops
-            unreadable | /home/ops/keys | chown ops /home/ops /home/ops/keys && chmod
-            unsafe     | /etc/ssh       | chmod go-w /etc/ssh
-            unreadable | /etc/keys/ops  | chmod a+x /etc/keys && chmod a+r /etc/keys/ops
-            hangs      | /home/ops/keys | usermod -d /var/local/ops ops
+            unsafe     | /home/ops/keys | /home/ops      | chown ops /home/ops && chmod u+rX,go-w /home/ops
+            unreadable | /home/ops/keys | /home/ops/keys | chown ops /home/ops /home/ops/keys && chmod
+            unreadable | /etc/shadow    | /home/ops/keys | >> /etc/ssh/keys/ops
+            unsafe     | /etc/ssh/ops   | /etc/ssh       | chmod go-w /etc/ssh
+            unsafe     | /mnt/share/ops | /mnt/share     | >> /etc/ssh/keys/ops
+            unreadable | /etc/keys/ops  | /etc/keys/ops  | chmod a+x /etc/keys && chmod a+r /etc/keys/ops
+            hangs      | /home/ops/keys | /home/ops/keys | usermod -d /var/local/ops ops
             """)
-    void unusableKeyFileGetsItsCommand(String state, String culprit, String command) {
-        ops(open().user("ops")
-                        .keys("ops", OPS_FILE, state + "\t" + culprit, KEY)
-                        .source())
+    void unusableKeyFileGetsItsCommand(String state, String path, String culprit, String command) {
+        ops(open().user("ops").keys("ops", path, state + "\t" + culprit, KEY).source())
                 .advising(command);
     }
 

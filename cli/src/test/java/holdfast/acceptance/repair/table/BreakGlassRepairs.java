@@ -48,6 +48,13 @@ final class BreakGlassRepairs extends RepairTable {
         operator.repairs(this::becomesRoot);
     }
 
+    @RepairRow(check = CHECK, fault = "key-file")
+    void keyFileIsALinkToRootsKeys() {
+        cleanUp.restore(node, "", "/etc/ssh/keys");
+        node.sh("ln -sf /root/.ssh/authorized_keys %s/.ssh/authorized_keys".formatted(HOME));
+        operator.fills("PUBLIC_KEY", cluster.publicKey()).repairs(this::becomesRoot);
+    }
+
     @RepairRow(check = CHECK, fault = "not-allowed")
     void allowUsersOmitsTheBreakGlassUser() {
         sshd.configure("AllowUsers root");
