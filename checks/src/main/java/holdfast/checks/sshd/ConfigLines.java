@@ -85,6 +85,12 @@ record ConfigLines(String main, List<Line> lines, Optional<Line> include, List<L
         matches = List.copyOf(matches);
     }
 
+    /** Adds the lines of further keywords. */
+    ConfigLines with(List<Line> more) {
+        return new ConfigLines(
+                main, Stream.concat(lines.stream(), more.stream()).toList(), include, matches);
+    }
+
     boolean hasMatch() {
         return !matches.isEmpty();
     }

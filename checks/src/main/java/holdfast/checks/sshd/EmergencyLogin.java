@@ -103,7 +103,7 @@ record EmergencyLogin(Account account, Sshd.Caller caller, Sshd sshd, Accounts a
     Optional<ConfigLines.Line> lineOf(String keyword) {
         Predicate<ConfigLines.Line> hasKeyword =
                 line -> SshdKeyword.of(line.keyword()).equalsIgnoreCase(keyword);
-        return sshd.written().winner(hasKeyword, caller, account.groups());
+        return sshd.written().with(sshd.keys().obstacles()).winner(hasKeyword, caller, account.groups());
     }
 
     /** Returns what might reject the login, which only a real login can show. */

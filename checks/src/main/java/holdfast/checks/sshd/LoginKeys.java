@@ -26,6 +26,7 @@ import java.util.stream.Stream;
  * @param files by user, or by {@link #AUTHORITIES}, {@link #OWN} and {@link #HOST}
  * @param commands each user's {@code AuthorizedKeysCommand} programs, whose keys are unknown
  * @param logins sshd's settings for each break-glass user from each address that administrators use
+ * @param obstacles the lines of the settings that only those logins need, without their values
  * @param error why ssh-keygen did not report the keys
  * @param isComplete whether all accounts with a shell were examined
  */
@@ -33,6 +34,7 @@ record LoginKeys(
         Map<String, List<KeyFile>> files,
         Map<String, List<String>> commands,
         List<Sshd.Caller> logins,
+        List<ConfigLines.Line> obstacles,
         Optional<String> error,
         boolean isComplete) {
 
@@ -175,6 +177,12 @@ record LoginKeys(
         }
     }
 
+    private record ObstacleRow(
+            String file,
+            int number,
+            String keyword,
+            @FieldSyntax(".*") String match) {}
+
     /** The name of the section with an account's keys. */
     private record KeysTitle(String keyword, String owner) {}
 
@@ -213,7 +221,16 @@ record LoginKeys(
         boolean isComplete = accounts.ok()
                 && files.containsKey(AUTHORITIES)
                 && Stream.of(accounts.text().split(" ")).allMatch(files::containsKey);
-        return new LoginKeys(files, commands, logins, error, isComplete);
+        return new LoginKeys(files, commands, logins, obstacles(sections), error, isComplete);
+    }
+
+    private static List<ConfigLines.Line> obstacles(Sections sections) {
+        return sections.text("obstacles")
+                .orElse("")
+                .lines()
+                .flatMap(line -> RowFormat.tabsAndRest(ObstacleRow.class).parse(line).stream())
+                .map(row -> new ConfigLines.Line(row.file(), row.number(), row.keyword(), "", row.match()))
+                .toList();
     }
 
     private static Sections.Section required(Sections sections, String name) {

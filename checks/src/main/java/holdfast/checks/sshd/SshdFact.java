@@ -56,7 +56,7 @@ public final class SshdFact implements Fact<SshdFact.State> {
     private static final PerlScript SCRIPT = PerlScript.beside(SshdFact.class, "settings-only.pl");
 
     private static final LoginKeys NO_KEYS =
-            new LoginKeys(Map.of(), Map.of(), List.of(), Optional.empty(), /* isComplete= */ false);
+            new LoginKeys(Map.of(), Map.of(), List.of(), List.of(), Optional.empty(), /* isComplete= */ false);
 
     private final Map<List<String>, Probe.Command<State>> commands = Collections.synchronizedMap(new HashMap<>());
 

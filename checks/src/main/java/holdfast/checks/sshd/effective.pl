@@ -8,8 +8,6 @@ my ($admins, $glass, $outside, @keywords) = @ARGV;
 my $keywords = join "|", @keywords;
 # No Match block can change these.
 my $algorithms = "kexalgorithms|ciphers|macs|hostkeyalgorithms";
-# These can refuse a break-glass login, and the advice needs only their file and line.
-my $obstacles = join "|", qw(forcecommand chrootdirectory maxsessions refuseconnection requiredrsasize pubkeyaccepted\w+ authorizedkeysfile);
 installed("sshd") or give_up("sshd is not installed", 127);
 
 # The command-line options of the running daemon override its files.
@@ -51,8 +49,7 @@ sub note_line {
     # The value may contain a password.
     $keys_in_match = push @written, [$file, $number, $key] if $after_match && $key =~ /^(?:authorizedkeys(?:file|command)|trustedusercakeys)$/;
     $quoted_key_files ||= $key eq "authorizedkeysfile" && $value =~ /["'\\]/;
-    return push @written, [$file, $number, "$key $value"] if $key =~ /^(?:$keywords|$algorithms|match|include)$/;
-    push @written, [$file, $number, $key] if $glass && $key =~ /^(?:$obstacles)$/;
+    push @written, [$file, $number, "$key $value"] if $key =~ /^(?:$keywords|$algorithms|match|include)$/;
     return;
 }
 

@@ -1,4 +1,4 @@
-# requires: sections files programs glob key-files login-agents name-service sshd-state tcp-wrappers ./effective ./key-marks
+# requires: sections files programs glob key-files login-agents name-service ssh-config sshd-state tcp-wrappers ./effective ./key-marks
 # Lists the host keys, and the keys that sshd accepts for root, the break-glass users and every account with a shell.
 # Only fingerprints leave the node.
 
@@ -22,6 +22,12 @@ my @sources = map { $_->[0] } @origins;
 my $login_keywords = "$keywords|pubkeyacceptedalgorithms|pubkeyacceptedkeytypes|requiredrsasize|maxsessions|refuseconnection|chrootdirectory|revokedkeys|authorizedkeysfile";
 # OpenSSH 10.0 introduced both this keyword and wildcards in AuthorizedKeysFile.
 my $wildcards = $general =~ /^sshdauthpath /m;
+
+# The further lines that can refuse a break-glass login. Their values stay on the node, because they may contain a password.
+my %is_obstacle = map { $_ => 1 } qw(forcecommand chrootdirectory maxsessions refuseconnection requiredrsasize
+    pubkeyacceptedalgorithms pubkeyacceptedkeytypes authorizedkeysfile);
+my @obstacles = grep { $is_obstacle{$_->{keyword}} } %glass ? sshd_config_lines($main_file) : ();
+section("obstacles", join "\n", map { join "\t", @$_{qw(file number keyword)}, ($_->{match} // "") =~ s/\s+#.*//r } @obstacles) if @obstacles;
 
 sub settings_of {
     my ($user, $address, $own) = @_;

@@ -277,7 +277,10 @@ final class BreakGlassTest {
     @Test
     void blockOfTheUsersGroupIsOverriddenOnlyForTheUser() {
         SshdNode node = openToOps().forLogins("forcecommand", "internal-sftp").forLogins("chrootdirectory", "/srv");
-        withDropIn(node, "match Group web", "chrootdirectory", "match Group sudo", "chrootdirectory", "forcecommand");
+        withDropIn(node)
+                .obstacle(SITE, 2, "chrootdirectory", "Group web")
+                .obstacle(SITE, 4, "chrootdirectory", "Group sudo")
+                .obstacle(SITE, 5, "forcecommand", "");
         ops(node.source())
                 .fails("ChrootDirectory is set in %s:4".formatted(SITE))
                 .withSubjects("chroot ops /srv CLIENT")
@@ -288,7 +291,7 @@ final class BreakGlassTest {
     @Test
     void blockIsOverriddenInPlaceIfNoDropInIsRead() {
         SshdNode node = openToOps().forLogins("maxsessions", "0");
-        ops(node.line(MAIN, 8, "match User ops").line(MAIN, 9, "maxsessions").source())
+        ops(node.obstacle(MAIN, 9, "maxsessions", "User ops").source())
                 .advising("'MaxSessions 10' above the Match block that contains %s:9".formatted(MAIN));
     }
 

@@ -39,6 +39,7 @@ final class SshdNode {
     private final Map<String, Map<String, String>> special = new LinkedHashMap<>();
     private final List<String> addresses = new ArrayList<>(List.of("CLIENT/" + CLIENT));
     private final List<String> users = new ArrayList<>(List.of("root", "nobody"));
+    private final List<String> obstacles = new ArrayList<>();
     private final List<String> written = new ArrayList<>();
     private final Map<String, String> accounts =
             new LinkedHashMap<>(Map.of("root", "root\t0\t/bin/bash\tset\t0\t0\t1\t\t\troot\t-1"));
@@ -135,6 +136,12 @@ final class SshdNode {
     /** Adds a configuration line, in the order in which sshd reads it. */
     SshdNode line(String file, int number, String text) {
         written.add("%s\t%d\t%s".formatted(file, number, text));
+        return this;
+    }
+
+    /** Adds a line that the probe reports for break-glass users only. */
+    SshdNode obstacle(String file, int number, String keyword, String block) {
+        obstacles.add("%s\t%d\t%s\t%s".formatted(file, number, keyword, block));
         return this;
     }
 
@@ -246,6 +253,7 @@ final class SshdNode {
         text.append(section("socket", socket)).append(wrappers);
         text.append(section("options", "-D"));
         text.append(section("written", String.join("\n", written)));
+        text.append(obstacles.isEmpty() ? "" : section("obstacles", String.join("\n", obstacles)));
         text.append(unloaded);
         text.append(section("missing-peers", missingPeers));
         text.append(section("addresses", String.join(" ", all)));
