@@ -85,6 +85,12 @@ record ConfigLines(String main, List<Line> lines, Optional<Line> include, List<L
         matches = List.copyOf(matches);
     }
 
+    /** Adds the lines of further keywords. */
+    ConfigLines with(List<Line> more) {
+        return new ConfigLines(
+                main, Stream.concat(lines.stream(), more.stream()).toList(), include, matches);
+    }
+
     boolean hasMatch() {
         return !matches.isEmpty();
     }
@@ -256,6 +262,24 @@ record ConfigLines(String main, List<Line> lines, Optional<Line> include, List<L
                 .filter(line -> line.isInMatchBlock() && mayApply(line.match(), caller))
                 .findFirst()
                 .or(() -> candidates.stream().filter(Line::isGlobal).findFirst());
+    }
+
+    /** Like {@link #winner(Predicate, Sshd.Caller)}, for a user whose groups are known. */
+    Optional<Line> winner(Predicate<Line> canBeSource, Sshd.Caller caller, List<String> groups) {
+        return winner(canBeSource.and(line -> mayApplyToGroups(line.match(), groups)), caller);
+    }
+
+    private static boolean mayApplyToGroups(String match, List<String> groups) {
+        List<String> words = Globs.words(match).toList();
+        Globs.requireShort(match.length(), String.join(" ", groups));
+        for (int i = 0; i + 1 < words.size(); i += 2) {
+            String patterns = words.get(i + 1);
+            if (words.get(i).equalsIgnoreCase("group")
+                    && groups.stream().noneMatch(group -> Globs.list(patterns, group, /* addresses= */ false))) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /**

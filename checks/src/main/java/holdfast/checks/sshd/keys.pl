@@ -1,4 +1,4 @@
-# requires: sections files programs glob key-files login-agents name-service sshd-state tcp-wrappers ./effective ./key-marks
+# requires: sections files programs glob key-files login-agents name-service ssh-config sshd-state tcp-wrappers ./effective ./key-marks
 # Lists the host keys, and the keys that sshd accepts for root, the break-glass users and every account with a shell.
 # Only fingerprints leave the node.
 
@@ -19,9 +19,15 @@ $#people = 199 if @people > 200;
 my @origins = ((@connection >= 4 ? [$connection[0], "CLIENT"] : ()), map { [$_, "ADMIN"] } split ' ', $admins);
 @origins = [(split ' ', $outside)[0], "OUTSIDE"] unless @origins;
 my @sources = map { $_->[0] } @origins;
-my $login_keywords = "$keywords|pubkeyacceptedalgorithms|pubkeyacceptedkeytypes|requiredrsasize|maxsessions|refuseconnection|chrootdirectory|revokedkeys";
+my $login_keywords = "$keywords|pubkeyacceptedalgorithms|pubkeyacceptedkeytypes|requiredrsasize|maxsessions|refuseconnection|chrootdirectory|revokedkeys|authorizedkeysfile";
 # OpenSSH 10.0 introduced both this keyword and wildcards in AuthorizedKeysFile.
 my $wildcards = $general =~ /^sshdauthpath /m;
+
+# The further lines that can refuse a break-glass login. Their values stay on the node, because they may contain a password.
+my %is_obstacle = map { $_ => 1 } qw(forcecommand chrootdirectory maxsessions refuseconnection requiredrsasize
+    pubkeyacceptedalgorithms pubkeyacceptedkeytypes authorizedkeysfile);
+my @obstacles = grep { $is_obstacle{$_->{keyword}} } %glass ? sshd_config_lines($main_file) : ();
+section("obstacles", join "\n", map { join "\t", @$_{qw(file number keyword)}, ($_->{match} // "") =~ s/\s+#.*//r } @obstacles) if @obstacles;
 
 sub settings_of {
     my ($user, $address, $own) = @_;
@@ -72,7 +78,7 @@ for my $user (@people) {
         want_files($user, $response, "$user/$address");
         my @programs = $response =~ /^((?:forcecommand|authorized(?:keys|principals)command) \S+)/mg;
         my @revoked = map { "revokedkeyschanged $_" } (sort { $b <=> $a } map { (stat)[10] // 0 } revoked_key_files($response))[0] // ();
-        section("login $user @$origin", join "\n", $response =~ /^((?:$login_keywords) .*)$/mg, @programs, @revoked, map { "principals $_" } principals($user, $response));
+        section("login $user @$origin", join "\n", $response =~ /^((?:$login_keywords) .*)$/mg, "home " . expanded("%h/", $user), @programs, @revoked, map { "principals $_" } principals($user, $response));
     }
     # Unless a Match block can change the files, one connection represents all.
     my @callers = $keys_in_match ? map { my $address = $_->[1]; map { [$address, $_] } @locals } @addresses : [$addresses[0][1], $locals[0]];
