@@ -137,7 +137,7 @@ public final class AdviceFollower {
         assertThat(scan.passes())
                 .as("the scan passes after the advice:%n%s", scan.console())
                 .isTrue();
-        Await.within(SETTLING, "the client works after the advice", works::getAsBoolean);
+        Await.within(SETTLING, "the client works after the advice", works);
         assertThat(unused)
                 .as("what the row supplies, but no step has asked for")
                 .isEmpty();

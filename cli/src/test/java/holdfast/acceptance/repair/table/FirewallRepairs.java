@@ -14,6 +14,10 @@ import org.junit.jupiter.api.BeforeEach;
         check = "firewall.enabled",
         fault = "rules-not-loaded",
         reason = "pve-firewall restores removed rules within ten seconds, so the state does not last until the fix")
+@WithoutRow(
+        check = "firewall.enabled",
+        fault = "configuration-rejected",
+        reason = "no rule is known that the parser of a present release accepts and the kernel rejects")
 final class FirewallRepairs extends RepairTable {
 
     private static final String CLUSTER_FILE = "/etc/pve/firewall/cluster.fw";
@@ -113,18 +117,6 @@ final class FirewallRepairs extends RepairTable {
         enable("", OUTSIDE, "IN DROP -source %s -dport %d".formatted(OUTSIDE, WEB_PORT));
         operator.edits("correct or remove these lines", "sed -i 's/^IN DROP/& -p tcp/' " + CLUSTER_FILE)
                 .repairs(this::admitsOnlyAdministrators);
-    }
-
-    @RepairRow(check = "firewall.enabled", fault = "configuration-rejected")
-    void ruleThatIptablesRejects() {
-        enable("", "", "");
-        // Proxmox VE's parser accepts this rule, but the name is too long for the kernel.
-        node.sh(
-                "printf '%%s\\n' 'IN ACCEPT -source %s -p tcp -dport %d' 'IN ACCEPT -i enx0123456789abcdef -p tcp -dport 22' >>%s"
-                        .formatted(OUTSIDE, SPICE_PORT, CLUSTER_FILE));
-        node.await("the daemon logs the error", "journalctl -u pve-firewall --since -15s | grep 'status update error'");
-        operator.edits("correct the rule", "sed -i /enx0123/d " + CLUSTER_FILE)
-                .repairs(() -> client.connectsFromOutside(node, SPICE_PORT));
     }
 
     @RepairRow(check = "firewall.exposure")
