@@ -28,6 +28,7 @@ import holdfast.audit.check.ExtendedCheck;
 import holdfast.base.template.Snippet;
 import holdfast.checks.Catalogue;
 import holdfast.checks.Pages;
+import holdfast.checks.firewall.FirewallFile;
 import holdfast.checks.host.NextKernel;
 import holdfast.cli.console.Environment;
 import java.io.IOException;
@@ -184,7 +185,9 @@ final class ArchitectureTest {
             .should()
             .notDependOnEachOther()
             // updates.running must expect the same kernel as host.boots.
-            .ignoreDependency(DescribedPredicate.alwaysTrue(), JavaClass.Predicates.type(NextKernel.class));
+            .ignoreDependency(DescribedPredicate.alwaysTrue(), JavaClass.Predicates.type(NextKernel.class))
+            // time.synchronized names the rule that blocks NTP.
+            .ignoreDependency(DescribedPredicate.alwaysTrue(), JavaClass.Predicates.belongToAnyOf(FirewallFile.class));
 
     @ArchTest
     static final ArchRule core_depends_on_no_add_on = noClasses()

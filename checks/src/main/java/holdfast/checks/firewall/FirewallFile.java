@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param rules the rules of the file, in order
  * @param groups the rules of the security groups, by lower-case group name
  */
-record FirewallFile(
+public record FirewallFile(
         Kind kind,
         Map<String, String> options,
         List<String> ignored,
@@ -45,7 +45,7 @@ record FirewallFile(
      * @param excluded whether it excludes its network from the set, as in {@code !10.0.0.5}
      * @param network empty for an entry that Proxmox VE skips: an invalid network, an unknown alias or a prefix of zero
      */
-    record Entry(int line, String text, boolean excluded, Optional<Cidr> network) {}
+    public record Entry(int line, String text, boolean excluded, Optional<Cidr> network) {}
 
     /**
      * An enabled rule.
@@ -61,7 +61,7 @@ record FirewallFile(
      * @param broken whether it refers to an alias or set that is not defined above it, so that Proxmox VE skips it
      * @param group the security group that contains it
      */
-    record Rule(
+    public record Rule(
             String file,
             int line,
             String text,
@@ -71,7 +71,7 @@ record FirewallFile(
             Map<String, String> parameters,
             boolean broken,
             Optional<String> group) {
-        Rule {
+        public Rule {
             parameters = Map.copyOf(parameters);
         }
 
@@ -119,7 +119,7 @@ record FirewallFile(
     private static final Pattern PARAMETER = Pattern.compile("^(?:-p|--?(?<name>proto|dport|sport|source|dest|icmp-type"
             + "|log(?= (?:emerg|alert|crit|err|warning|notice|info|debug|nolog)\\b))) (?<value>\\S+)\\s*");
 
-    FirewallFile {
+    public FirewallFile {
         options = Map.copyOf(options);
         ignored = List.copyOf(ignored);
         aliases = Map.copyOf(aliases);
@@ -131,6 +131,14 @@ record FirewallFile(
     /** Returns the defaults, which apply if the file does not exist. */
     static FirewallFile empty(Kind kind) {
         return new FirewallFile(kind, Map.of(), List.of(), Map.of(), Map.of(), List.of(), Map.of());
+    }
+
+    public static FirewallFile ofCluster(String text) {
+        return parse(Kind.CLUSTER, text);
+    }
+
+    public static FirewallFile ofHost(String text) {
+        return parse(Kind.HOST, text);
     }
 
     static FirewallFile parse(Kind kind, String text) {
