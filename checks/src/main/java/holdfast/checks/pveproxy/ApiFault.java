@@ -10,6 +10,7 @@ import holdfast.model.proxmox.ServiceState;
 import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Remedy;
 import holdfast.remote.remedy.Service;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -30,16 +31,12 @@ sealed interface ApiFault {
                     "timeout 5 test -e /etc/pve/priv/pve-root-ca.key && systemctl restart pveproxy")
             .loading(Service.PVEPROXY.restart());
 
-    Remedy UNKNOWN_CAUSE = Remedy.refused(
-            "the services are running but the API does not respond, and a restart would hide the cause",
-            "journalctl -u pveproxy -n 50",
-            "check that /etc/pve is available: timeout 5 ls /etc/pve",
-            RESTART);
+    Remedy UNKNOWN_CAUSE = unknownCause("check that /etc/pve is available: timeout 5 ls /etc/pve");
 
     /** Returns the failure without evidence, which is the same for all faults. */
     Verdict.Fail failure(Listening.Facts facts, int port);
 
-    /** pveproxy or pvedaemon is stopped, or keeps restarting. */
+    /** pveproxy or pvedaemon is stopped, has failed, or keeps restarting. */
     record ServiceDown(ServiceState service) implements ApiFault {
         @Override
         public Verdict.Fail failure(Listening.Facts facts, int port) {
@@ -48,7 +45,7 @@ sealed interface ApiFault {
                     .map(name -> "; port %d is in use by %s".formatted(port, name))
                     .orElse("");
             return fail("%s%s", text(), portNote)
-                    .comparedOn(service.isCrashLooping() ? "crash-loop" : "service-inactive", service.id())
+                    .comparedOn(service.hasCrashedRepeatedly() ? "crash-loop" : "service-inactive", service.id())
                     .comparedOn("other-program", otherProgram.stream().toList())
                     .expected("pveproxy and pvedaemon active")
                     .actual(service.describe())
@@ -56,9 +53,11 @@ sealed interface ApiFault {
         }
 
         private String text() {
-            return service.isCrashLooping()
-                    ? service.id().replace(".service", "") + " keeps restarting"
-                    : service.describe();
+            String name = service.id().replace(".service", "");
+            if (service.isFailed() && service.restarts() > 0) {
+                return name + " has failed, and systemd has given up restarting it";
+            }
+            return service.isCrashLooping() ? name + " keeps restarting" : service.describe();
         }
     }
 
@@ -83,7 +82,7 @@ sealed interface ApiFault {
                     .comparedOn("other-program", port, program)
                     .expected("pveproxy on port %d".formatted(port))
                     .actual(program)
-                    .remedy(ServicesFix.portInUse(facts.otherProcesses(), port));
+                    .remedy(ServicesFix.portInUse(facts, port));
         }
     }
 
@@ -96,7 +95,20 @@ sealed interface ApiFault {
                     .comparedOn("required-address", required)
                     .expected(expected)
                     .actual(String.join(", ", bound))
-                    .remedy(chooseAddress(facts));
+                    .remedy(chooseAddress(facts, correction(facts)));
+        }
+
+        private List<CharSequence> correction(Listening.Facts facts) {
+            Optional<String> configured = Listening.listenIp(facts.endpoint().settings());
+            if (configured.isEmpty() && required.isEmpty()) {
+                return List.of();
+            }
+            if (configured.filter(required::contains).isEmpty()) {
+                return List.of("otherwise, set LISTEN_IP in %s to %s"
+                        .formatted(facts.diagnosis().placeOf("LISTEN_IP"), String.join(" or ", required)));
+            }
+            return List.of(
+                    "if the user www-data cannot read the setting, allow it: chmod a+r " + ApiDiagnosis.SETTINGS);
         }
     }
 
@@ -104,24 +116,29 @@ sealed interface ApiFault {
         @Override
         public Verdict.Fail failure(Listening.Facts facts, int port) {
             String addresses = String.join(", ", bound);
+            String correction =
+                    "otherwise, remove LISTEN_IP from %s, or set it to an address that the administrators and all members can reach"
+                            .formatted(facts.diagnosis().placeOf("LISTEN_IP"));
             return fail(
                             "pveproxy listens only on %s, so neither clients nor other members can reach the API directly",
                             addresses)
                     .comparedOn("loopback-only", bound)
                     .expected("a non-loopback address")
                     .actual(addresses)
-                    .remedy(chooseAddress(facts));
+                    .remedy(chooseAddress(facts, List.of(correction)));
         }
     }
 
     record ServerError(String status) implements ApiFault {
         @Override
         public Verdict.Fail failure(Listening.Facts facts, int port) {
-            return fail("the API returns HTTP %s: pmxcfs or pvedaemon is not working", status)
+            return fail("the API returns HTTP %s", status)
                     .comparedOn("http-status", status.substring(0, Math.min(3, status.length())))
                     .expected(LIST_OF_REALMS)
                     .actual(status)
-                    .remedy(UNKNOWN_CAUSE);
+                    .remedy(
+                            unknownCause(
+                                    "list the modules that an add-on has changed, and reinstall their packages: dpkg -V | grep /usr/share/perl5/"));
         }
     }
 
@@ -133,8 +150,9 @@ sealed interface ApiFault {
                     .expected("an access list that admits the administrators and the cluster members")
                     .actual(String.join("; ", settings))
                     .advice(
-                            "in /etc/default/pveproxy, list the administrators' and the nodes' networks in ALLOW_FROM, with DENY_FROM=\"all\" and POLICY=\"allow\"",
-                            ProxyAccess.reload("then"));
+                            "in %s, list the administrators' and the nodes' networks in ALLOW_FROM, with DENY_FROM=\"all\" and POLICY=\"allow\""
+                                    .formatted(facts.diagnosis().placeOf("ALLOW_FROM", "DENY_FROM", "POLICY")),
+                            ProxyAccess.reload("then load the list"));
         }
     }
 
@@ -145,7 +163,9 @@ sealed interface ApiFault {
                     .comparedOn("no-connection", port, address.orElse(""))
                     .expected("a response over TLS")
                     .actual("no TCP connection")
-                    .remedy(UNKNOWN_CAUSE);
+                    .remedy(unknownCause(
+                            "look for a rule that blocks the node's own connections, and remove it: iptables-save | grep -w %1$d; nft list ruleset | grep -w %1$d"
+                                    .formatted(port)));
         }
     }
 
@@ -193,18 +213,35 @@ sealed interface ApiFault {
         return error.isEmpty() ? "no response within the time limit" : error;
     }
 
-    private static Remedy chooseAddress(Listening.Facts facts) {
-        String downtime = facts.inCluster(" (without quorum, the API is down for 93 seconds)");
-        CharSequence restart = facts.certificateFault().isPresent()
-                ? "before you restart pveproxy, fix its certificate: see certificate.expiry"
-                : Advice.onNode("then restart pveproxy" + downtime, "systemctl restart pveproxy")
-                        .loading(Service.PVEPROXY.restart());
+    private static Remedy unknownCause(String search) {
         return Remedy.refused(
+                "the services are running but the API does not work, and a restart would hide the cause",
+                "journalctl -u pveproxy -n 50",
+                search,
+                RESTART);
+    }
+
+    /** @param correction empty if pveproxy only has to load its settings */
+    private static Remedy chooseAddress(Listening.Facts facts, List<CharSequence> correction) {
+        Optional<ApiCause> missing = facts.missingAddress();
+        if (missing.isPresent()) {
+            return ServicesFix.after(missing.get(), facts);
+        }
+        String downtime = facts.inCluster(" (without quorum, the API is down for 93 seconds)");
+        List<CharSequence> steps = new ArrayList<>();
+        steps.add(PolicyEntry.add(PolicyKeys.PVEPROXY_ADDRESSES, PolicyEntry.Placeholder.ADDRESS)
+                .step("if the address is intended, as behind a reverse proxy, list it in the policy"));
+        steps.addAll(correction);
+        steps.add(
+                facts.certificateFault().isPresent()
+                        ? "before you restart pveproxy, fix its certificate: see certificate.expiry"
+                        : Advice.onNode(
+                                        "restart pveproxy, because a reload keeps its address" + downtime,
+                                        "systemctl restart pveproxy")
+                                .loading(Service.PVEPROXY.restart()));
+        return new Remedy.Refused(
                 "an administrator must choose the API's listen address: changing it requires a restart, and clients and members may depend on it",
-                PolicyEntry.add(PolicyKeys.PVEPROXY_ADDRESSES, PolicyEntry.Placeholder.ADDRESS)
-                        .step("if the address is intended, as behind a reverse proxy, list it in the policy"),
-                "otherwise, set or remove LISTEN_IP in /etc/default/pveproxy, over SSH; the administrators and all members must be able to reach that address",
-                "make sure that the user www-data can read that file",
-                restart);
+                steps,
+                Optional.empty());
     }
 }

@@ -49,7 +49,7 @@ import java.util.stream.Stream;
         headlines = {
             @Headline(subject = "pmxcfs-down", text = "The API is down because /etc/pve is not available"),
             @Headline(subject = "service-inactive|no-listener", text = "The API is down"),
-            @Headline(subject = "crash-loop", text = "pveproxy keeps restarting"),
+            @Headline(subject = "crash-loop", text = "A service of the API keeps failing"),
             @Headline(subject = "other-program", text = "Another program uses the API's port"),
             @Headline(subject = "no-handshake|no-connection|no-response", text = "The API does not respond"),
             @Headline(subject = "no-daemon-response", text = "pvedaemon does not respond"),
@@ -86,11 +86,24 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
             return disk.toOptional().flatMap(NodeCertificates::servedFault);
         }
 
-        /** Whether pveproxy tries to run, and does not respond for a reason that only its log can show. */
-        boolean isProxyFailing() {
-            ServiceState proxy = services.get("pveproxy.service");
-            boolean isStarted = proxy != null && !proxy.active().equals("inactive");
-            return isStarted && endpoint.status().isEmpty() && !hasKnownCause();
+        ApiDiagnosis diagnosis() {
+            return login.map(WebLogin::diagnosis).orElse(ApiDiagnosis.NONE);
+        }
+
+        /** Returns the address in LISTEN_IP if pveproxy does not listen on it, and cannot. */
+        Optional<ApiCause> missingAddress() {
+            return listenIp(endpoint.settings())
+                    .map(Listening::withoutBracketsAndZone)
+                    .filter(diagnosis()::lacks)
+                    .filter(ip -> endpoint.listeners().stream().noneMatch(bound -> isSameAddress(bound.address(), ip)))
+                    .map(ip -> new ApiCause.MissingAddress(ip, diagnosis().placeOf("LISTEN_IP")));
+        }
+
+        /** Whether a service does not work, for a reason that only the diagnosis can show. */
+        private boolean needsDiagnosis() {
+            ServiceState daemon = services.get("pvedaemon.service");
+            boolean isDaemonDown = daemon != null && !daemon.isActive();
+            return (isDaemonDown || endpoint.status().isEmpty()) && !hasKnownCause();
         }
 
         private boolean hasKnownCause() {
@@ -149,8 +162,8 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
     @Override
     public Verdict evaluate(Facts facts, Policy policy) {
         Verdict api = evaluateFixed(facts, policy);
-        if (api instanceof Verdict.Fail failure && facts.isProxyFailing()) {
-            return facts.login().<Verdict>map(login -> login.explain(failure)).orElse(api);
+        if (api instanceof Verdict.Fail failure && facts.needsDiagnosis()) {
+            return explained(failure, facts);
         }
         if (!(api instanceof Verdict.Pass pass)) {
             return api;
@@ -160,6 +173,16 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
             case Reading.Known(var login) -> login.evaluate(pass, pageUrl);
             case Reading.Unknown(var why) -> unknown("the login page could not be tested: %s", why);
         };
+    }
+
+    /** Adds the service's own error, and the repair of the cause if that is known. */
+    private static Verdict.Fail explained(Verdict.Fail failure, Facts facts) {
+        String error = facts.diagnosis().lastError();
+        Verdict.Fail quoted = error.isEmpty() ? failure : failure.and("; the last error in the journal is: " + error);
+        return facts.missingAddress()
+                .or(() -> ApiCause.ofError(facts.diagnosis()))
+                .map(cause -> quoted.remedy(ServicesFix.after(cause, facts)))
+                .orElse(quoted);
     }
 
     /** Evaluates the API alone. A fix that has started it must not be rolled back because the login page is damaged. */
@@ -236,7 +259,7 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
     }
 
     /** Returns the value of the last assignment, without quotes and comment. */
-    private static Optional<String> listenIp(List<String> settings) {
+    static Optional<String> listenIp(List<String> settings) {
         return settings.reversed().stream()
                 .filter(line -> line.matches("(export\\s+)?LISTEN_IP=.*"))
                 .findFirst()
@@ -341,7 +364,7 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
     }
 
     private static FaultId id(ServiceState service) {
-        String state = service.isCrashLooping() ? "crash-loop" : service.active();
+        String state = service.hasCrashedRepeatedly() ? "crash-loop" : service.active();
         return FaultId.of("service", service.id(), state, service.unitFile());
     }
 }

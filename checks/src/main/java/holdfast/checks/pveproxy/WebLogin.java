@@ -4,7 +4,6 @@ import holdfast.audit.check.FaultId;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
-import holdfast.base.text.Shell;
 import holdfast.base.text.TextSize;
 import holdfast.model.proxmox.ApiEndpoint;
 import holdfast.remote.probe.Probe;
@@ -12,7 +11,6 @@ import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import holdfast.remote.remedy.Advice;
-import holdfast.remote.remedy.Remedy;
 import holdfast.remote.remedy.Service;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,14 +27,13 @@ import java.util.stream.Collectors;
  * @param lostScripts the scripts of the web interface that are missing or empty
  * @param futureKeyDate the date of the key that signs tickets, if that is more than five minutes ahead. Proxmox VE
  *     accepts a ticket only for the key's age plus five minutes (pve-access-control, AccessControl.pm).
- * @param lastError from the journal of a pveproxy that does not respond; may be empty
  */
 record WebLogin(
         Reading<Optional<String>> pageFault,
         Reading<List<String>> lostScripts,
         Reading<Optional<String>> futureKeyDate,
         boolean isClockSynchronized,
-        String lastError) {
+        ApiDiagnosis diagnosis) {
 
     /** This text is part of a fingerprint, so its limit must not change. */
     private static final int FINGERPRINT_FILE_LENGTH = 200;
@@ -46,10 +43,6 @@ record WebLogin(
     private static final Pattern PAGE =
             Pattern.compile("HTTP/1\\.[01] (?<status>\\d{3}[^\\n]*)\\n(?<script>with|without) script");
 
-    /** The errors with which Perl names the file that it cannot compile. */
-    private static final Pattern DAMAGED_MODULE = Pattern.compile(
-            "(?:syntax error|Can't find string|Global symbol|Missing right|Unmatched right).*? at (?<file>/usr/share/perl5/[\\w/]+\\.pm) line ");
-
     private static final Pattern AHEAD = Pattern.compile("ahead (?<date>\\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d)");
 
     static Probe<WebLogin> probe(int port) {
@@ -58,7 +51,8 @@ record WebLogin(
                         Sections.SHELL + ApiEndpoint.address(port) + ScriptFile.beside(WebLogin.class, "web-login.sh"),
                         Duration.ofSeconds(20),
                         output -> parse(Sections.parse(output.stdout())))
-                .withSources("The login page, without a login, and the date of `/etc/pve/authkey.pub`");
+                .withSources("The login page, without a login, and the date of `/etc/pve/authkey.pub`. For the advice:"
+                        + " `/etc/default/pveproxy`, `ip addr` and `journalctl`");
     }
 
     private static WebLogin parse(Sections sections) {
@@ -67,7 +61,7 @@ record WebLogin(
                 lostScripts(sections),
                 sections.text("ticket-key").then(WebLogin::futureKeyDate),
                 sections.text("synchronized").isKnown(),
-                Clean.line(sections.text("last-error").orElse(""), TextSize.VALUE));
+                ApiDiagnosis.parse(sections));
     }
 
     private static Reading<Optional<String>> pageFault(String response) {
@@ -108,35 +102,6 @@ record WebLogin(
         return isUsable
                 ? Reading.known(Optional.empty())
                 : Reading.unknown("unrecognized input: %s", Clean.line(state, TextSize.VALUE));
-    }
-
-    /** Adds pveproxy's own error to a failure whose cause is not known. */
-    Verdict.Fail explain(Verdict.Fail failure) {
-        if (lastError.isEmpty()) {
-            return failure;
-        }
-        Verdict.Fail quoted = failure.and("; its last error is: " + lastError);
-        if (lastError.matches("unable to open log file '/var/log/pveproxy/.*Permission denied")) {
-            return quoted.remedy(unwritableLog());
-        }
-        Matcher module = DAMAGED_MODULE.matcher(lastError);
-        if (!module.lookingAt()) {
-            return quoted;
-        }
-        String reinstall = "apt install --reinstall $(dpkg -S %s | cut -d: -f1) && systemctl restart pveproxy"
-                .formatted(Shell.word(module.group("file")));
-        return quoted.remedy(Remedy.refused(
-                "starting pveproxy again does not help while one of its modules is damaged",
-                Advice.onNode("restore the module, which an add-on may have edited", reinstall)
-                        .loading(Service.PVEPROXY.restart())));
-    }
-
-    private static Remedy unwritableLog() {
-        String command = "chown -R www-data:www-data /var/log/pveproxy && systemctl restart pveproxy";
-        Advice chown = Advice.onNode("make pveproxy's user the owner of the log", command);
-        return Remedy.refused(
-                "pveproxy's workers exit because they cannot write their log",
-                chown.loading(Service.PVEPROXY.restart()));
     }
 
     /** Returns the result for a node whose API has passed. */

@@ -39,17 +39,42 @@ is_synchronized() {
         [ "$(timedatectl show -p NTPSynchronized --value)" = yes ]
     fi
 }
-# Perl's warnings explain no failure, and other messages can name users and clients.
+# Prints the time and text of a service's last error since it last started successfully. Perl's warnings explain no
+# failure, and other messages can name users and clients.
 last_error() {
     not_compiled="syntax error|Can't (locate|find string)|Global symbol|(Missing|Unmatched) right|[^ ]+ did not return a true"
-    journalctl -q -b -t pveproxy -o cat | grep -avE '^(authentication failure|problem with client)' | tail -n 30 |
-        grep -E "^((unable|failed) to |$not_compiled)" | tail -n 1 | cut -c 1-300
+    not_started="start failed - |(/[^ ]+: )?(unable|failed) to |'[^']*' was not accepted as a valid cipher"
+    journalctl -q -b -t "$1" -o short-unix | sed -n 's/^\([0-9.]*\) [^ ]* [^ ]*: /\1 /p' |
+        grep -avE '^[^ ]+ (authentication failure|problem with client)' | tail -n 30 |
+        grep -aE "^[^ ]+ ($not_started|$not_compiled|(re)?starting server)" | tail -n 1 | grep -av 'starting server' | cut -c 1-320
 }
+# Also prints the settings' file, and the files in the error, if they have changed since.
+report_error() {
+    error=$(last_error "$1")
+    [ -n "$error" ] || return 0
+    section last-error printf '%s' "${error#* }"
+    named=$(printf '%s\n' "$error" | sed -E "s,(^[^ ]+|locate) PVE/, /usr/share/perl5/PVE/," | grep -oE '/(usr/share/perl5|var/log/pveproxy)/[A-Za-z0-9_/.]+')
+    for file in "$settings" $named; do
+        [ ! -e "$file" ] || find "$file" -maxdepth 0 -newerct "@${error%% *}"
+    done | section changed-since-error cat
+}
+own_addresses() { ip -o addr show | awk '{ sub("/.*", "", $4); print $4 }'; }
+settings=/etc/default/pveproxy
 response='no response'
 # shellcheck disable=SC2154 # given
 [ -z "$listeners" ] || response=$(page)
 section page printf '%s' "$response"
-[ "$response" != 'no response' ] || section last-error last_error
+if [ "$response" = 'no response' ]; then
+    report_error pveproxy
+elif [ ! -e /run/pvedaemon.pid ]; then
+    report_error pvedaemon
+fi
+# Only the names of the settings leave the node here.
+if [ -s "$settings" ]; then
+    assigned=$(awk '{ sub(/^[ \t]*(export[ \t]+)?/, "") } /^[A-Z0-9_]+=/ { sub(/=.*/, ""); print NR, $0 }' "$settings")
+    section setting-lines printf '%s' "$assigned"
+    case $assigned in *LISTEN_IP*) section own-addresses own_addresses ;; esac
+fi
 [ -z "$(lost_scripts)" ] || section lost-scripts lost_scripts
 key=$(ticket_key 2>&1)
 section ticket-key printf '%s' "$key"

@@ -363,7 +363,7 @@ final class ListeningTest {
     @Test
     void fixIsRefusedIfCauseIsUnknown() {
         on(api(), unit("pveproxy", "loaded", "active", "running", 12, 20), unit("pvedaemon"))
-                .refusesToFix("pveproxy keeps crashing");
+                .refusesToFix("systemd is already restarting pveproxy");
         on(api().listeners("")).refusesToFix("not listening");
         on(api().tls("CONNECTED(00000003)"))
                 .refusesToFix("a restart would hide the cause")
@@ -446,11 +446,124 @@ final class ListeningTest {
     void proxyThatDoesNotRespondIsQuotedWithItsRepair() {
         String log = "unable to open log file '/var/log/pveproxy/access.log' - Permission denied";
         withLogin(api().listeners(""), "no response", "current", section("last-error", log))
-                .fails("its last error is: unable to open log file")
+                .fails("the last error in the journal is: unable to open log file")
                 .advising("chown -R www-data:www-data /var/log/pveproxy");
         String module = "syntax error at /usr/share/perl5/PVE/API2/Nodes.pm line 7, near \"}\"";
         withLogin(api().listeners(""), "no response", "current", section("last-error", module))
                 .fails("syntax error at")
                 .advising("dpkg -S /usr/share/perl5/PVE/API2/Nodes.pm");
+    }
+
+    // ------------------------------------------------------------------ causes of a failed start
+
+    private static final String RESTART = "systemctl reset-failed pveproxy; systemctl restart pveproxy";
+    private static final String NO_ADDRESS = "start failed - unable to create socket - Cannot assign requested address";
+    private static final String GIVEN_UP = unit("pveproxy", "loaded", "failed", "failed", 5, 0);
+
+    private static CheckBench diagnosed(ApiEndpointOutput api, String units, String diagnosis) {
+        String login = section("page", "no response") + section("ticket-key", "current");
+        return bench(
+                new Listening(),
+                source().outputs("proxmox.api-endpoint", api.text())
+                        .outputs("proxmox.services", section("uptime", "100000.00") + section("units", units))
+                        .outputs("proxmox.web-login", login + diagnosis));
+    }
+
+    private static CheckBench notStarted(String pveproxy, String settings, String diagnosis) {
+        return diagnosed(api().listeners("").settings(settings), pveproxy + "\n\n" + unit("pvedaemon"), diagnosis);
+    }
+
+    private static String listenIpInLine3(String addresses) {
+        return section("last-error", NO_ADDRESS)
+                + section("setting-lines", "1 CIPHERS\n3 LISTEN_IP")
+                + section("own-addresses", addresses);
+    }
+
+    @Test
+    void listenIpThatTheNodeLacksIsNamedWithItsLine() {
+        CheckBench bench = notStarted(GIVEN_UP, "LISTEN_IP=192.0.2.9", listenIpInLine3("127.0.0.1\n192.0.2.1"))
+                .fails("pveproxy has failed, and systemd has given up restarting it; the last error in the journal is: "
+                        + NO_ADDRESS)
+                .refusesToFix("LISTEN_IP in line 3 of /etc/default/pveproxy is 192.0.2.9, but the node does not have");
+
+        assertThat(bench.remedy().advice().getLast().toString()).endsWith(RESTART);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'', 192.0.2.1",
+        "LISTEN_IP=192.0.2.9, 192.0.2.9",
+        "LISTEN_IP=2001:DB8:0::9, 2001:db8::9",
+        "LISTEN_IP=0.0.0.0, 192.0.2.1"
+    })
+    void failedPveproxyIsStartedOnceIfNoCauseRemains(String settings, String address) {
+        notStarted(GIVEN_UP, settings, listenIpInLine3(address))
+                .fails("systemd has given up")
+                .advising(RESTART)
+                .fixedBy(steps -> assertThat(steps.changes())
+                        .singleElement()
+                        .extracting(change -> ((Change.Run) change).command())
+                        .isEqualTo("systemctl reset-failed pveproxy.service && systemctl start pveproxy.service"));
+    }
+
+    @Test
+    void givingUpIsNotAChangeOfTheFault() {
+        String looping = unit("pveproxy", "loaded", "activating", "auto-restart", 4, 0) + "\n\n" + unit("pvedaemon");
+        notStarted(GIVEN_UP, "", "")
+                .isTheSameAfter(source().outputs(
+                                "proxmox.api-endpoint", api().listeners("").text())
+                        .outputs("proxmox.services", section("uptime", "100000.00") + section("units", looping)));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            start failed - Invalid chars in IP  192.0.2.0/24                 | ALLOW_FROM
+            start failed - unknown policy 'accept'                           | POLICY
+            start failed - unknown value 'yes' - use 0 or 1                  | COMPRESSION
+            start failed - unable to create socket - Name or service not known | LISTEN_IP
+            'X' was not accepted as a valid cipher list by AnyEvent::TLS     | CIPHERS
+            /dh.pem: failed to open DH parameter file: No such file          | DHPARAMS
+            """)
+    void rejectedSettingIsNamedUntilTheFileChanges(String error, String name) {
+        String diagnosis = section("last-error", error) + section("setting-lines", "1 MAX_WORKERS\n4 " + name);
+        notStarted(GIVEN_UP, "", diagnosis)
+                .fails(error.substring(0, 20))
+                .refusesToFix("pveproxy rejects a value in line 4 of /etc/default/pveproxy")
+                .advising(RESTART);
+        notStarted(GIVEN_UP, "", diagnosis + section("changed-since-error", "/etc/default/pveproxy"))
+                .fixedBy(steps -> assertThat(steps.changes()).hasSize(1));
+    }
+
+    @Test
+    void failedPvedaemonIsRestartedWithoutAWorkingPveproxy() {
+        String units = unit("pveproxy") + "\n\n" + unit("pvedaemon", "loaded", "failed", "failed", 5, 0);
+        diagnosed(api(), units, "")
+                .fails("pvedaemon has failed")
+                .fixedBy(steps -> assertThat(steps.changes()).hasSize(1));
+        diagnosed(api(), units, section("last-error", "Can't locate PVE/API2/Nodes.pm in @INC"))
+                .fails("Can't locate")
+                .advising("dpkg -S /usr/share/perl5/PVE/API2/Nodes.pm")
+                .advising("systemctl reset-failed pvedaemon; systemctl restart pvedaemon")
+                .notAdvising("pveproxy");
+    }
+
+    @Test
+    void adviceNamesTheLinesOfTheAddressAndOfTheAccessList() {
+        String units = unit("pveproxy") + "\n\n" + unit("pvedaemon");
+        String lines = section("setting-lines", "2 LISTEN_IP\n5 DENY_FROM\n6 POLICY");
+        ApiEndpointOutput loopback = api().listeners(ApiEndpointOutput.PVEPROXY.replace("*:8006", "127.0.0.1:8006"));
+        diagnosed(loopback.settings("LISTEN_IP=127.0.0.1"), units, lines)
+                .advising("remove LISTEN_IP from line 2 of /etc/default/pveproxy")
+                .under("pveproxy: { addresses: [192.0.2.1] }")
+                .advising("set LISTEN_IP in line 2 of /etc/default/pveproxy to 192.0.2.1");
+        diagnosed(api().settings("LISTEN_IP=192.0.2.9"), units, lines + section("own-addresses", "192.0.2.1"))
+                .refusesToFix("the node does not have that address");
+        diagnosed(
+                        new ApiEndpointOutput()
+                                .tls("CONNECTED(00000003)\nwrite:errno=104")
+                                .settings("DENY_FROM=all"),
+                        units,
+                        lines)
+                .advising("in lines 5, 6 of /etc/default/pveproxy");
     }
 }

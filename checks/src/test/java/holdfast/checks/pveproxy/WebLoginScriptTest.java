@@ -12,6 +12,8 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,14 +26,28 @@ final class WebLoginScriptTest {
     private Path root;
 
     private Sections run(String response) {
+        return run(
+                response,
+                "unable to open log file",
+                "login of anna@pve failed",
+                "Use of uninitialized value at /usr/share/perl5/A.pm line 1");
+    }
+
+    private Sections run(String response, String... messages) {
+        String journal = Stream.of(messages)
+                .map(message -> "1700000000.500000 pve1 pveproxy[7]: " + message + "\n")
+                .collect(Collectors.joining());
         ScriptNode node = new ScriptNode(root)
                 .file("/response", response)
+                .file("/journal", journal)
+                .file("/pvedaemon.pid", "")
                 .program("openssl", "cat >@ROOT@/request; cat @ROOT@/response")
                 .program("chronyc", "exit 1")
-                .program(
-                        "journalctl",
-                        "printf '%s\\n' 'unable to open log file' 'login of anna@pve failed' 'Use of uninitialized value at /usr/share/perl5/A.pm line 1'");
+                .program("ip", "echo '2: vmbr0 inet 192.0.2.1/24 scope global'")
+                .program("journalctl", "cat @ROOT@/journal");
         String script = ScriptFile.beside(WebLogin.class, "web-login.sh")
+                .replace("/run/", root + "/")
+                .replace("/etc/default", root.toString())
                 .replace("/etc/pve", root.toString())
                 .replace("/usr/share/pve-manager", root + "/web")
                 .replace("/var/lib/dpkg/info", root.toString())
@@ -55,6 +71,25 @@ final class WebLoginScriptTest {
     @Test
     void onlyAnErrorOfTheProgramIsQuotedIfNothingResponds() {
         assertThat(run("").required("last-error")).isEqualTo("unable to open log file");
+    }
+
+    @Test
+    void errorBeforeASuccessfulStartIsNotQuoted() {
+        assertThat(run("", "start failed - unknown policy 'x'", "starting server")
+                        .section("last-error"))
+                .isEmpty();
+    }
+
+    @Test
+    void settingsAreListedWithoutValuesAndComparedWithTheError() {
+        new ScriptNode(root).file("/pveproxy", "# LISTEN_IP=old\n  export LISTEN_IP=192.0.2.9\nTOKEN=secret\n");
+
+        Sections sections = run("", "start failed - unknown policy 'x'");
+
+        assertThat(sections.required("last-error")).isEqualTo("start failed - unknown policy 'x'");
+        assertThat(sections.required("changed-since-error")).isEqualTo(root + "/pveproxy");
+        assertThat(sections.required("setting-lines")).isEqualTo("2 LISTEN_IP\n3 TOKEN");
+        assertThat(sections.required("own-addresses")).isEqualTo("192.0.2.1");
     }
 
     @Test

@@ -83,9 +83,19 @@ public record ServiceState(
         return active.equals("active");
     }
 
-    /** Whether the unit is restarting now, or has restarted repeatedly and been up for less than five minutes. */
-    public boolean isCrashLooping() {
+    /** Whether systemd makes no further attempt to start the unit. */
+    public boolean isFailed() {
+        return active.equals("failed");
+    }
+
+    /** Whether the unit is restarting now, or has restarted repeatedly and was last started less than five minutes ago. */
+    public boolean hasCrashedRepeatedly() {
         return sub.equals("auto-restart") || (restarts >= 2 && runningSeconds.orElse(0.0) < 300);
+    }
+
+    /** Whether the unit has crashed repeatedly, and systemd still restarts it. */
+    public boolean isCrashLooping() {
+        return hasCrashedRepeatedly() && !isFailed() && !active.equals("inactive");
     }
 
     public String describe() {
