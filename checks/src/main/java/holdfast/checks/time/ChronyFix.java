@@ -122,6 +122,7 @@ public final class ChronyFix {
     private final TimeState state;
     private final Reading<ClockOffset> clock;
     private final List<String> servers;
+    private final Optional<Remedy.Refused> firewall;
     private final List<Change> changes = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
 
@@ -129,6 +130,7 @@ public final class ChronyFix {
         this.state = facts.state();
         this.clock = facts.clock();
         this.servers = servers;
+        this.firewall = FirewallObstacle.of(facts, servers);
     }
 
     private static Optional<Remedy> invalidServer(Policy policy) {
@@ -169,10 +171,16 @@ public final class ChronyFix {
 
     /** Refuses if neither chrony's sources nor the policy's servers respond. */
     private static Optional<Remedy> noRespondingServer(Synchronized.Facts facts, List<String> servers) {
-        TimeSources.Trial trial = trial(facts);
-        boolean hasRespondingSource =
-                facts.state().chrony().polled().stream().anyMatch(TimeState.PolledSource::responds);
-        return hasRespondingSource || trial.gotResponse() ? Optional.empty() : TimeObstacles.ofTrial(trial, servers);
+        TimeState state = facts.state();
+        boolean hasRespondingSource = state.chrony().polled().stream().anyMatch(TimeState.PolledSource::responds);
+        if (hasRespondingSource || facts.trial().gotResponse()) {
+            return Optional.empty();
+        }
+        boolean isSilent = state.active().contains("chrony") || state.isCutOff();
+        return FirewallObstacle.of(facts, servers)
+                .filter(_ -> isSilent)
+                .<Remedy>map(refusal -> refusal)
+                .or(() -> TimeObstacles.ofTrial(facts, servers));
     }
 
     private static Optional<Remedy> authenticatedFormerServer(TimeState state) {
@@ -180,10 +188,6 @@ public final class ChronyFix {
                 .filter(FormerServer::isAuthenticated)
                 .findFirst()
                 .map(TimeObstacles::authenticatedServer);
-    }
-
-    private static TimeSources.Trial trial(Synchronized.Facts facts) {
-        return facts.sources().map(TimeSources::trial).orElse(TimeSources.Trial.NONE);
     }
 
     /** Adds the policy's servers to a synchronized daemon. Only chrony loads them without a restart. */
@@ -196,8 +200,8 @@ public final class ChronyFix {
         if (!daemon.equals("chrony")) {
             return TimeObstacles.workingDaemon(daemon, servers);
         }
-        Optional<Remedy> unusable = TimeObstacles.ofConfiguration(facts.state().chrony())
-                .or(() -> TimeObstacles.ofTrial(trial(facts), servers));
+        Optional<Remedy> unusable =
+                TimeObstacles.ofConfiguration(facts.state().chrony()).or(() -> TimeObstacles.ofTrial(facts, servers));
         if (unusable.isPresent()) {
             return unusable.get();
         }
@@ -238,7 +242,7 @@ public final class ChronyFix {
         return steps.given(Change.Precondition.keeps(
                 clockScript("replacement_obstacle"),
                 "the new time servers may not keep the clock synchronized",
-                new TimeObstacles(steps, /* isRunning= */ true, /* ignoresServers= */ false, List.of())));
+                new TimeObstacles(steps, /* isRunning= */ true, /* ignoresServers= */ false, List.of(), firewall)));
     }
 
     /** Without servers in the policy, chrony takes over those of the daemons that it replaces. */
@@ -316,7 +320,7 @@ public final class ChronyFix {
         return steps.given(Change.Precondition.keeps(
                 clockScript("obstacle"),
                 "the clock would not be synchronized within three minutes",
-                new TimeObstacles(steps, isRunning(), ignoresServers, manualSlewSteps())));
+                new TimeObstacles(steps, isRunning(), ignoresServers, manualSlewSteps(), firewall)));
     }
 
     private List<CharSequence> manualSlewSteps() {
@@ -378,7 +382,7 @@ public final class ChronyFix {
             return Optional.empty();
         }
         return servers.isEmpty()
-                ? Optional.of(TimeObstacles.withoutServers(chrony))
+                ? Optional.of(TimeObstacles.withoutServers(chrony, state.diagnosis()))
                 : TimeObstacles.ofConfiguration(chrony);
     }
 

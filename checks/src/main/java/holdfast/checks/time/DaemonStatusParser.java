@@ -24,6 +24,12 @@ final class DaemonStatusParser {
 
     private static final Pattern OPENNTPD_OFFSET = Pattern.compile("clock offset is ([-+]?\\d+(?:\\.\\d+)?)ms");
 
+    /** A row of ntpq(1) whose column "reach" is not zero, apart from the node's own clock. Group 1 is its reference ID. */
+    static final Pattern RESPONDING_PEER =
+            Pattern.compile("(?m)^.(?!127[.]127[.]|LOCAL)\\S+ +(\\S+) +(?:\\S+ +){4}[1-7][0-7]* ");
+
+    private static final Pattern TIMESYNCD_REFERENCE = Pattern.compile("\\bReference=(\\w+)");
+
     /** The CSV output of chronyc(1) tracking. Times are in seconds. */
     private record Tracking(
             String referenceId,
@@ -78,7 +84,9 @@ final class DaemonStatusParser {
         DaemonStatus status = hasSelected
                 ? chronyUpdate(clock, source, now)
                 : fault("no-source", "chrony has not selected a time source");
-        return Reading.known(status.withSource(source).withOffset(offset));
+        return Reading.known(status.withSource(source)
+                .withOffset(offset)
+                .withServerReference(sections.text("chrony-server-reference").orElse("")));
     }
 
     private static DaemonStatus chronyUpdate(Tracking clock, String source, double now) {
@@ -99,7 +107,7 @@ final class DaemonStatusParser {
         DaemonStatus status = server.isEmpty() || message.isEmpty()
                 ? fault("no-response", "systemd-timesyncd has received no response from any server")
                 : timesyncdUpdate(sections, server, now);
-        return Reading.known(status.withSource(server));
+        return Reading.known(status.withSource(server).withServerReference(onlyMatch(TIMESYNCD_REFERENCE, message)));
     }
 
     private static DaemonStatus timesyncdUpdate(Sections sections, String server, double now) {
@@ -136,7 +144,9 @@ final class DaemonStatusParser {
                 .filter(peer -> !peer.startsWith("127.127.1.") && !peer.startsWith("LOCAL"))
                 .map(peer -> synchronizedTo(peer, "ntpq -c rv"))
                 .orElse(fault("no-source", "ntpd has not selected a peer"));
-        return Reading.known(status.withOffset(offset(NTP_OFFSET, variables)));
+        String reference =
+                onlyMatch(RESPONDING_PEER, section(sections, "ntp-peers").text());
+        return Reading.known(status.withOffset(offset(NTP_OFFSET, variables)).withServerReference(reference));
     }
 
     /** Parses ntpctl(8), which prints "clock synced" or "clock unsynced", and an offset only if it is significant. */
@@ -150,6 +160,13 @@ final class DaemonStatusParser {
         }
         OptionalDouble offset = offset(OPENNTPD_OFFSET, section.text());
         return Reading.known(synchronizedTo("its peers", "ntpctl -s status").withOffset(offset));
+    }
+
+    /** Returns the first group if the pattern matches exactly once, and otherwise an empty text. */
+    private static String onlyMatch(Pattern pattern, String text) {
+        List<String> found =
+                pattern.matcher(text).results().map(match -> match.group(1)).toList();
+        return found.size() == 1 ? found.getFirst() : "";
     }
 
     private static OptionalDouble offset(Pattern pattern, String text) {

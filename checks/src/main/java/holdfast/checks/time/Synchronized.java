@@ -54,7 +54,12 @@ public final class Synchronized implements Check.WithFiles<Synchronized.Facts> {
      *
      * @param clock needed only for the fix, where chrony cannot measure the offset
      */
-    record Facts(TimeState state, Reading<ClockOffset> clock, Reading<TimeSources> sources) {}
+    record Facts(TimeState state, Reading<ClockOffset> clock, Reading<TimeSources> sources) {
+
+        TimeSources.Trial trial() {
+            return sources.map(TimeSources::trial).orElse(TimeSources.Trial.NONE);
+        }
+    }
 
     @Override
     public List<Snippet> templates() {
@@ -110,7 +115,7 @@ public final class Synchronized implements Check.WithFiles<Synchronized.Facts> {
         List<String> loaded = servers.stream().filter(found::includes).toList();
         TimeFault fault = loaded.isEmpty()
                 ? new TimeFault.OtherServers(daemon, found.sources())
-                : new TimeFault.SilentServers(daemon, loaded, found.trial());
+                : new TimeFault.SilentServers(daemon, loaded);
         return Optional.of(fault.failure(facts, policy));
     }
 
@@ -162,8 +167,21 @@ public final class Synchronized implements Check.WithFiles<Synchronized.Facts> {
                 ? "with an offset of %.1f ms".formatted(status.offsetMillis().getAsDouble())
                 : "and does not report its offset";
         String command = daemon.equals("chrony") ? "chronyc tracking" : "timedatectl";
-        return pass("%s is synchronized to %s, %s", daemon, status.source(), offset)
+        Verdict.Pass pass = pass("%s is synchronized to %s, %s", daemon, status.source(), offset)
                 .evidence("%s is synchronized".formatted(daemon), command);
+        return status.restsOnLocalClock()
+                ? pass.evidence(
+                        "the only time server in use runs on its own clock, without an upstream source",
+                        commandForReference(daemon))
+                : pass;
+    }
+
+    private static String commandForReference(String daemon) {
+        return switch (daemon) {
+            case "chrony" -> "chronyc ntpdata";
+            case "systemd-timesyncd" -> "timedatectl timesync-status";
+            default -> "ntpq -pn";
+        };
     }
 
     @Override

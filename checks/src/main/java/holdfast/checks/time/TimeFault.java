@@ -7,8 +7,15 @@ import holdfast.base.text.Plural;
 import holdfast.model.policy.Policy;
 import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Remedy;
+import java.math.BigDecimal;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** A reason why {@link Synchronized} fails. */
 sealed interface TimeFault {
@@ -17,6 +24,10 @@ sealed interface TimeFault {
 
     /** A program adjusts the clock outside the systemd units of the time daemons. */
     record UnmanagedDaemon(List<String> processes, List<String> active) implements TimeFault {
+
+        /** As {@code state.pl} prints it. */
+        private static final Pattern PROCESS_ID = Pattern.compile("\\(process (\\d+)\\)$");
+
         @Override
         public Verdict.Fail failure(Synchronized.Facts facts, Policy policy) {
             List<String> programs =
@@ -41,10 +52,21 @@ sealed interface TimeFault {
         }
 
         private Remedy remedy() {
-            return Remedy.refused(
-                    "%s may have been started intentionally".formatted(names()),
-                    "find out what started the process: systemctl status PID",
-                    "stop the process, and run a single time daemon as a systemd service");
+            String ids = processes.stream()
+                    .map(PROCESS_ID::matcher)
+                    .flatMap(Matcher::results)
+                    .map(id -> id.group(1))
+                    .collect(Collectors.joining(" "));
+            List<CharSequence> steps = new ArrayList<>();
+            steps.add(Advice.onNode(
+                    "show what has started the process, so that you can keep it from starting again",
+                    "systemctl status " + ids));
+            steps.add(Advice.onNode("end the process", "kill " + ids));
+            if (active.isEmpty()) {
+                steps.add(TimeObstacles.FIX);
+            }
+            return new Remedy.Refused(
+                    "%s may have been started intentionally".formatted(names()), steps, Optional.empty());
         }
     }
 
@@ -92,18 +114,25 @@ sealed interface TimeFault {
                     .expected(oneSynchronizedDaemon(policy))
                     .actual("%.1f ms".formatted(millis))
                     .evidence(statuses(facts))
-                    .advice(
-                            "wait for the time daemon to slew the clock, then scan again; never step the clock of a running cluster member");
+                    .advice(awaitSlew());
+        }
+
+        private CharSequence awaitSlew() {
+            return daemon.equals("chrony")
+                    ? Advice.onNode(
+                            "never step the clock of a running cluster member; wait until chrony has slewed it, by at most 5 seconds per minute",
+                            "chronyc waitsync 0 " + BigDecimal.valueOf(limit, 3).toPlainString())
+                    : "wait for the time daemon to slew the clock, then scan again; never step the clock of a running cluster member";
         }
     }
 
     /** The daemon has loaded these of the policy's servers, and none of them has supplied the time. */
-    record SilentServers(String daemon, List<String> loaded, TimeSources.Trial trial) implements TimeFault {
+    record SilentServers(String daemon, List<String> loaded) implements TimeFault {
         @Override
         public Verdict.Fail failure(Synchronized.Facts facts, Policy policy) {
             List<String> servers = policy.get(PolicyKeys.TIME_SERVERS);
             Remedy remedy = loaded.size() == servers.size()
-                    ? TimeObstacles.ofTrial(trial, servers).orElse(TimeObstacles.silent(servers))
+                    ? TimeObstacles.ofTrial(facts, servers).orElseGet(() -> TimeObstacles.silent(facts, servers))
                     : ChronyFix.adding(daemon, facts, policy);
             return fail(
                             "%s has never received the time from the policy's time servers: %s",

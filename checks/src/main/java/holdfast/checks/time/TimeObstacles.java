@@ -16,6 +16,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Refuses the time fix with advice for the cause that was found.
@@ -24,8 +27,14 @@ import java.util.function.Function;
  * @param isRunning whether chrony is running
  * @param ignoresServers whether chrony's configuration keeps it from reading the policy's servers
  * @param slewManually the steps for an offset that is too large for the fix
+ * @param firewall the refusal for sources that do not respond, if the node's firewall blocks them
  */
-record TimeObstacles(Remedy.Steps fix, boolean isRunning, boolean ignoresServers, List<CharSequence> slewManually)
+record TimeObstacles(
+        Remedy.Steps fix,
+        boolean isRunning,
+        boolean ignoresServers,
+        List<CharSequence> slewManually,
+        Optional<Remedy.Refused> firewall)
         implements Function<List<String>, Remedy> {
 
     private static final PolicyEntry SERVER = PolicyEntry.add(PolicyKeys.TIME_SERVERS, PolicyEntry.Placeholder.SERVER);
@@ -34,10 +43,19 @@ record TimeObstacles(Remedy.Steps fix, boolean isRunning, boolean ignoresServers
 
     static final Advice LIST_SERVERS = SERVER.step("list NTP servers in the policy");
 
+    static final Advice FIX = Advice.holdfast("then run the fix", "fix --checks time.synchronized");
+
+    static final Advice AWAIT_SOURCE =
+            Advice.onNode("wait until chrony has selected a source", "chronyc waitsync 30 0 0 2");
+
+    /** How chronyd names the line that it rejects. */
+    private static final Pattern REJECTED_LINE =
+            Pattern.compile(" at line (?<number>\\d+) in file (?<file>/[\\w./@+-]+)");
+
     private static final Advice ALLOW_NTP =
             SERVER.step("allow UDP port 123 from the node to a working server, and list that in the policy");
-    private static final Advice RESOLVE =
-            ADDRESS.step("correct the names or the node's DNS servers, or list IP addresses in the policy");
+    private static final Advice RESOLVE = ADDRESS.step(
+            "correct the names or the DNS servers in /etc/resolv.conf, or list IP addresses in the policy");
     private static final String CORRECT_SERVERS =
             "find out which servers are wrong, and list only correct ones in time.servers";
 
@@ -66,6 +84,10 @@ record TimeObstacles(Remedy.Steps fix, boolean isRunning, boolean ignoresServers
     public Remedy apply(List<String> obstacles) {
         if (obstacles.isEmpty()) {
             return fix;
+        }
+        if (firewall.isPresent()
+                && obstacles.stream().anyMatch(line -> line.matches("(?:no-response|unresolved) .*"))) {
+            return firewall.get();
         }
         List<String> reasons = new ArrayList<>();
         List<CharSequence> advice = new ArrayList<>();
@@ -110,8 +132,15 @@ record TimeObstacles(Remedy.Steps fix, boolean isRunning, boolean ignoresServers
     /** Refuses a file in the source directory if a running chrony would not load it. */
     static Optional<Remedy> ofConfiguration(TimeState.Chrony chrony) {
         if (chrony.readsSources() instanceof Reading.Unknown(var why)) {
+            Matcher line = REJECTED_LINE.matcher(why);
+            String correction = line.find()
+                    ? "correct line %s of %s, until this prints no error"
+                            .formatted(line.group("number"), line.group("file"))
+                    : "correct the files in /etc/chrony, until this prints no error";
             return Optional.of(Remedy.refused(
-                    "chronyd rejects its configuration: " + why, "fix the line that this command reports: chronyd -p"));
+                    "chronyd rejects its configuration: " + why,
+                    Advice.onNode(correction, "chronyd -p >/dev/null"),
+                    FIX));
         }
         if (chrony.readsSources().orThrow()) {
             return Optional.empty();
@@ -119,17 +148,22 @@ record TimeObstacles(Remedy.Steps fix, boolean isRunning, boolean ignoresServers
         return Optional.of(Remedy.refused(
                 "the chrony configuration does not include %s, so a file there would have no effect"
                         .formatted(TimeState.SOURCES),
-                INCLUDE_SOURCES,
-                RESTART));
+                Advice.onNode(
+                        INCLUDE_SOURCES,
+                        "printf '\\nsourcedir %s\\n' >>/etc/chrony/chrony.conf".formatted(TimeState.SOURCES)),
+                RESTART,
+                FIX));
     }
 
     /** Refuses the policy's servers if the scan has found that the plan would. */
-    static Optional<Remedy> ofTrial(TimeSources.Trial trial, List<String> servers) {
+    static Optional<Remedy> ofTrial(Synchronized.Facts facts, List<String> servers) {
         String names = Plural.list(servers, 5);
-        return switch (trial) {
+        return switch (facts.trial()) {
             case NONE, AGREEMENT -> Optional.empty();
-            case NO_RESPONSE -> Optional.of(silent(servers));
-            case UNRESOLVED -> Optional.of(Remedy.refused("these time sources do not resolve: " + names, RESOLVE));
+            case NO_RESPONSE -> Optional.of(silent(facts, servers));
+            case UNRESOLVED ->
+                Optional.of(FirewallObstacle.of(facts, servers)
+                        .orElse(Remedy.refused("these time sources do not resolve: " + names, RESOLVE, FIX)));
             case DISAGREEMENT ->
                 Optional.of(Remedy.refused(
                         "the new time servers differ from the present ones by more than 0.5 s, so they would move the clock",
@@ -137,10 +171,13 @@ record TimeObstacles(Remedy.Steps fix, boolean isRunning, boolean ignoresServers
         };
     }
 
-    static Remedy silent(List<String> servers) {
-        return Remedy.refused(
-                "these time sources do not respond, or are not synchronized themselves: " + Plural.list(servers, 5),
-                ALLOW_NTP);
+    static Remedy silent(Synchronized.Facts facts, List<String> servers) {
+        return FirewallObstacle.of(facts, servers)
+                .orElse(Remedy.refused(
+                        "these time sources do not respond, or are not synchronized themselves: "
+                                + Plural.list(servers, 5),
+                        ALLOW_NTP,
+                        FIX));
     }
 
     static Remedy authenticatedServer(FormerServer server) {
@@ -185,6 +222,7 @@ record TimeObstacles(Remedy.Steps fix, boolean isRunning, boolean ignoresServers
         return Remedy.refused(
                 "no time source of %s responds, and the policy lists no others".formatted(daemon),
                 LIST_SERVERS,
+                FIX,
                 Advice.or("make sure that the node can resolve its time servers and reach them on UDP port 123"
                         + (names.isEmpty()
                                 ? ""
@@ -212,8 +250,12 @@ record TimeObstacles(Remedy.Steps fix, boolean isRunning, boolean ignoresServers
     }
 
     /** For a running chrony without a source, if the policy lists none either. Names the cause that the scan shows. */
-    static Remedy withoutServers(TimeState.Chrony chrony) {
-        List<ConfiguredSource> configured = chrony.configured();
+    static Remedy withoutServers(TimeState.Chrony chrony, SourceDiagnosis diagnosis) {
+        List<ConfiguredSource> configured = Stream.concat(
+                        diagnosis.lines().stream().map(line -> new ConfiguredSource(line.name(), line.usesNts())),
+                        chrony.configured().stream())
+                .distinct()
+                .toList();
         List<PolledSource> polled = chrony.polled();
         List<String> nts = configured.stream()
                 .filter(ConfiguredSource::usesNts)
@@ -221,17 +263,10 @@ record TimeObstacles(Remedy.Steps fix, boolean isRunning, boolean ignoresServers
                 .toList();
         if (polled.isEmpty() && configured.isEmpty()) {
             return Remedy.refused(
-                    "chrony has no time source that resolves, and the policy lists no others", LIST_SERVERS);
+                    "chrony has no time source that resolves, and the policy lists no others", LIST_SERVERS, FIX);
         }
         if (polled.isEmpty()) {
-            List<String> names = configured.stream().map(ConfiguredSource::name).toList();
-            return Remedy.refused(
-                    "chrony has not resolved %s, and the policy lists no other time source"
-                            .formatted(Clean.line(Plural.list(names, 4), TextSize.VALUE)),
-                    "correct the names or the node's DNS servers, until this prints an address: getent hosts "
-                            + Shell.quote(Clean.line(names.getFirst(), TextSize.VALUE)),
-                    RESTART,
-                    ADDRESS.alternative("list IP addresses in the policy"));
+            return unresolved(configured.stream().map(ConfiguredSource::name).toList(), diagnosis);
         }
         if (!nts.isEmpty()) {
             return Remedy.refused(
@@ -245,17 +280,49 @@ record TimeObstacles(Remedy.Steps fix, boolean isRunning, boolean ignoresServers
                     "chrony rejects %s, whose root distance exceeds its maxdistance, as is common for a Windows server"
                             .formatted(Clean.line(Plural.list(chrony.distant(), 4), TextSize.VALUE)),
                     LIST_SERVERS,
+                    FIX,
                     Advice.or(ACCEPT_DISTANCE));
         }
         if (polled.stream().anyMatch(PolledSource::responds)) {
             return Remedy.refused(
                     "a time source responds, but chrony does not use it, and the policy lists no others",
                     LIST_SERVERS,
+                    FIX,
                     Advice.or("show the reason, and correct that source: chronyc -n selectdata -a -v"));
         }
+        List<String> lines = diagnosis.lines().stream()
+                .map(SourceDiagnosis.SourceLine::describe)
+                .toList();
         return Remedy.refused(
-                "none of chrony's time sources responds, and the policy lists no others",
+                "none of chrony's time sources responds%s, and the policy lists no others"
+                        .formatted(lines.isEmpty() ? "" : " (%s)".formatted(Plural.list(lines, 2))),
                 LIST_SERVERS,
+                FIX,
                 Advice.or("allow UDP port 123 to the current sources: chronyc -n sources"));
+    }
+
+    private static Remedy unresolved(List<String> names, SourceDiagnosis diagnosis) {
+        String reason = "chrony has not resolved " + Clean.line(Plural.list(names, 4), TextSize.VALUE);
+        String lookup = "getent hosts " + Shell.quote(Clean.line(names.getFirst(), TextSize.VALUE));
+        List<CharSequence> steps = new ArrayList<>();
+        String cause = switch (diagnosis.lookup()) {
+            case RESOLVES -> ", although the node can resolve that name now";
+            case NO_RESPONSE -> {
+                steps.add(Advice.onNode(diagnosis.correctNameServers() + ", until this prints an address", lookup));
+                yield ", because the node's DNS servers do not respond or refuse the query";
+            }
+            case UNKNOWN_NAME -> {
+                diagnosis.lines().stream().limit(1).forEach(line -> steps.add("correct the name " + line.describe()));
+                yield ", because the node's DNS servers do not know that name";
+            }
+            case NOT_TRIED -> {
+                steps.add(Advice.onNode(
+                        "correct the names or the DNS servers in /etc/resolv.conf, until this prints an address",
+                        lookup));
+                yield ", and the policy lists no other time source";
+            }
+        };
+        steps.addAll(List.of(RESTART, AWAIT_SOURCE, ADDRESS.alternative("list IP addresses in the policy")));
+        return new Remedy.Refused(reason + cause, steps, Optional.empty());
     }
 }

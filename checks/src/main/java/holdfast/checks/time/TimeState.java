@@ -18,7 +18,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 
 /**
  * The time daemons of a node and the status that the running ones report.
@@ -42,7 +41,9 @@ record TimeState(
         List<String> unreadServers,
         boolean isCutOff,
         List<String> unmanaged,
-        Map<String, Reading<DaemonStatus>> statuses) {
+        Map<String, Reading<DaemonStatus>> statuses,
+        SourceDiagnosis diagnosis,
+        OutgoingRules firewall) {
 
     /**
      * The chrony installation, whether or not its daemon is running.
@@ -92,7 +93,7 @@ record TimeState(
                     Duration.ofSeconds(15),
                     output -> parse(Sections.parse(output.stdout())))
             .withSources("The time daemons: their configuration files, `systemctl show`, and `chronyc`,"
-                    + " `timedatectl` or `ntpq`");
+                    + " `timedatectl` or `ntpq`. For the advice: `/etc/resolv.conf`, `cluster.fw` and `host.fw`");
 
     /** A unit that is starting or stopping is not recognized: it may or may not adjust the clock. */
     private static final String UNIT_LINES = String.join(
@@ -158,7 +159,9 @@ record TimeState(
                 unreadServers(sections),
                 isCutOff(sections, statuses),
                 unmanaged(sections),
-                statuses);
+                statuses,
+                SourceDiagnosis.parse(sections),
+                OutgoingRules.parse(sections));
     }
 
     private static List<String> unreadServers(Sections sections) {
@@ -183,13 +186,9 @@ record TimeState(
                 .isPresent();
     }
 
-    /** A row of ntpq(1) whose column "reach" is not zero, apart from the node's own clock. */
-    private static final Pattern RESPONDING_PEER =
-            Pattern.compile("(?m)^.(?!127[.]127[.]|LOCAL)(?:\\S+ +){6}[1-7][0-7]* ");
-
     private static boolean isCutOff(Sections sections, Map<String, Reading<DaemonStatus>> statuses) {
         boolean isNtpCutOff = sections.text("ntp-peers")
-                .map(peers -> !RESPONDING_PEER.matcher(peers).find())
+                .map(peers -> !DaemonStatusParser.RESPONDING_PEER.matcher(peers).find())
                 .orElse(false);
         boolean isTimesyncdCutOff = Optional.ofNullable(statuses.get("systemd-timesyncd"))
                 .flatMap(Reading::toOptional)

@@ -1,12 +1,13 @@
-# requires: sections files directories programs processes units ./former-servers
+# requires: sections files directories programs processes units ./former-servers ./diagnosis
 # Reads the state of the time daemons. Only running daemons are queried, because the tools of the others would fail to
 # connect.
 installed("systemctl") or give_up("systemctl is not installed: the time daemons cannot be listed", 127);
 # Data for the fix. "chronyd -p" prints the merged configuration and exits (chronyd(8)).
 $time_limit = 4;
-if (installed("chronyd")) {
+my @configuration = installed("chronyd") ? output("chronyd", "-p") : ();
+if (@configuration) {
     section("chronyd");
-    command_section("chrony-config", "chronyd", "-p");
+    section("chrony-config", @configuration);
 } else {
     section("chronyd", "", 127);
     command_section("packages", "dpkg-query", "-W", "-f", '${Package} ${db:Status-Status}\n', qw(chrony systemd-timesyncd ntpsec ntp openntpd));
@@ -37,8 +38,18 @@ if ($runs{chrony}) {
     if (defined $updated && ($sources[0] !~ /^.,\*,/m || time - $updated > 3600)) {
         command_section("chrony-activity", "chronyc", "-c", "activity");
         command_section("chrony-selection", "chronyc", "-c", "-n", "selectdata", "-a");
+        my @lines = chrony_source_lines($configuration[0] // "");
+        section("chrony-source-lines", join "\n", map { join "\t", @$_ } @lines);
+        name_lookup($lines[0][2]) if @lines && $sources[0] !~ /\S/;
+    }
+    # The reference ID of the only source that responds shows whether that server has a source itself.
+    my @responding = $sources[0] =~ /^(.,.,[^,]+),[^,]*,[^,]*,[1-7]/mg;
+    if (@responding == 1 && $responding[0] =~ /^\^,\*,(.+)/) {
+        my ($data) = output("chronyc", "-c", "-n", "ntpdata", "$1");
+        section("chrony-server-reference", $1) if $data =~ /^(?:[^,]*,){15}([0-9A-F]{8}),/;
     }
 }
+outgoing_rules();
 if ($runs{"systemd-timesyncd"}) {
     command_section("timedatectl", "timedatectl", "show", "-p", "NTPSynchronized");
     command_section("timesyncd", "timedatectl", "show-timesync");

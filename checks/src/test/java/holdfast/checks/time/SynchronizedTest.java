@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.base.text.HostName;
 import holdfast.checks.Queries;
+import holdfast.remote.probe.Sections;
 import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.FixRisk;
@@ -97,7 +98,8 @@ final class SynchronizedTest {
         on(chrony(offset, SOURCES)).passes("an offset of 99.5 ms");
         on(chrony(offset, SOURCES))
                 .under("time: { max_offset_ms: 99 }")
-                .fails("the clock is 99.5 ms off from 172.17.0.2, which exceeds the limit of 99 ms");
+                .fails("the clock is 99.5 ms off from 172.17.0.2, which exceeds the limit of 99 ms")
+                .advising("chronyc waitsync 0 0.099");
     }
 
     @Test
@@ -161,7 +163,8 @@ final class SynchronizedTest {
         String strays = section("strays", "chronyd (process 4711)");
         on(chrony(TRACKING, SOURCES).replace(section("strays", ""), strays))
                 .fails("chronyd (process 4711) is running outside its systemd service and conflicts with chrony")
-                .refusesToFix("chronyd (process 4711) may have been started intentionally");
+                .refusesToFix("chronyd (process 4711) may have been started intentionally")
+                .advising("kill 4711");
         on(node(Set.of()).replace(section("strays", ""), strays)).fails("will not start at the next boot");
     }
 
@@ -437,7 +440,8 @@ final class SynchronizedTest {
                 "chrony-config", "Fatal error : Invalid directive at line 48 in file /etc/chrony/chrony.conf", 1);
         on(node(Set.of()).replaceFirst("(?s)#: chrony-config.*?#= 0\n", broken))
                 .refusesToFix("line 48")
-                .advising("chronyd -p")
+                .advising("correct line 48 of /etc/chrony/chrony.conf")
+                .advising("fix --checks time.synchronized")
                 .notAdvising("UDP");
     }
 
@@ -674,7 +678,7 @@ final class SynchronizedTest {
                 .map(Object::toString)
                 .containsExactly(
                         "allow UDP port 123 from the node to a working server, and list that in the policy:\nholdfast policy add time.servers SERVER",
-                        "correct the names or the node's DNS servers, or list IP addresses in the policy:\nholdfast policy add time.servers ADDRESS");
+                        "correct the names or the DNS servers in /etc/resolv.conf, or list IP addresses in the policy:\nholdfast policy add time.servers ADDRESS");
     }
 
     @Test
@@ -1030,5 +1034,93 @@ final class SynchronizedTest {
                 .file(ChronyFix.FILE, "server a.test iburst nts\nserver b.test iburst # nts\nserver c.test key 1\n");
 
         assertThat(Queries.run(ChronyFix.KEEPS_AUTHENTICATION.command(), root)).containsExactly("a.test", "c.test");
+    }
+
+    // ------------------------------------------------------------------ a server without a source
+
+    private static final String OWN_CLOCK =
+            "the only time server in use runs on its own clock, without an upstream source (%s)";
+
+    @Test
+    void passSaysThatTheOnlyServerRunsOnItsOwnClock() {
+        on(section("chrony-server-reference", "7F7F0101") + chrony(TRACKING, SOURCES))
+                .passes()
+                .observed(OWN_CLOCK.formatted("chronyc ntpdata"));
+        on(NTPSEC.replace(".GPS.", "127.127.1.1").replace("12   64  377", "12   64    0"))
+                .passes()
+                .observed(OWN_CLOCK.formatted("ntpq -pn"));
+        on(node(
+                        Set.of("systemd-timesyncd"),
+                        section("timesyncd", TIMESYNC.replace("Ignored", "Reference=LOCL, Ignored")),
+                        section("timesyncd-last", Long.toString(NOW))))
+                .observed(OWN_CLOCK.formatted("timedatectl timesync-status"));
+    }
+
+    @Test
+    void serverWithASourceOrBesideAnotherGetsNoRemark() {
+        List<String> states = List.of(
+                section("chrony-server-reference", "C0000201") + chrony(TRACKING, SOURCES),
+                NTPSEC.replace(".GPS.", "127.127.1.1"));
+        for (String state : states) {
+            assertThat(TimeState.parse(Sections.parse(state)).statuses().values())
+                    .noneMatch(status -> status.orThrow().restsOnLocalClock());
+        }
+    }
+
+    // ------------------------------------------------------------------ causes of a missing source
+
+    private static final String SITE_SOURCE =
+            section("chrony-source-lines", "/etc/chrony/sources.d/a.sources\t2\tntp.test\tplain");
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            no-response  | do not respond       | 192.0.2.53 in line 3 of /etc/resolv.conf
+            unknown-name | do not know that name | ntp.test in line 2 of /etc/chrony/sources.d/a.sources
+            resolves     | can resolve that name | systemctl restart chrony
+            """)
+    void unresolvedSourceGetsTheAdviceForItsCause(String lookup, String why, String advice) {
+        String dns = section("name-lookup", lookup) + section("name-servers", "3\t192.0.2.53");
+        on(chrony(NOT_SYNCHRONIZED, "") + SITE_SOURCE + dns)
+                .fails("not synchronized")
+                .refusesToFix(why)
+                .advising(advice)
+                .advising("systemctl restart chrony");
+    }
+
+    @Test
+    void deadSourceIsNamedWithItsLine() {
+        on(chrony(NOT_SYNCHRONIZED, UNREACHABLE_SOURCES) + SITE_SOURCE)
+                .refusesToFix("ntp.test in line 2 of /etc/chrony/sources.d/a.sources")
+                .advising("fix --checks time.synchronized");
+    }
+
+    private static final String DROPS_OUTPUT = section("cluster.fw", "[OPTIONS]\nenable: 1\npolicy_out: DROP\n");
+
+    @Test
+    void outputPolicyThatBlocksNtpIsNamedWithTheRuleToAdd() {
+        on(chrony(NOT_SYNCHRONIZED, UNREACHABLE_SOURCES) + DROPS_OUTPUT)
+                .fails("not synchronized")
+                .refusesToFix("blocks outgoing NTP with 'policy_out: DROP' in line 3 of /etc/pve/firewall/cluster.fw")
+                .advising("'OUT NTP(ACCEPT)'")
+                .advising("systemctl restart chrony")
+                .notAdvising("DNS")
+                .notAdvising("time.servers");
+        on(chrony(NOT_SYNCHRONIZED, "") + SITE_SOURCE + DROPS_OUTPUT)
+                .advising("'OUT NTP(ACCEPT)'")
+                .advising("'OUT DNS(ACCEPT)'");
+    }
+
+    @Test
+    void firewallIsNamedForThePolicyServersOfASynchronizedChrony(@TempDir Path root) {
+        ScriptNode node = chronyPolling(root, "other.test," + NEVER, "Timeout reached");
+        withSources(chrony(TRACKING, SOURCES) + DROPS_OUTPUT, "chrony", node)
+                .refusesToFix("'policy_out: DROP'")
+                .advising("fix --checks time.synchronized");
+    }
+
+    @Test
+    void firewallIsNotNamedForASourceThatResponds() {
+        on(chrony(NOT_SYNCHRONIZED, "^,x,192.0.2.1,2,6,377,9") + DROPS_OUTPUT).notAdvising("NTP(ACCEPT)");
+        on(DROPS_OUTPUT + chrony(TRACKING, SOURCES)).passes();
     }
 }

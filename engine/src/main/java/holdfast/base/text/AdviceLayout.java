@@ -29,7 +29,7 @@ public record AdviceLayout(String instruction, String command) {
             corosync-keygen corosync-qdevice-tool corosync-qnetd-tool corosync-quorumtool cp curl cut
             debconf-set-selections df diff dpkg du echo fail2ban-client false findmnt fuser getent git grep ha-manager holdfast hostnamectl
             ifreload install ip ip6tables ip6tables-legacy ip6tables-nft iptables iptables-legacy iptables-nft
-            iptables-save journalctl loginctl ls lsblk lvconvert lvextend lvs mdadm mount multipath mv nft
+            iptables-save journalctl kill loginctl ls lsblk lvconvert lvextend lvs mdadm mount multipath mv nft
             openssl pam-auth-update passwd pct postqueue printf proxmox-backup-client proxmox-boot-tool
             pve-firewall pve8to9 pveceph pvecm pvenode pvesh pvesm pvesr pvesubscription pveum qm readlink rm
             scp sed setfacl setpriv sgdisk sh sha256sum shutdown sleep smartctl sort ss ssh ssh-copy-id ssh-keygen ssh-keyscan sshd
