@@ -7,7 +7,6 @@ import holdfast.base.text.TextSize;
 import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.RowFormat;
 import holdfast.remote.probe.Sections;
-import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
 
@@ -19,11 +18,14 @@ import java.util.Optional;
  * @param lines the assignments in {@link #SETTINGS}
  * @param addresses the node's own; read only if LISTEN_IP is set
  */
-record ApiDiagnosis(String lastError, boolean isErrorOutdated, List<SettingLine> lines, List<InetAddress> addresses) {
+record ApiDiagnosis(String lastError, boolean isErrorOutdated, List<SettingLine> lines, List<Cidr> addresses) {
 
     static final String SETTINGS = "/etc/default/pveproxy";
 
     static final ApiDiagnosis NONE = new ApiDiagnosis("", false, List.of(), List.of());
+
+    private static final List<Cidr> WILDCARDS =
+            List.of(Cidr.parse("0.0.0.0").orElseThrow(), Cidr.parse("::").orElseThrow());
 
     record SettingLine(
             int number, @FieldSyntax("[A-Z0-9_]{1,40}") String name) {}
@@ -37,7 +39,7 @@ record ApiDiagnosis(String lastError, boolean isErrorOutdated, List<SettingLine>
                 sections.text("own-addresses")
                         .orElse("")
                         .lines()
-                        .flatMap(line -> Cidr.address(line).stream())
+                        .flatMap(line -> Cidr.parse(line).stream())
                         .toList());
     }
 
@@ -62,7 +64,8 @@ record ApiDiagnosis(String lastError, boolean isErrorOutdated, List<SettingLine>
     boolean lacks(String address) {
         return !addresses.isEmpty()
                 && Cidr.address(address)
-                        .filter(ip -> !ip.isAnyLocalAddress() && !ip.isLoopbackAddress() && !addresses.contains(ip))
+                        .map(Cidr::of)
+                        .filter(ip -> !ip.isLoopback() && !WILDCARDS.contains(ip) && !addresses.contains(ip))
                         .isPresent();
     }
 }

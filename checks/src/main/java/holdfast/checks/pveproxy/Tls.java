@@ -162,7 +162,8 @@ public final class Tls implements Check.OfNode<Tls.Facts> {
         if (!facts.files().matches(files -> serves(endpoint, files))) {
             return Remedy.refused(
                     "a reload would replace the certificate being served with a different one, so the certificate must be fixed first",
-                    "see certificate.served");
+                    Advice.holdfast(
+                            "see certificate.served, and follow its advice", "scan --checks certificate.served"));
         }
         Remedy.Steps typical = steps(endpoint, DefaultCiphers.ALL);
         return ciphers(endpoint).isEmpty()

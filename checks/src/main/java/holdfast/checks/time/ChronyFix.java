@@ -180,6 +180,7 @@ public final class ChronyFix {
         return FirewallObstacle.of(facts, servers)
                 .filter(_ -> isSilent)
                 .<Remedy>map(refusal -> refusal)
+                .or(() -> TimeObstacles.ofNameServers(state.diagnosis(), servers))
                 .or(() -> TimeObstacles.ofTrial(facts, servers));
     }
 

@@ -5,7 +5,6 @@ import holdfast.checks.time.OutgoingRules.Block;
 import holdfast.checks.time.OutgoingRules.Query;
 import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Remedy;
-import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +29,7 @@ final class FirewallObstacle {
             state.chrony().polled().forEach(source -> names.add(source.address()));
             state.formerServers().orElse(List.of()).forEach(server -> names.add(server.name()));
         }
-        List<InetAddress> addresses = addresses(names.stream());
+        List<Cidr> addresses = addresses(names.stream());
         List<Block> blocks = new ArrayList<>();
         state.firewall().blocking(Query.NTP, addresses).ifPresent(blocks::add);
         if (addresses.isEmpty()) {
@@ -51,8 +50,8 @@ final class FirewallObstacle {
         return Optional.of(new Remedy.Refused(reason, steps, Optional.empty()));
     }
 
-    private static List<InetAddress> addresses(Stream<String> names) {
-        return names.flatMap(name -> Cidr.address(name).stream()).toList();
+    private static List<Cidr> addresses(Stream<String> names) {
+        return names.flatMap(name -> Cidr.parse(name).stream()).toList();
     }
 
     /** The API inserts a new rule before all others. */

@@ -6,7 +6,6 @@ import holdfast.base.text.TextSize;
 import holdfast.checks.firewall.FirewallFile;
 import holdfast.checks.firewall.FirewallFile.Rule;
 import holdfast.remote.probe.Sections;
-import java.net.InetAddress;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -70,19 +69,19 @@ record OutgoingRules(FirewallFile cluster, FirewallFile host, int policyLine) {
     }
 
     /** Returns what blocks the query to one of these servers, or to any server if no address is known. */
-    Optional<Block> blocking(Query query, List<InetAddress> servers) {
+    Optional<Block> blocking(Query query, List<Cidr> servers) {
         boolean isEnabled = !cluster.options().getOrDefault("enable", "0").equals("0")
                 && !host.options().getOrDefault("enable", "1").equals("0");
-        Stream<Optional<InetAddress>> destinations = servers.isEmpty()
+        Stream<Optional<Cidr>> destinations = servers.isEmpty()
                 ? Stream.of(Optional.empty())
-                : servers.stream().filter(server -> !server.isLoopbackAddress()).map(Optional::of);
+                : servers.stream().filter(server -> !server.isLoopback()).map(Optional::of);
         return isEnabled
                 ? destinations.flatMap(to -> decide(query, to).stream()).findFirst()
                 : Optional.empty();
     }
 
     /** The host's rules come before the datacenter's (pve-firewall, Firewall.pm). */
-    private Optional<Block> decide(Query query, Optional<InetAddress> to) {
+    private Optional<Block> decide(Query query, Optional<Cidr> to) {
         for (Rule listed :
                 Stream.concat(host.rules().stream(), cluster.rules().stream()).toList()) {
             for (Rule rule : outgoing(listed)) {
@@ -116,7 +115,7 @@ record OutgoingRules(FirewallFile cluster, FirewallFile host, int policyLine) {
                 .toList();
     }
 
-    private Match match(Rule rule, Query query, Optional<InetAddress> to) {
+    private Match match(Rule rule, Query query, Optional<Cidr> to) {
         Stream<Match> parameters = rule.parameters().entrySet().stream().map(parameter -> switch (parameter.getKey()) {
             case "log" -> Match.ALWAYS;
             case "proto" -> Match.of(parameter.getValue().matches("(?i)udp|17"));
@@ -141,7 +140,7 @@ record OutgoingRules(FirewallFile cluster, FirewallFile host, int policyLine) {
         return ends.getFirst() <= query.port && query.port <= ends.getLast();
     }
 
-    private Match destination(String text, InetAddress address) {
+    private Match destination(String text, Cidr address) {
         String name = text.toLowerCase(Locale.ROOT).replaceFirst("^[+]?(?:dc/)?", "");
         List<FirewallFile.Entry> set = cluster.sets().get(name);
         if (text.startsWith("+")) {
@@ -151,12 +150,12 @@ record OutgoingRules(FirewallFile cluster, FirewallFile host, int policyLine) {
         }
         Cidr alias = cluster.aliases().get(name);
         return alias != null
-                ? Match.of(alias.contains(address))
+                ? Match.of(alias.covers(address))
                 : covers(items(text).map(Cidr::enclosing).toList(), address);
     }
 
-    private static Match covers(List<Optional<Cidr>> networks, InetAddress address) {
-        if (networks.stream().flatMap(Optional::stream).anyMatch(network -> network.contains(address))) {
+    private static Match covers(List<Optional<Cidr>> networks, Cidr address) {
+        if (networks.stream().flatMap(Optional::stream).anyMatch(network -> network.covers(address))) {
             return Match.ALWAYS;
         }
         return networks.contains(Optional.<Cidr>empty()) ? Match.POSSIBLY : Match.NEVER;

@@ -9,7 +9,6 @@ import holdfast.model.policy.PolicyKeys;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Remedy;
-import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -121,7 +120,7 @@ sealed interface TimeFault {
             return daemon.equals("chrony")
                     ? Advice.onNode(
                             "never step the clock of a running cluster member; wait until chrony has slewed it, by at most 5 seconds per minute",
-                            "chronyc waitsync 0 " + BigDecimal.valueOf(limit, 3).toPlainString())
+                            "chronyc waitsync 0 %d.%03d".formatted(limit / 1000, limit % 1000))
                     : "wait for the time daemon to slew the clock, then scan again; never step the clock of a running cluster member";
         }
     }

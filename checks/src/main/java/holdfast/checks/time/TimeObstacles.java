@@ -1,5 +1,6 @@
 package holdfast.checks.time;
 
+import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
@@ -169,6 +170,15 @@ record TimeObstacles(
                         "the new time servers differ from the present ones by more than 0.5 s, so they would move the clock",
                         CORRECT_SERVERS));
         };
+    }
+
+    /** Refuses the policy's servers if they all need DNS servers that do not work. */
+    static Optional<Remedy> ofNameServers(SourceDiagnosis diagnosis, List<String> servers) {
+        boolean hasOnlyNames = !servers.isEmpty()
+                && servers.stream().allMatch(server -> Cidr.parse(server).isEmpty());
+        return hasOnlyNames && diagnosis.lookup() == SourceDiagnosis.Lookup.NO_RESPONSE
+                ? Optional.of(unresolved(servers, diagnosis))
+                : Optional.empty();
     }
 
     static Remedy silent(Synchronized.Facts facts, List<String> servers) {

@@ -1,10 +1,11 @@
 # requires: sections files directories programs
 # Reads what explains why a time daemon has no source. It decides no result, so a file that cannot be read is omitted.
 
+# Returns the number and the captures of each line that matches.
 sub matching_lines {
     my ($file, $pattern) = @_;
     my @lines = split /\n/, slurp($file) // "";
-    return map { $lines[$_ - 1] =~ $pattern ? [$_, $1, $2 // ""] : () } 1 .. @lines;
+    return grep { @$_ > 1 } map { [$_, $lines[$_ - 1] =~ $pattern] } 1 .. @lines;
 }
 
 # Rows: FILE, LINE, NAME, and whether the source uses NTS. "chronyd -p" shows neither files nor the source directories.

@@ -3,10 +3,10 @@ package holdfast.checks.time;
 import static holdfast.testkit.SectionOutput.section;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.base.text.Cidr;
 import holdfast.checks.time.OutgoingRules.Block;
 import holdfast.checks.time.OutgoingRules.Query;
 import holdfast.remote.probe.Sections;
-import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -30,7 +30,7 @@ final class OutgoingRulesTest {
 
     private static Optional<Block> blocking(String cluster, String host, String server) {
         return OutgoingRules.parse(Sections.parse(section("cluster.fw", cluster) + section("host.fw", host)))
-                .blocking(Query.NTP, List.of(InetAddress.ofLiteral(server)));
+                .blocking(Query.NTP, List.of(Cidr.parse(server).orElseThrow()));
     }
 
     @ParameterizedTest

@@ -1088,6 +1088,16 @@ final class SynchronizedTest {
     }
 
     @Test
+    void deadNameServerIsAlsoNamedForThePolicyServers() {
+        String dns = section("name-lookup", "no-response") + section("name-servers", "3\t192.0.2.53");
+        on(chrony(NOT_SYNCHRONIZED, "") + SITE_SOURCE + dns)
+                .under("time: { servers: [ntp.test] }")
+                .advising("192.0.2.53 in line 3 of /etc/resolv.conf")
+                .under(TWO_SERVERS)
+                .fixedBy(steps -> assertThat(steps.changes()).containsAll(WRITTEN));
+    }
+
+    @Test
     void deadSourceIsNamedWithItsLine() {
         on(chrony(NOT_SYNCHRONIZED, UNREACHABLE_SOURCES) + SITE_SOURCE)
                 .refusesToFix("ntp.test in line 2 of /etc/chrony/sources.d/a.sources")
