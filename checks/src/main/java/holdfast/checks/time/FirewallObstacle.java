@@ -6,7 +6,9 @@ import holdfast.checks.time.OutgoingRules.Query;
 import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Remedy;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -44,10 +46,16 @@ final class FirewallObstacle {
                 new ArrayList<>(blocks.stream().map(FirewallObstacle::allow).toList());
         steps.add(Advice.onNode("wait until the firewall has loaded its files", "sleep 15"));
         steps.addAll(lastSteps(state, servers));
-        String reason = blocks.stream()
-                .map(block -> "the node's firewall blocks outgoing %s with %s".formatted(block.query(), block.cause()))
-                .collect(Collectors.joining("; "));
-        return Optional.of(new Remedy.Refused(reason, steps, Optional.empty()));
+        return Optional.of(new Remedy.Refused(describe(blocks), steps, Optional.empty()));
+    }
+
+    private static String describe(List<Block> blocks) {
+        Map<String, String> queriesByCause = new LinkedHashMap<>();
+        blocks.forEach(block ->
+                queriesByCause.merge(block.cause(), block.query().name(), (one, other) -> one + " and " + other));
+        return queriesByCause.entrySet().stream()
+                .map(entry -> "%s with %s".formatted(entry.getValue(), entry.getKey()))
+                .collect(Collectors.joining(", and ", "the node's firewall blocks outgoing ", ""));
     }
 
     private static List<Cidr> addresses(Stream<String> names) {

@@ -133,13 +133,15 @@ record TimeObstacles(
     /** Refuses a file in the source directory if a running chrony would not load it. */
     static Optional<Remedy> ofConfiguration(TimeState.Chrony chrony) {
         if (chrony.readsSources() instanceof Reading.Unknown(var why)) {
-            Matcher line = REJECTED_LINE.matcher(why);
+            // Without its time stamp, the error is the same on all nodes that have this file.
+            String error = why.replaceFirst("^.*?Fatal error : ", "").replaceFirst(" \\(exit status \\d+\\)$", "");
+            Matcher line = REJECTED_LINE.matcher(error);
             String correction = line.find()
                     ? "correct line %s of %s, until this prints no error"
                             .formatted(line.group("number"), line.group("file"))
                     : "correct the files in /etc/chrony, until this prints no error";
             return Optional.of(Remedy.refused(
-                    "chronyd rejects its configuration: " + why,
+                    "chrony rejects its configuration: " + error,
                     Advice.onNode(correction, "chronyd -p >/dev/null"),
                     FIX));
         }

@@ -439,7 +439,7 @@ final class SynchronizedTest {
         String broken = section(
                 "chrony-config", "Fatal error : Invalid directive at line 48 in file /etc/chrony/chrony.conf", 1);
         on(node(Set.of()).replaceFirst("(?s)#: chrony-config.*?#= 0\n", broken))
-                .refusesToFix("line 48")
+                .refusesToFix("its configuration: Invalid directive at line 48")
                 .advising("correct line 48 of /etc/chrony/chrony.conf")
                 .advising("fix --checks time.synchronized")
                 .notAdvising("UDP");
