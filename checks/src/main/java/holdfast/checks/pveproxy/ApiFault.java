@@ -136,9 +136,9 @@ sealed interface ApiFault {
                     .comparedOn("http-status", status.substring(0, Math.min(3, status.length())))
                     .expected(LIST_OF_REALMS)
                     .actual(status)
-                    .remedy(
-                            unknownCause(
-                                    "list the modules that an add-on has changed, and reinstall their packages: dpkg -V | grep /usr/share/perl5/"));
+                    .remedy(unknownCause(
+                            "list the modules that an add-on has changed: dpkg -V | grep /usr/share/perl5/",
+                            "if that lists a file, restore it: apt install --reinstall $(dpkg -S FILE | cut -d: -f1)"));
         }
     }
 
@@ -213,12 +213,14 @@ sealed interface ApiFault {
         return error.isEmpty() ? "no response within the time limit" : error;
     }
 
-    private static Remedy unknownCause(String search) {
-        return Remedy.refused(
+    private static Remedy unknownCause(String... search) {
+        List<CharSequence> steps = new ArrayList<>(List.of("journalctl -u pveproxy -n 50"));
+        steps.addAll(List.of(search));
+        steps.add(RESTART);
+        return new Remedy.Refused(
                 "the services are running but the API does not work, and a restart would hide the cause",
-                "journalctl -u pveproxy -n 50",
-                search,
-                RESTART);
+                steps,
+                Optional.empty());
     }
 
     /** @param correction empty if pveproxy only has to load its settings */

@@ -221,7 +221,8 @@ final class ListeningTest {
     @Test
     void serverErrorFails() {
         on(api().http("500 ipcc_send_rec[1] failed: Connection refused"))
-                .fails("the API returns HTTP 500 ipcc_send_rec[1] failed: Connection refused");
+                .fails("the API returns HTTP 500 ipcc_send_rec[1] failed: Connection refused")
+                .advising("apt install --reinstall");
     }
 
     @Test
