@@ -44,6 +44,8 @@ is_synchronized() {
 last_error() {
     not_compiled="syntax error|Can't (locate|find string)|Global symbol|(Missing|Unmatched) right|[^ ]+ did not return a true"
     not_started="start failed - |(/[^ ]+: )?(unable|failed) to |'[^']*' was not accepted as a valid cipher"
+    # The tasks of pvedaemon log their own errors under its name.
+    [ "$1" = pveproxy ] || not_started='start failed - '
     journalctl -q -b -t "$1" -o short-unix | sed -n 's/^\([0-9.]*\) [^ ]* [^ ]*: /\1 /p' |
         grep -avE '^[^ ]+ (authentication failure|problem with client)' | tail -n 30 |
         grep -aE "^[^ ]+ ($not_started|$not_compiled|(re)?starting server)" | tail -n 1 | grep -av 'starting server' | cut -c 1-320

@@ -24,10 +24,13 @@ import holdfast.remote.probe.Partial;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.remedy.Advice;
+import holdfast.remote.remedy.ServiceLoads;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -205,11 +208,18 @@ public final class BreakGlass implements Check.OfNode<BreakGlass.State> {
                 .advice(advice);
     }
 
-    /** Of equal steps the last one stays, so that one reload follows all edits. */
+    /** Of equal steps the first one stays, except that one reload follows the edits for all users. */
     private static List<Advice> advice(List<BreakGlassUser> failed) {
-        List<Advice> steps =
-                failed.stream().flatMap(user -> user.advice().stream()).toList();
-        return steps.reversed().stream().distinct().toList().reversed();
+        SequencedSet<Advice> steps = new LinkedHashSet<>();
+        for (Advice step :
+                failed.stream().flatMap(user -> user.advice().stream()).toList()) {
+            if (step.loads().equals(ServiceLoads.NONE)) {
+                steps.add(step);
+            } else {
+                steps.addLast(step);
+            }
+        }
+        return List.copyOf(steps);
     }
 
     private static Verdict keysOnlyInPmxcfs(List<BreakGlassUser> users, Configuration configuration) {

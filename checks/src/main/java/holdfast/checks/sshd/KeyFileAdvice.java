@@ -47,14 +47,19 @@ record KeyFileAdvice(EmergencyLogin login) {
                 login.sshd().reloadAdvice());
     }
 
+    /** Returns the command that adds a key to a quoted path. The file may lack its final newline. */
+    static String appending(String file) {
+        return "printf '\\n%s\\n' 'PUBLIC_KEY' >> " + file;
+    }
+
     private static Advice append(String key, String user, String path, boolean isInHome) {
         String file = Shell.word(path);
         String directory = Shell.word(parent(path));
         String owner = Shell.word(user);
         String command = isInHome
-                ? "install -d -m 700 -o %s %s && echo 'PUBLIC_KEY' >> %s && chown %s %s"
-                        .formatted(owner, directory, file, owner, file)
-                : "install -d %s && echo 'PUBLIC_KEY' >> %s && chmod 644 %s".formatted(directory, file, file);
+                ? "install -d -m 700 -o %s %s && %s && chown %s %s"
+                        .formatted(owner, directory, appending(file), owner, file)
+                : "install -d %s && %s && chmod 644 %s".formatted(directory, appending(file), file);
         return Advice.onNode("authorize %s for %s".formatted(key, user), command);
     }
 

@@ -13,21 +13,23 @@ import java.util.Set;
 /** The manual steps for keys that the fix of {@link AuthorizedKeys} does not remove. */
 final class KeyRemovalAdvice {
 
+    private static final String KEPT_KEYS = "/root/authorized_keys.new";
+
     private KeyRemovalAdvice() {}
 
-    /** A file has no fingerprints, so the step has a command only if the key's comment identifies its line. */
+    /**
+     * Only the fingerprint identifies the line, because a new key from the same machine has the same comment. The awk
+     * script keeps each line for which grep does not find that fingerprint.
+     */
     static Advice deletion(String verb, FailingKey failing) {
         String path = failing.file().path();
-        String comment = failing.key().comment();
-        String instruction = "%s %s from %s".formatted(verb, failing.key().describe(), path);
-        boolean isUnique = failing.file().keys().stream()
-                .filter(key -> !key.fingerprint().equals(failing.fingerprint()))
-                .noneMatch(key -> key.comment().endsWith(comment));
-        if (!isUnique || !comment.matches("[\\w@. -]{1,100}")) {
-            return Advice.of(instruction + "; this lists the keys in their order: ssh-keygen -lf " + Shell.word(path));
-        }
-        String script = "/\\s%s\\s*$/d".formatted(comment.replace(".", "\\."));
-        return Advice.onNode(instruction, "sed -i %s %s".formatted(Shell.quote(script), Shell.word(path)));
+        String fingerprint = failing.fingerprint().replaceAll("[^\\w+/:]", "");
+        String script =
+                "{ c = \"ssh-keygen -lf - 2>/dev/null | grep -qwF %s\"; print | c } close(c)".formatted(fingerprint);
+        return Advice.onNode(
+                "%s %s from %s".formatted(verb, failing.key().describe(), path),
+                "awk %1$s %2$s >%3$s && cat %3$s >%2$s && rm %3$s"
+                        .formatted(Shell.quote(script), Shell.word(path), KEPT_KEYS));
     }
 
     static List<Advice> replacement(List<FailingKey> weak) {
@@ -36,7 +38,7 @@ final class KeyRemovalAdvice {
         weak.stream()
                 .map(failing -> Shell.word(failing.file().path()))
                 .distinct()
-                .forEach(file -> steps.add(Advice.onNode("add the new public key", "echo 'PUBLIC_KEY' >> " + file)));
+                .forEach(file -> steps.add(Advice.onNode("add the new public key", KeyFileAdvice.appending(file))));
         steps.add(PolicyEntry.add(PolicyKeys.SSHD_AUTHORIZED_KEYS, PolicyEntry.Placeholder.FINGERPRINT)
                 .step("approve the new key in the policy"));
         weak.forEach(
@@ -63,9 +65,11 @@ final class KeyRemovalAdvice {
                             .formatted(node, file, node),
                     "ssh-keygen -lf /root/.ssh/id_rsa.pub");
         }
+        // On another member, the command would replace this member's key with the wrong one.
+        String guard = "test \"$(hostname -s)\" = %s && test -s /root/.ssh/id_rsa.pub".formatted(Shell.word(node));
         return Advice.onNode(
                 "on %s, replace the keys root@%s with its current one".formatted(node, node),
-                "sed -Ei '/ssh-rsa \\S+ root@%s(\\.|\\s*$)/d' %s && cat /root/.ssh/id_rsa.pub >> %s"
-                        .formatted(node, file, file));
+                "%s && sed -Ei '/ssh-rsa \\S+ root@%s(\\.|\\s*$)/d' %s && cat /root/.ssh/id_rsa.pub >> %s"
+                        .formatted(guard, node, file, file));
     }
 }

@@ -98,7 +98,9 @@ record ObstacleAdvice(EmergencyLogin login, Policy policy) {
     /** Proxmox VE does not install sudo. */
     private static List<Advice> grantingSudo(String user) {
         return List.of(
-                Advice.onNode("install sudo where it is missing", "test -x /usr/bin/sudo || apt-get install sudo"),
+                Advice.onNode(
+                        "install sudo where it is missing",
+                        "test -x /usr/bin/sudo || { apt-get update; apt-get install sudo; }"),
                 sudoRule(user));
     }
 
@@ -130,7 +132,9 @@ record ObstacleAdvice(EmergencyLogin login, Policy policy) {
                 || line.filter(found -> found.match().matches("(?i).*\\b(address|host)\\b.*"))
                         .isPresent();
         UserBlock block = new UserBlock(login.sshd().written(), user(), limitsSources ? source() : "");
-        steps.add(block.overriding(setting.keyword, setting.admitting, line));
+        Advice edit = block.overriding(setting.keyword, setting.admitting, line);
+        boolean dropsFactor = setting == Setting.AUTHENTICATION_METHODS;
+        steps.add(dropsFactor ? edit.prefixed("if one factor is enough for this login, ") : edit);
         steps.add(login.sshd().reloadAdvice());
         return steps;
     }

@@ -18,7 +18,7 @@ final class FirewallObstacle {
 
     private FirewallObstacle() {}
 
-    /** For sources that are known not to respond. Those of a synchronized daemon do, so only the policy's count then. */
+    /** For sources that are known not to respond. If the policy lists servers, only these count. */
     static Optional<Remedy.Refused> of(Synchronized.Facts facts, List<String> servers) {
         TimeState state = facts.state();
         boolean isSynchronized = state.active().stream().anyMatch(state::isSynchronized);
@@ -27,7 +27,7 @@ final class FirewallObstacle {
                 .toOptional()
                 .ifPresent(found ->
                         servers.forEach(server -> names.addAll(found.addresses().getOrDefault(server, List.of()))));
-        if (!isSynchronized) {
+        if (!isSynchronized && servers.isEmpty()) {
             state.chrony().polled().forEach(source -> names.add(source.address()));
             state.formerServers().orElse(List.of()).forEach(server -> names.add(server.name()));
         }

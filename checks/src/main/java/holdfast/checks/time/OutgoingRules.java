@@ -68,16 +68,17 @@ record OutgoingRules(FirewallFile cluster, FirewallFile host, int policyLine) {
                 policyLine);
     }
 
-    /** Returns what blocks the query to one of these servers, or to any server if no address is known. */
+    /** Returns what blocks the query to all of these servers, or to any server if no address is known. */
     Optional<Block> blocking(Query query, List<Cidr> servers) {
         boolean isEnabled = !cluster.options().getOrDefault("enable", "0").equals("0")
                 && !host.options().getOrDefault("enable", "1").equals("0");
         Stream<Optional<Cidr>> destinations = servers.isEmpty()
                 ? Stream.of(Optional.empty())
                 : servers.stream().filter(server -> !server.isLoopback()).map(Optional::of);
-        return isEnabled
-                ? destinations.flatMap(to -> decide(query, to).stream()).findFirst()
-                : Optional.empty();
+        List<Optional<Block>> decisions =
+                destinations.map(to -> decide(query, to)).toList();
+        boolean blocksAll = !decisions.isEmpty() && decisions.stream().allMatch(Optional::isPresent);
+        return isEnabled && blocksAll ? decisions.getFirst() : Optional.empty();
     }
 
     /** The host's rules come before the datacenter's (pve-firewall, Firewall.pm). */

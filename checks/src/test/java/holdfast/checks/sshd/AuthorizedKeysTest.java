@@ -149,17 +149,19 @@ final class AuthorizedKeysTest {
     }
 
     @Test
-    void commandDeletesAKeyOnlyIfNoOtherHasItsComment() {
+    void commandDeletesAKeyByItsFingerprintAndNotByItsComment() {
         String weak = key("RSA", 2048, "SHA256:weak", "", "bob@old.example");
-        on(with(weak)).advising("sed -i '/\\sbob@old\\.example\\s*$/d' " + SHARED);
-        on(with(weak, key("ED25519", 256, "SHA256:new", "", "bob@old.example"))).notAdvising("sed ");
-        on(with(key("RSA", 2048, "SHA256:weak", "", "x/e rm"))).notAdvising("sed ");
+        on(with(weak, key("ED25519", 256, "SHA256:new", "", "bob@old.example")))
+                .advising("grep -qwF SHA256:weak")
+                .notAdvising("grep -qwF SHA256:new")
+                .notAdvising("sed ");
     }
 
     @Test
     void memberReplacesItsKeysUnlessOneOfThemIsApproved() {
         on(with(key("RSA", 4096, "SHA256:other", "member", "root@pve2")))
                 .advising("on pve2, replace the keys root@pve2")
+                .advising("test \"$(hostname -s)\" = pve")
                 .advising("cat /root/.ssh/id_rsa.pub >> " + SHARED);
         on(with(key("RSA", 4096, ANNAS, "member", "root@pve2")))
                 .under(LIST.formatted(ANNAS))

@@ -65,6 +65,15 @@ final class OutgoingRulesTest {
     }
 
     @Test
+    void firewallIsNotTheCauseWhileItAllowsOneOfTheServers() {
+        Sections files = Sections.parse(section("cluster.fw", CLUSTER + "OUT NTP(ACCEPT) -dest 192.0.2.2"));
+        List<Cidr> servers = List.of(
+                Cidr.parse("192.0.2.1").orElseThrow(), Cidr.parse("192.0.2.2").orElseThrow());
+
+        assertThat(OutgoingRules.parse(files).blocking(Query.NTP, servers)).isEmpty();
+    }
+
+    @Test
     void groupOfTheHostComesBeforeTheRulesOfTheDatacenter() {
         assertThat(blocking(CLUSTER + "OUT NTP(ACCEPT)", "[RULES]\nGROUP closed", "192.0.2.1"))
                 .contains(new Block(

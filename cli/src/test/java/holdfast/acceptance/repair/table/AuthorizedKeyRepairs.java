@@ -60,7 +60,8 @@ final class AuthorizedKeyRepairs extends RepairTable {
 
     @RepairRow(check = CHECK, fault = "weak-key")
     void administratorHasAShortRsaKey() {
-        Path weak = authorize(2048, "alice@old.example");
+        // A new key from the same machine has the same comment.
+        Path weak = authorize(2048, "new-key");
         approvePresentKeys();
         String publicKey = holdfast.files().createKey("new-key");
         Path strong = holdfast.files().directory().resolve("new-key");
