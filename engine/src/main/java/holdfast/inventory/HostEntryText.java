@@ -1,5 +1,6 @@
 package holdfast.inventory;
 
+import holdfast.base.yaml.YamlEditor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -127,6 +128,16 @@ public final class HostEntryText {
     public void remove() {
         boolean hasKeyComment = at > 0 && lines.get(at - 1).matches(" *# verified: .*");
         lines.subList(hasKeyComment ? at - 1 : at, end()).clear();
+    }
+
+    /** Returns the text with this entry moved out of its group; empty if that would have any other effect. */
+    public Optional<String> withoutGroup() {
+        String entry = String.join("\n", lines.subList(at, end())).stripIndent() + "\n";
+        HostEntryText rest = new HostEntryText(new ArrayList<>(lines), at, layout);
+        rest.remove();
+        return layout == Layout.INI
+                ? Optional.of(entry + rest.text())
+                : YamlEditor.add(rest.text(), List.of("all", "hosts"), entry);
     }
 
     private int end() {

@@ -18,8 +18,11 @@ import holdfast.model.proxmox.Quorum;
 import holdfast.model.quorum.ClusterState;
 import holdfast.model.quorum.ClusterState.RespondingMember;
 import holdfast.model.quorum.MemberState;
+import holdfast.model.quorum.SharedFileEdit;
+import holdfast.model.quorum.VoteAdvice;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.remedy.Remedy;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -108,14 +111,22 @@ public final class ClusterVotes implements Check.OfCluster<MemberState> {
         }
 
         private Remedy remedy() {
-            String absent = String.join(", ", members.getFirst().absent());
+            List<String> steps =
+                    new ArrayList<>(List.of("make sure that no other partition of the cluster is running"));
+            steps.addAll(VoteAdvice.ofRespondingAbsent(cluster));
+            String silent = String.join(", ", VoteAdvice.silentAbsent(cluster));
+            if (!silent.isEmpty()) {
+                steps.add("bring the missing members back online: " + silent);
+            }
+            steps.add("when all members are online, on %s: pvecm expected %d"
+                    .formatted(members.getFirst().node(), configured()));
+            if (!silent.isEmpty()) {
+                steps.add("or, if a member is permanently gone, remove it: pvecm delnode NAME");
+            }
             return MemberProbes.refused(
                     "%d votes are configured, and the expected vote count cannot be raised again until all of them are present"
                             .formatted(configured()),
-                    "make sure that no other partition of the cluster is running",
-                    "bring the missing members back online%s".formatted(absent.isEmpty() ? "" : ": " + absent),
-                    "when all members are online: pvecm expected %d".formatted(configured()),
-                    "or, if a member is permanently gone, remove it: pvecm delnode NAME");
+                    steps.toArray(String[]::new));
         }
     }
 
@@ -150,10 +161,11 @@ public final class ClusterVotes implements Check.OfCluster<MemberState> {
                     .remedy(remedy());
         }
 
-        private static Remedy remedy() {
+        private Remedy remedy() {
             return MemberProbes.refused(
                     "corosync.conf must be edited manually",
-                    "while all members are online, remove expected_votes from a copy of /etc/pve/corosync.conf, increase config_version, and move the copy into place");
+                    SharedFileEdit.steps(cluster, "remove expected_votes from the quorum section")
+                            .toArray(String[]::new));
         }
     }
 }

@@ -13,7 +13,9 @@ import holdfast.audit.check.Verdict;
 import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.CorosyncConf;
 import holdfast.model.quorum.ClusterState;
+import holdfast.model.quorum.ConfigAdvice;
 import holdfast.model.quorum.MemberState;
+import holdfast.model.quorum.SharedFileEdit;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.remedy.Remedy;
@@ -34,6 +36,8 @@ import java.util.stream.Collectors;
             "HomeSecExplorer Proxmox Hardening Guide 3.2"
         })
 public final class CorosyncEncryption implements Check.OfCluster<MemberState> {
+
+    private static final String KEY = "/etc/corosync/authkey";
 
     /** How the running corosync of one member protects its traffic, and whether its file enables encryption. */
     private record MemberProtection(String node, CorosyncConf.Protection running, boolean isEnabledInFile) {
@@ -85,7 +89,7 @@ public final class CorosyncEncryption implements Check.OfCluster<MemberState> {
         List<MemberProtection> unencrypted =
                 found.stream().filter(member -> !member.running().encrypted()).toList();
         if (!unencrypted.isEmpty()) {
-            return failure(unencrypted, found);
+            return failure(cluster, unencrypted, found);
         }
         if (!unread.isEmpty() || found.isEmpty()) {
             return unknown("the running corosync configuration could not be read on %s", String.join("; ", unread));
@@ -95,7 +99,8 @@ public final class CorosyncEncryption implements Check.OfCluster<MemberState> {
                 .evidence("running totem settings", settings, "corosync-cmapctl totem");
     }
 
-    private static Verdict failure(List<MemberProtection> unencrypted, List<MemberProtection> all) {
+    private static Verdict failure(
+            ClusterState cluster, List<MemberProtection> unencrypted, List<MemberProtection> all) {
         String names = unencrypted.stream().map(MemberProtection::node).collect(Collectors.joining(", "));
         String cause = unencrypted.stream().anyMatch(MemberProtection::isEnabledInFile)
                 ? ": corosync.conf enables encryption, but has not been loaded"
@@ -104,7 +109,7 @@ public final class CorosyncEncryption implements Check.OfCluster<MemberState> {
                 .expected("transport knet with a cipher and a hash: secauth: on")
                 .actual(String.join("; ", settings(all)))
                 .evidence(all.stream().map(MemberProtection::evidence).toList())
-                .remedy(remedy());
+                .remedy(remedy(cluster, all));
         return FaultId.addTo(failure, unencrypted.stream().map(MemberProtection::id));
     }
 
@@ -112,13 +117,30 @@ public final class CorosyncEncryption implements Check.OfCluster<MemberState> {
         return members.stream().map(MemberProtection::settings).distinct().toList();
     }
 
-    private static Remedy remedy() {
+    private static Remedy remedy(ClusterState cluster, List<MemberProtection> members) {
+        String first = members.getFirst().node();
+        List<String> steps = new ArrayList<>(List.of(
+                "schedule a maintenance window, and stop HA, which fences a member without quorum; first on every member: systemctl stop pve-ha-lrm",
+                "then on every member: systemctl stop pve-ha-crm"));
+        // A key that encrypts a member's traffic already must stay.
+        if (members.stream().noneMatch(member -> member.running().encrypted())) {
+            steps.add("on %s, create a key unless it has one: test -e %s || corosync-keygen".formatted(first, KEY));
+            String others = cluster.names().values().stream()
+                    .filter(name -> !cluster.idOf(name).equals(cluster.idOf(first)))
+                    .collect(Collectors.joining(", "));
+            if (!others.isEmpty()) {
+                steps.add("on %s: %s".formatted(others, ConfigAdvice.copyFrom(cluster, first, KEY, KEY)));
+            }
+        }
+        if (!members.stream().allMatch(MemberProtection::isEnabledInFile)) {
+            steps.addAll(SharedFileEdit.steps(
+                    cluster,
+                    "set 'secauth: on' in the totem section, remove its transport, crypto_cipher and crypto_hash"));
+        }
+        steps.add("on every member: systemctl restart corosync");
+        steps.add("when the cluster is quorate, on every member: systemctl start pve-ha-crm pve-ha-lrm");
         return Remedy.refused(
                 "members with and without encryption cannot communicate, so the cluster loses quorum during the change",
-                "schedule a maintenance window and disarm HA, because a member without quorum is fenced",
-                "if /etc/corosync/authkey does not exist, create it and copy it to all members: corosync-keygen",
-                "in a copy of /etc/pve/corosync.conf, set 'secauth: on' in the totem section, remove its transport, crypto_cipher and crypto_hash, and increase config_version, then move the copy into place (see the Administration Guide)",
-                "on all members: systemctl restart corosync",
-                "when the cluster is quorate, arm HA again");
+                steps.toArray(String[]::new));
     }
 }

@@ -68,7 +68,9 @@ record FailedLogin(String from, String to, String network, String error, boolean
             return List.of(Advice.of(step));
         }
         return List.of(
-                Advice.of("make sure that each member has an address in that network"),
+                Advice.of(
+                        "if %s or %s has no address in %s, add one in its /etc/network/interfaces and run there: ifreload -a"
+                                .formatted(sourceName(), targetName(), Clean.line(network, TextSize.NAME))),
                 Advice.holdfast(
                         "allow those addresses in sshd and the firewall",
                         "fix --checks sshd.root-login,firewall.admin-networks"));

@@ -16,10 +16,12 @@ import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.Membership;
+import holdfast.model.quorum.DepartedMember;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.remedy.Advice;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Checks that the inventory has a host for each member of a cluster, and none for a former member. */
 @CheckInfo(
@@ -54,8 +56,10 @@ public final class InventoryMatch implements Check.OfInventory<Membership> {
                 .map(member -> Clean.line(member, FINGERPRINT_NAME_LENGTH))
                 .toList();
         List<String> certainlyMissing = gap.isAmbiguous() ? List.of() : missing;
-        if (!certainlyMissing.isEmpty() || !gap.former().isEmpty()) {
-            return failure(certainlyMissing, gap.former());
+        if (!certainlyMissing.isEmpty()
+                || !gap.former().isEmpty()
+                || !gap.departed().isEmpty()) {
+            return failure(certainlyMissing, gap);
         }
         if (!gap.unreachable().isEmpty()) {
             return unknown(
@@ -70,7 +74,8 @@ public final class InventoryMatch implements Check.OfInventory<Membership> {
                         Plural.list(missing, NAMES), Plural.list(gap.unselected(), NAMES));
     }
 
-    private static Verdict failure(List<String> missing, List<InventoryGap.Former> hosts) {
+    private static Verdict failure(List<String> missing, InventoryGap gap) {
+        List<InventoryGap.Former> hosts = gap.former();
         List<String> former = hosts.stream().map(InventoryGap.Former::host).toList();
         List<String> parts = new ArrayList<>();
         if (!missing.isEmpty()) {
@@ -79,14 +84,20 @@ public final class InventoryMatch implements Check.OfInventory<Membership> {
         if (!former.isEmpty()) {
             parts.add("in the inventory, but not a member: " + Plural.list(former, NAMES));
         }
+        gap.departed().forEach(member -> parts.add(member.describe()));
+        List<String> noMembers = Stream.concat(
+                        former.stream(), gap.departed().stream().map(DepartedMember::node))
+                .toList();
+        List<Advice> steps = new ArrayList<>(gap.removals());
+        steps.add(Advice.of("review the differences and update the inventory", Advice.SYNC));
         return fail("%s", String.join("; ", parts))
                 .comparedOn("missing-member", missing)
-                .comparedOn("former-member", former)
+                .comparedOn("former-member", noMembers)
                 .expected("one host for each member")
-                .actual(Plural.count(missing.size() + former.size(), "difference"))
+                .actual(Plural.count(missing.size() + noMembers.size(), "difference"))
                 .evidence(hosts.stream()
                         .map(found -> found.host() + ": " + found.why())
                         .toList())
-                .advice(Advice.of("review the differences and update the inventory", Advice.SYNC));
+                .advice(steps);
     }
 }

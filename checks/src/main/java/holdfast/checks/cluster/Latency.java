@@ -103,7 +103,8 @@ public final class Latency implements Check.OfCluster<Latency.Facts> {
         unstable.forEach((link, times) -> faults.add(
                 link.id("link-failures"),
                 "link %s went down %d times since the last scan".formatted(link.describe(), times),
-                "show when the link went down: journalctl -u corosync -g 'is down'"));
+                "unless a member was rebooted, check the cables, switch ports and load of that network; to see when the link went down, on %s: journalctl -u corosync -g 'is down'"
+                        .formatted(link.first())));
         return faults.failure(
                         "at most %d ms, and fewer than %d failures between two scans".formatted(limit, REPEATEDLY))
                 .or(() -> Member.unread(members))

@@ -2,19 +2,23 @@ package holdfast.checks.cluster;
 
 import holdfast.audit.check.FaultId;
 import holdfast.base.text.Plural;
+import holdfast.model.proxmox.LinkStates;
 import holdfast.model.quorum.ClusterState;
 import holdfast.model.quorum.ClusterState.RespondingMember;
+import holdfast.model.quorum.LinkAdvice;
+import holdfast.model.quorum.SharedFileEdit;
 import holdfast.remote.remedy.Remedy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** A reason why {@link Links} fails. */
 sealed interface LinkFault {
 
     String ALL_LINKS_UP = "all links up between all online members";
     String NO_REPAIR = "holdfast cannot repair the network from a node, and restarting corosync may fence the node";
-    String SCAN_AGAIN = "scan again after the repair: corosync reconnects automatically";
 
     FaultId id();
 
@@ -24,7 +28,7 @@ sealed interface LinkFault {
 
     String actual();
 
-    Remedy remedy();
+    Remedy remedy(ClusterState cluster);
 
     static List<LinkFault> find(ClusterState cluster, List<MemberLinks> members, int required) {
         List<LinkFault> faults = new ArrayList<>();
@@ -72,13 +76,12 @@ sealed interface LinkFault {
         }
 
         @Override
-        public Remedy remedy() {
-            return Remedy.refused(
-                    NO_REPAIR,
-                    "on %s, ping the other members and check the links: corosync-cfgtool -s; ip -s link"
-                            .formatted(MemberProbes.names(members)),
-                    "check the node's cables, switch ports, VLANs, MTU and firewalls; its guests may still be running",
-                    SCAN_AGAIN);
+        public Remedy remedy(ClusterState cluster) {
+            List<String> steps =
+                    new ArrayList<>(List.of("do not start the guests of %s elsewhere, because they may still be running"
+                            .formatted(MemberProbes.names(members))));
+            steps.addAll(LinkAdvice.ofCutOff(cluster, members));
+            return Remedy.refused(NO_REPAIR, steps.toArray(String[]::new));
         }
     }
 
@@ -104,12 +107,26 @@ sealed interface LinkFault {
         }
 
         @Override
-        public Remedy remedy() {
+        public Remedy remedy(ClusterState cluster) {
             return Remedy.refused(
-                    NO_REPAIR,
-                    "on these members, ping the peer's address on that link and check its state: corosync-cfgtool -s; ip -s link",
-                    "check the cables, switch ports, VLANs, MTU and firewalls of that network",
-                    SCAN_AGAIN);
+                    NO_REPAIR, LinkAdvice.ofDown(cluster, suspects(cluster)).toArray(String[]::new));
+        }
+
+        /** A fault on one member takes down its links to all others, so it reports the most. */
+        private List<RespondingMember> suspects(ClusterState cluster) {
+            long most = cluster.responding().stream()
+                    .mapToLong(this::reportedBy)
+                    .max()
+                    .orElse(0);
+            return cluster.responding().stream()
+                    .filter(member -> reportedBy(member) == most)
+                    .toList();
+        }
+
+        private long reportedBy(RespondingMember member) {
+            return links.stream()
+                    .filter(link -> link.from().equals(member.state().name()))
+                    .count();
         }
 
         private String names() {
@@ -145,10 +162,24 @@ sealed interface LinkFault {
         }
 
         @Override
-        public Remedy remedy() {
+        public Remedy remedy(ClusterState cluster) {
+            String edit =
+                    "add ring%1$d_addr to every node, with its address on another network; add 'interface { linknumber: %1$d }' to the totem section in three lines"
+                            .formatted(freeLink());
             return Remedy.refused(
                     "holdfast cannot choose the network for another link, and a wrong corosync.conf stops all members at once",
-                    "in a copy of /etc/pve/corosync.conf, add the next free ringN_addr, such as ring1_addr, on another network to every node and increase config_version, then move the copy into place (see Corosync Redundancy in the Administration Guide)");
+                    SharedFileEdit.steps(cluster, edit).toArray(String[]::new));
+        }
+
+        private int freeLink() {
+            Set<Integer> used = members.stream()
+                    .flatMap(member -> member.states().links().stream())
+                    .map(LinkStates.Link::number)
+                    .collect(Collectors.toSet());
+            return IntStream.iterate(0, number -> number + 1)
+                    .filter(number -> !used.contains(number))
+                    .findFirst()
+                    .orElseThrow();
         }
     }
 }

@@ -93,7 +93,7 @@ public final class Links implements Check.OfCluster<MemberState> {
                 .expected(fault.expected())
                 .actual(fault.actual())
                 .evidence(views.stream().flatMap(MemberLinks::evidence).toList())
-                .remedy(fault.remedy());
+                .remedy(fault.remedy(cluster));
     }
 
     private static Optional<Verdict> unreportedLinks(List<MemberLinks> views) {

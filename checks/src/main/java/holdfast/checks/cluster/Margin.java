@@ -16,7 +16,9 @@ import holdfast.model.policy.PolicyKeys;
 import holdfast.model.proxmox.Quorum;
 import holdfast.model.quorum.ClusterState;
 import holdfast.model.quorum.ClusterState.RespondingMember;
+import holdfast.model.quorum.DeviceAdvice;
 import holdfast.model.quorum.MemberState;
+import holdfast.model.quorum.SharedFileEdit;
 import holdfast.model.quorum.VoteAdvice;
 import holdfast.model.quorum.Votes;
 import holdfast.model.quorum.Votes.CriticalVoter;
@@ -44,6 +46,9 @@ import java.util.stream.Collectors;
             "Proxmox VE Administration Guide, Cluster Manager, Corosync External Vote Support"
         })
 public final class Margin implements Check.OfCluster<MemberState> {
+
+    private static final String RESTORE = "restore the missing votes: see cluster.votes";
+    private static final String ADD_MEMBER = "add another member by running this on the new node: pvecm add ADDRESS";
 
     @Override
     public Probe<MemberState> probe(Policy policy) {
@@ -155,15 +160,19 @@ public final class Margin implements Check.OfCluster<MemberState> {
             // Neither a QDevice nor a member can be added without quorum.
             return List.of(Advice.holdfast("restore quorum first; to see the steps", "quorum"));
         }
-        String restore = "restore the missing votes: see cluster.votes";
-        if (cluster.deviceMember().isEmpty() && twoNodeMembers(cluster).isEmpty()) {
-            return List.of(
-                    restore,
-                    VoteAdvice.ADD_DEVICE,
-                    Advice.or("add another member by running this on the new node: pvecm add ADDRESS"));
+        DeviceAdvice device = new DeviceAdvice(cluster);
+        boolean isComplete = cluster.incomplete().isEmpty();
+        List<CharSequence> steps = new ArrayList<>(isComplete ? List.of() : List.of(RESTORE));
+        if (!twoNodeMembers(cluster).isEmpty()) {
+            steps.addAll(VoteAdvice.replacementOfTwoNode(cluster));
+        } else if (cluster.deviceMember().isPresent() || (isComplete && device.isUseless())) {
+            steps.addAll(device.replacement());
+        } else if (isComplete && device.canBeAdded()) {
+            steps.addAll(device.addition());
+            steps.add(Advice.or(ADD_MEMBER));
+        } else if (isComplete) {
+            steps.add(ADD_MEMBER);
         }
-        List<CharSequence> steps = new ArrayList<>(cluster.incomplete().isEmpty() ? List.of() : List.of(restore));
-        steps.addAll(cluster.deviceMember().isPresent() ? VoteAdvice.MOVE_DEVICE : VoteAdvice.REPLACE_TWO_NODE);
         return steps;
     }
 
@@ -201,8 +210,15 @@ public final class Margin implements Check.OfCluster<MemberState> {
                 .actual("quorum depends on " + names)
                 .remedy(MemberProbes.refused(
                         "an administrator must decide how many votes each member gets",
-                        "restore the missing votes: see cluster.votes",
-                        Advice.or("balance quorum_votes in /etc/pve/corosync.conf (see the Administration Guide)")));
+                        balance(cluster).toArray(CharSequence[]::new)));
+    }
+
+    private static List<? extends CharSequence> balance(ClusterState cluster) {
+        boolean hasHeavyMember =
+                cluster.votes().matches(votes -> votes.voters().stream().anyMatch(voter -> voter.votes() != 1));
+        return hasHeavyMember && cluster.incomplete().isEmpty()
+                ? SharedFileEdit.steps(cluster, "set quorum_votes to 1 for every node")
+                : advice(cluster);
     }
 
     private static String id(CriticalVoter voter, ClusterState cluster) {

@@ -71,7 +71,8 @@ record MemberLoginFix(List<Member<MemberLogins>> members, LoginCauses settings) 
                 "/root/.ssh/authorized_keys on %s is a local file instead of a link to the cluster's file, so its keys could be lost"
                         .formatted(nodes),
                 "back up the file on %s: cp -L /root/.ssh/authorized_keys /root/authorized_keys.kept".formatted(nodes),
-                "then merge its keys into the cluster's file and restore the link: pvecm updatecerts");
+                "then on %s, merge its keys into the cluster's file and restore the link: pvecm updatecerts"
+                        .formatted(nodes));
     }
 
     private static Remedy publishKeys(UnknownKeyMember member) {

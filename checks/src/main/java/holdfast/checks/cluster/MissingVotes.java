@@ -8,7 +8,9 @@ import holdfast.model.proxmox.CorosyncConf;
 import holdfast.model.proxmox.Quorum;
 import holdfast.model.quorum.ClusterState;
 import holdfast.model.quorum.ClusterState.RespondingMember;
+import holdfast.model.quorum.DeviceAdvice;
 import holdfast.model.quorum.VoteAdvice;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Remedy;
 import java.util.ArrayList;
 import java.util.List;
@@ -100,20 +102,29 @@ record MissingVotes(
     }
 
     private List<CharSequence> advice() {
-        List<CharSequence> advice = new ArrayList<>();
-        if (!example.absent().isEmpty()) {
+        List<CharSequence> advice = new ArrayList<>(VoteAdvice.ofRespondingAbsent(cluster));
+        String silent = String.join(", ", VoteAdvice.silentAbsent(cluster));
+        if (!silent.isEmpty()) {
             advice.add(
-                    "start or repair the missing member, then check its status: systemctl status corosync pve-cluster; corosync-cfgtool -s");
-            advice.addAll(cluster.isQuorate() ? List.of(REMOVE_MEMBER) : VoteAdvice.removalWithoutQuorum(cluster));
+                    "start or repair the missing member, then check its status on %s: systemctl status corosync pve-cluster; corosync-cfgtool -s"
+                            .formatted(silent));
+            advice.add(Advice.holdfast(
+                    "if it is running as a standalone node, see the steps for a member that has left",
+                    "scan --checks cluster.inventory"));
+            advice.addAll(cluster.isQuorate() ? List.of(REMOVE_MEMBER) : List.of());
+        }
+        if (!cluster.isQuorate()) {
+            advice.addAll(VoteAdvice.removalWithoutQuorum(cluster));
         }
         if (!withoutDevice.isEmpty()) {
-            advice.add("on %s: systemctl status corosync-qdevice; corosync-qdevice-tool -sv"
-                    .formatted(MemberProbes.names(withoutDevice)));
-            advice.add("if the client is stopped, start it: systemctl enable --now corosync-qdevice");
-            advice.add("on the QDevice host: systemctl status corosync-qnetd; corosync-qnetd-tool -l");
+            advice.addAll(new DeviceAdvice(cluster).repair(withoutDevice));
         }
         if (advice.isEmpty()) {
-            advice.add("compare the votes of each member with corosync.conf: corosync-quorumtool -s");
+            advice.add("on %s, compare the votes of each member with corosync.conf: corosync-quorumtool -s"
+                    .formatted(example.node()));
+            example.configured()
+                    .ifPresent(votes -> advice.add("if only the expected votes differ, on %s: pvecm expected %d"
+                            .formatted(example.node(), votes)));
         }
         return advice;
     }

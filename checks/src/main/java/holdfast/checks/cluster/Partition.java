@@ -16,8 +16,10 @@ import holdfast.model.policy.Policy;
 import holdfast.model.quorum.ClusterState;
 import holdfast.model.quorum.ClusterState.RespondingMember;
 import holdfast.model.quorum.MemberState;
+import holdfast.model.quorum.VoteAdvice;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.remedy.Remedy;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -82,11 +84,13 @@ public final class Partition implements Check.OfCluster<MemberState> {
     }
 
     private static Remedy remedy(ClusterState cluster) {
+        List<String> steps =
+                new ArrayList<>(List.of("if a member has just joined or left, scan again in a few seconds"));
+        steps.addAll(VoteAdvice.ofRespondingAbsent(cluster));
+        steps.add("do not run 'pvecm expected' while the other partition may be running: it causes split-brain");
         return MemberProbes.refused(
                 "the corosync links between %s must be restored".formatted(MemberProbes.names(cluster.responding())),
-                "scan again in a few seconds",
-                "if the split persists, check the links on each member: corosync-cfgtool -s",
-                "do not run 'pvecm expected' while the other partition may be running: it causes split-brain");
+                steps.toArray(String[]::new));
     }
 
     /** A member that is down looks the same as one that is running but cut off. */

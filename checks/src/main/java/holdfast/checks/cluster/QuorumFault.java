@@ -96,10 +96,15 @@ sealed interface QuorumFault {
         }
 
         private List<CharSequence> advice() {
-            List<CharSequence> steps = new ArrayList<>(List.of(
-                    "bring the missing members back online, and check on each: systemctl status corosync pve-cluster",
-                    Advice.or("repair their links: corosync-cfgtool -s"),
-                    "do not run 'pvecm expected' while the other partition may be running: it causes split-brain"));
+            List<CharSequence> steps = new ArrayList<>(VoteAdvice.ofRespondingAbsent(cluster));
+            String silent = String.join(", ", VoteAdvice.silentAbsent(cluster));
+            if (!silent.isEmpty()) {
+                steps.add(
+                        "bring the missing members back online, and check on %s: systemctl status corosync pve-cluster"
+                                .formatted(silent));
+                steps.add(Advice.or("repair their links: corosync-cfgtool -s"));
+            }
+            steps.add("do not run 'pvecm expected' while the other partition may be running: it causes split-brain");
             if (!cluster.isQuorate()) {
                 // A scan does not show the advice of cluster.votes if an unreachable node explains that failure.
                 steps.addAll(VoteAdvice.removalWithoutQuorum(cluster));
@@ -123,7 +128,10 @@ sealed interface QuorumFault {
         private Remedy remedy(String names) {
             List<String> advice = new ArrayList<>();
             advice.add("on %s: systemctl start corosync".formatted(names));
-            advice.add("if corosync does not start or stops again, check its log: journalctl -u corosync");
+            advice.add("if corosync does not start or stops again, check its log on %s: journalctl -u corosync"
+                    .formatted(names));
+            advice.add(
+                    "if the log names corosync.conf or the key, see their repair: holdfast scan --checks cluster.config");
             if (cluster.responding().isEmpty()) {
                 advice.add("if the node no longer belongs to a cluster, follow 'A node has left its cluster' in "
                         + Manual.page("guides/recover.md"));
@@ -145,7 +153,8 @@ sealed interface QuorumFault {
                     .remedy(MemberProbes.refused(
                             "the votes are present, but pmxcfs on %s has not registered them".formatted(names),
                             "scan again in a few seconds",
-                            "if the problem persists, check on that node: systemctl status pve-cluster"));
+                            "if the problem persists, on %s (guests keep running): systemctl restart pve-cluster"
+                                    .formatted(names)));
         }
     }
 }

@@ -85,7 +85,7 @@ public final class Versions implements Check.OfCluster<NodeFacts> {
         private Remedy remedy() {
             return Remedy.refused(
                     "upgrades must be planned and run manually",
-                    "upgrade %s, one node at a time (for a major version, follow the upgrade guide and run 'pve8to9 --full' first): apt update && apt full-upgrade"
+                    "on %s, upgrade one node at a time (for a major version, follow the upgrade guide and run 'pve8to9 --full' first): apt update && apt full-upgrade"
                             .formatted(String.join(", ", outdated().keySet())),
                     "until then, migrate running guests only to members with the same or a newer version");
         }

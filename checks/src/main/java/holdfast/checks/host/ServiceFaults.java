@@ -9,6 +9,7 @@ import holdfast.base.text.Shell;
 import holdfast.checks.host.BootUnits.Fault;
 import holdfast.checks.host.BootUnits.Kind;
 import holdfast.checks.host.BootUnits.Unit;
+import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Effect;
 import holdfast.remote.remedy.Remedy;
@@ -213,7 +214,9 @@ record ServiceFaults(BootUnits units, HostSetup host, boolean needsNftables) {
             Severity.HIGH,
             refused(
                     "the QDevice client may not be set up on this member",
-                    "install and start the client: apt install corosync-qdevice && systemctl enable --now corosync-qdevice"));
+                    Advice.holdfast(
+                            "to see how to start the client, which also needs the certificates of the QDevice",
+                            "scan --checks cluster.votes")));
 
     private static final BootFault NETWORKING_FAILED = new BootFault(
             BootFaultKind.SERVICE_FAILED.id(BootUnits.NETWORKING),

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import holdfast.audit.check.InventoryGap;
 import holdfast.audit.check.Verdict;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class InventoryMatchTest {
@@ -20,8 +21,10 @@ final class InventoryMatchTest {
                         List.of("pve1", "pve2"),
                         missing,
                         former.stream()
-                                .map(host -> new InventoryGap.Former(host, "not listed", true))
+                                .map(host -> new InventoryGap.Former(host, "not listed", true, false))
                                 .toList(),
+                        List.of(),
+                        Optional.of("pve1"),
                         unselected,
                         unreachable));
     }

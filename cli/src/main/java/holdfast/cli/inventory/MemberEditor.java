@@ -9,8 +9,10 @@ import holdfast.inventory.InventoryPlugins;
 import holdfast.inventory.Login;
 import holdfast.inventory.LoginFile;
 import holdfast.inventory.discovery.Discovered;
+import holdfast.remote.node.Target;
 import holdfast.remote.remedy.EditException;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,6 +46,42 @@ record MemberEditor(Supplier<Inventory> reload) {
         HostEntryFile own = HostEntryFile.of(current(before, host));
         own.entry().remove();
         write(own, before, host.name(), Optional::isEmpty);
+    }
+
+    /** Moves a former member out of its cluster's group, with the login that it had there. */
+    void makeStandalone(Host host) throws EditException {
+        Inventory before = reload.get();
+        HostEntryFile own = HostEntryFile.of(current(before, host));
+        Map<String, String> variables = new LinkedHashMap<>();
+        host.access().user().ifPresent(user -> variables.put("ansible_user", Discovered.scalar(user)));
+        host.access().port().ifPresent(port -> variables.put("ansible_port", Integer.toString(port)));
+        host.access().become().ifPresent(become -> variables.put("ansible_become", become.toString()));
+        variables.keySet().removeIf(name -> !own.entry().get(name).equals(Optional.of("")));
+        host.vars().keySet().stream()
+                .filter(name -> name.matches("ring\\d_addr"))
+                .forEach(name -> variables.put(name, ""));
+        variables.forEach(own.entry()::set);
+        String text = own.entry().withoutGroup().orElseThrow(() -> HostEntryFile.unsupported(own.file(), host.name()));
+        write(
+                own,
+                text,
+                before,
+                host.name(),
+                edited -> edited.filter(one -> !one.groups().containsAll(host.groups())
+                                && login(one).equals(login(host)))
+                        .isPresent());
+    }
+
+    private static List<?> login(Host host) {
+        Target target = host.target(Login.NONE);
+        return List.of(
+                target.host(),
+                target.port(),
+                target.user(),
+                target.privateKey(),
+                target.become(),
+                target.sshArguments(),
+                host.access().sudoPassword().isPresent());
     }
 
     void move(Host host, String address, Map<String, String> variables) throws EditException {
@@ -98,10 +136,16 @@ record MemberEditor(Supplier<Inventory> reload) {
 
     private void write(HostEntryFile file, Inventory before, String name, Predicate<Optional<Host>> isWanted)
             throws EditException {
+        write(file, file.entry().text(), before, name, isWanted);
+    }
+
+    private void write(
+            HostEntryFile file, String text, Inventory before, String name, Predicate<Optional<Host>> isWanted)
+            throws EditException {
         try {
-            file.edited().write(file.entry().text());
+            file.edited().write(text);
             if (!hasOnly(before, name, isWanted)) {
-                file.edited().restore(file.entry().text());
+                file.edited().restore(text);
                 throw new EditException(
                         "the hosts or their groups are defined in more than one place, so one edit of %s is not enough",
                         file.file());

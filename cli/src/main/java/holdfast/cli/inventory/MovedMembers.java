@@ -61,6 +61,8 @@ final class MovedMembers {
                 gap.hosts(),
                 gap.missing(),
                 gap.former(),
+                gap.departed(),
+                gap.quorateHost(),
                 gap.unselected(),
                 gap.unreachable().stream()
                         .filter(name -> moves.stream()
@@ -132,6 +134,8 @@ final class MovedMembers {
                 gap.hosts(),
                 gap.missing(),
                 gap.former(),
+                gap.departed(),
+                gap.quorateHost(),
                 gap.unselected().stream()
                         .filter(name -> !unrelated.contains(name))
                         .toList(),

@@ -23,6 +23,7 @@ import holdfast.cli.options.Connections;
 import holdfast.cli.options.ForksOption;
 import holdfast.cli.options.InventoryLoader;
 import holdfast.cli.settings.Settings;
+import holdfast.inventory.Assignment;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
 import holdfast.inventory.InventoryPlugins;
@@ -66,7 +67,8 @@ import picocli.CommandLine.Option;
         },
         footer = {
             "",
-            "It changes nothing on the nodes, and does not log in to a new member. A member is added only if its host key matches the cluster's record.",
+            "It changes nothing on the nodes. A member is added only if its host key matches the cluster's record. It gets root as its login if it lacks your administrator account.",
+            "A former member that responds as a standalone node is kept outside the cluster's group, unless you decline that at the prompt.",
             "A member is followed to a new address if it presents its known host key there. For a standalone node, give the address with --address.",
             "An override in the policy that misses a member, or names no host, is corrected after a prompt.",
             "The changed host key of a reinstalled node is replaced only after a prompt or with --fingerprint, even with --yes.",
@@ -164,13 +166,7 @@ final class SyncCommand implements Callable<Integer> {
         confirm.confirmation().requireTerminal(terminal, "change the inventory");
         HostKeyFile keys = new HostKeyFile(OutputFile.shared("--known-hosts", keyFile(hosts)));
         Found found = ssh.on(hosts, notices, (sessions, nodes, progress) -> {
-            Scan.Result scan = new Scan(
-                            sessions,
-                            List.of(),
-                            forks.reads(),
-                            progress,
-                            new Templates(getClass().getClassLoader()))
-                    .run(nodes);
+            Scan.Result scan = readMembership(sessions, nodes, progress);
             progress.close();
             ChangedHostKeys changed = new ChangedHostKeys(sessions, loaded, keys, scan);
             changed.confirm(fingerprints);
@@ -214,7 +210,7 @@ final class SyncCommand implements Callable<Integer> {
             if (!isConfirmed) {
                 terminal.out().line("the inventory was not changed");
             }
-            differs |= !isConfirmed || !apply(plans, loaded, keys, view);
+            differs |= !isConfirmed || !apply(plans, loaded, keys, view, notices);
         }
         differs |= !repairOverrides(loaded, found.scan());
         return isIncomplete ? ExitCode.INCOMPLETE : differs ? ExitCode.NEGATIVE : ExitCode.OK;
@@ -398,6 +394,41 @@ final class SyncCommand implements Callable<Integer> {
         }
     }
 
+    /** A node that was hardened before it joined has the administrator's account, and refuses root. */
+    private boolean chooseLogin(String name, SyncView view, Notices notices) throws InterruptedException {
+        Host host = inventory.load().host(name).orElseThrow();
+        if (host.target(ssh.options.login()).user().equals(Optional.of("root"))) {
+            usesRoot = true;
+            return true;
+        }
+        Scan.Result scan = ssh.on(List.of(host), notices, this::readMembership);
+        return scan.seen().getFirst().membership().isKnown() || logInAsRoot(host, view);
+    }
+
+    private Scan.Result readMembership(Sessions sessions, List<Assignment> nodes, Progress progress)
+            throws InterruptedException {
+        return new Scan(
+                        sessions,
+                        List.of(),
+                        forks.reads(),
+                        progress,
+                        new Templates(getClass().getClassLoader()))
+                .run(nodes);
+    }
+
+    private boolean keepAsStandalone(Host host, SyncView view) {
+        try {
+            new MemberEditor(inventory::load).makeStandalone(host);
+            view.keptAsStandalone(host);
+            return true;
+        } catch (EditException e) {
+            view.line(
+                    "%s was not changed: %s. Move its entry at %s out of the cluster's group, and delete its ring addresses"
+                            .formatted(host.name(), e.why(), host.where()));
+            return false;
+        }
+    }
+
     private boolean remove(Host host, SyncView view) {
         try {
             new MemberEditor(inventory::load).remove(host);
@@ -553,7 +584,8 @@ final class SyncCommand implements Callable<Integer> {
     }
 
     /** Returns whether every change was made. */
-    private boolean apply(List<SyncPlan> plans, Inventory loaded, HostKeyFile keys, SyncView view) {
+    private boolean apply(List<SyncPlan> plans, Inventory loaded, HostKeyFile keys, SyncView view, Notices notices)
+            throws InterruptedException {
         MemberEditor editor = new MemberEditor(inventory::load);
         boolean isComplete = true;
         for (SyncPlan plan : plans) {
@@ -568,16 +600,29 @@ final class SyncCommand implements Callable<Integer> {
                                 .formatted(member.name(), Settings.PROJECT));
                     }
                     usesRoot |= "root".equals(variables.get("ansible_user"));
+                    if (plan.usesAdminAccounts()) {
+                        isComplete &= chooseLogin(member.name(), view, notices);
+                    }
                 } catch (EditException e) {
                     isComplete = false;
-                    view.toAdd(member, variables, plan.siblings().getLast(), e.why());
+                    view.toAdd(
+                            member,
+                            plan.proposedVariables(member),
+                            plan.siblings().getLast(),
+                            e.why());
                 }
             }
             for (MovedMembers.Move move : plan.moved()) {
                 isComplete &= move(move, keys, view);
             }
             for (InventoryGap.Former former : plan.removed()) {
-                isComplete &= remove(loaded.host(former.host()).orElseThrow(), view);
+                Host host = loaded.host(former.host()).orElseThrow();
+                boolean isKept = former.isStandalone()
+                        && confirm.confirmation()
+                                .confirmsAction(
+                                        terminal,
+                                        "keep %s as a standalone node, instead of removing it".formatted(host.name()));
+                isComplete &= isKept ? keepAsStandalone(host, view) : remove(host, view);
             }
         }
         isEdited = true;

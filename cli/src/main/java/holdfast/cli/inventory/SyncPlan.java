@@ -82,6 +82,8 @@ record SyncPlan(
             HostKeyFile keys) {
         List<Discovered.Member> added = new ArrayList<>();
         List<String> left = new ArrayList<>(moved.left().values());
+        gap.departed().forEach(member -> left.add(member.describe()));
+        gap.removals().forEach(step -> left.add(step.toString()));
         for (String missing : gap.missing()) {
             Optional<Discovered.Member> found = members.stream()
                     .filter(member -> member.name().equals(missing))
@@ -131,26 +133,41 @@ record SyncPlan(
         };
     }
 
-    /** Returns the variables of a new member. It has no administrator account until its first fix. */
+    /** Returns the variables of a new member, with the login of the others. */
     Map<String, String> variables(Discovered.Member member) {
-        Host sibling = siblings.getLast();
+        Map<String, String> variables = location(member);
+        try {
+            HostEntryText entry = HostEntryFile.of(siblings.getLast()).entry();
+            for (String name : List.of("ansible_user", "ansible_become")) {
+                entry.get(name).filter(value -> !value.isEmpty()).ifPresent(value -> variables.put(name, value));
+            }
+        } catch (EditException e) {
+            // The edit fails for the same reason, and reports it.
+        }
+        return variables;
+    }
+
+    /** Returns the variables for an entry that the user adds, whose login is not tested. */
+    Map<String, String> proposedVariables(Discovered.Member member) {
+        if (!usesAdminAccounts()) {
+            return variables(member);
+        }
+        Map<String, String> variables = location(member);
+        variables.put("ansible_user", "root");
+        return variables;
+    }
+
+    /** A new member has these accounts only after its first fix. */
+    boolean usesAdminAccounts() {
+        return !siblings.getLast().policy().adminAccounts().isEmpty();
+    }
+
+    private static Map<String, String> location(Discovered.Member member) {
         Map<String, String> variables = member.addresses();
         member.endpoint()
                 .map(HostKeyScanner.Endpoint::port)
                 .filter(port -> port != 22)
                 .ifPresent(port -> variables.put("ansible_port", port.toString()));
-        if (!sibling.policy().adminAccounts().isEmpty()) {
-            variables.put("ansible_user", "root");
-        } else {
-            try {
-                HostEntryText entry = HostEntryFile.of(sibling).entry();
-                for (String name : List.of("ansible_user", "ansible_become")) {
-                    entry.get(name).filter(value -> !value.isEmpty()).ifPresent(value -> variables.put(name, value));
-                }
-            } catch (EditException e) {
-                // The edit fails for the same reason, and reports it.
-            }
-        }
         return variables;
     }
 

@@ -2,7 +2,9 @@ package holdfast.cli.inventory;
 
 import holdfast.base.text.Plural;
 import holdfast.cli.console.ProgramName;
+import holdfast.cli.console.StepPrinter;
 import holdfast.cli.console.Terminal;
+import holdfast.cli.console.TypedCommand;
 import holdfast.inventory.Host;
 import holdfast.inventory.InventoryPlugins;
 import holdfast.inventory.OverrideGap;
@@ -42,8 +44,13 @@ record SyncView(Terminal terminal) {
                         "  ~ ",
                         "%s is now at %s; its host key matches the cluster's record"
                                 .formatted(move.host().name(), move.member().host())));
-        plan.removed().forEach(former -> print("  - ", former.host() + ": " + former.why()));
-        plan.left().forEach(why -> print("  ! ", why));
+        plan.removed()
+                .forEach(former -> print(
+                        former.isStandalone() ? "  ~ " : "  - ",
+                        former.host() + ": " + former.why()
+                                + (former.isStandalone() ? "; it can stay as a standalone node" : "")));
+        StepPrinter left = new StepPrinter(terminal, terminal.out(), "  ! ", TypedCommand.NOTHING);
+        plan.left().forEach(left::print);
     }
 
     void keys(Discovered.Member member, int count, Path file) {
@@ -76,6 +83,13 @@ record SyncView(Terminal terminal) {
         print("  * ", "its directory in /etc/pve/nodes, which may still hold the configuration of guests");
         print("  * ", "its name in HA rules, storages, and backup and replication jobs");
         print("  * ", "its host keys, waivers and host_vars on this machine");
+    }
+
+    void keptAsStandalone(Host host) {
+        print(
+                "",
+                "kept %s as a standalone node; the variables and overrides of its former group no longer apply to it"
+                        .formatted(host.name()));
     }
 
     void toRemove(Host host, String why) {

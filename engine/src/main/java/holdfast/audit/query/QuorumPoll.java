@@ -17,6 +17,7 @@ import holdfast.model.proxmox.RunningCorosync;
 import holdfast.model.quorum.ClusterState;
 import holdfast.model.quorum.ClusterState.MemberView;
 import holdfast.model.quorum.ClusterState.QueryFailure;
+import holdfast.model.quorum.DepartedMember;
 import holdfast.model.quorum.HostObstacles;
 import holdfast.model.quorum.MemberState;
 import holdfast.model.quorum.MemberWork;
@@ -300,7 +301,7 @@ public final class QuorumPoll {
                         .map(match -> node.view(match.member()))
                         .orElseGet(() -> node.view().withAliases(placement.aliasesOf(node.name()))))
                 .toList();
-        ClusterState state = new ClusterState(views, reports);
+        ClusterState state = new ClusterState(views, reports, departed(cluster, placement, views));
         Map<Integer, Reading<MemberLoad>> loads = new HashMap<>();
         Map<Integer, LinkStatistics> links = new HashMap<>();
         cluster.nodes()
@@ -322,6 +323,29 @@ public final class QuorumPoll {
                 rejoin(state, cluster.nodes()),
                 loads,
                 links);
+    }
+
+    /** Returns the standalone nodes that the cluster still lists, and that no other queried host stands for. */
+    private static List<DepartedMember> departed(
+            Placement.Cluster<QueriedNode> cluster, Placement<QueriedNode> placement, List<MemberView> views) {
+        List<Membership> members = cluster.nodes().stream()
+                .flatMap(node -> node.membership().stream())
+                .toList();
+        Optional<String> caKey = cluster.group().authority().map(CaIdentity::key);
+        List<DepartedMember> departed = new ArrayList<>();
+        for (Placement.Cluster<QueriedNode> other : placement.clusters()) {
+            QueriedNode node = other.nodes().getFirst();
+            if (other.isStandalone() && node.membership() instanceof Reading.Known(var own)) {
+                boolean hasSameAuthority =
+                        caKey.isPresent() && caKey.equals(node.authority().map(CaIdentity::key));
+                List<String> addresses = List.of(node.assignment().target().host());
+                if (DepartedMember.hasLeft(own, addresses, hasSameAuthority, members)
+                        && views.stream().noneMatch(view -> view.name().equals(Optional.of(own.nodeName())))) {
+                    departed.add(new DepartedMember(node.name(), own.nodeName()));
+                }
+            }
+        }
+        return departed;
     }
 
     private static Rejoin rejoin(ClusterState state, List<QueriedNode> nodes) {

@@ -274,17 +274,26 @@ final class Assessor {
     }
 
     private static Optional<ClusterResult.Count> count(List<Evaluator.Read> members) {
-        return members.stream()
+        List<Quorum> counts = members.stream()
                 .flatMap(member -> member.source().then(Quorum.PROBE::read).stream())
+                .toList();
+        return counts.stream()
                 .max((one, other) -> one.quorate() != other.quorate()
                         ? Boolean.compare(one.quorate(), other.quorate())
                         : Integer.compare(one.total(), other.total()))
                 .map(best -> new ClusterResult.Count(
-                        best.quorate(),
-                        best.total(),
-                        best.expected(),
-                        best.needed(),
-                        ClusterState.margin(best, best.deviceVotes() > 0 && hasDeviceOnMember(members))));
+                        best.quorate(), best.total(), best.expected(), best.needed(), margin(best, counts, members)));
+    }
+
+    /** Each member counts a QDevice's votes separately, so the lowest margin in the partition applies. */
+    private static int margin(Quorum best, List<Quorum> counts, List<Evaluator.Read> members) {
+        boolean isDeviceOnMember = best.deviceVotes() > 0 && hasDeviceOnMember(members);
+        return counts.stream()
+                .filter(count ->
+                        count.quorate() == best.quorate() && count.ringId().equals(best.ringId()))
+                .mapToInt(count -> ClusterState.margin(count, isDeviceOnMember))
+                .min()
+                .orElseThrow();
     }
 
     private static boolean hasDeviceOnMember(List<Evaluator.Read> members) {

@@ -4,12 +4,17 @@ import holdfast.audit.check.InventoryGap;
 import holdfast.audit.result.ClusterResult;
 import holdfast.inventory.Host;
 import holdfast.inventory.discovery.InventoryComparison;
+import holdfast.model.proxmox.Membership;
+import holdfast.model.quorum.DepartedMember;
+import holdfast.remote.cached.CaIdentity;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -20,31 +25,49 @@ public final class InventoryGaps {
 
     private final Map<String, Host> hosts = new LinkedHashMap<>();
     private final Map<String, InventoryComparison.Candidate> candidates = new HashMap<>();
+    private final Map<String, Scan.Seen> seen = new HashMap<>();
     private final List<ClusterResult> clusters;
     private final InventoryComparison comparison;
     private final Set<String> listed;
     private final List<Host> unidentified;
+    private final List<Host> standalone;
 
     public InventoryGaps(List<Host> inventory, Scan.Result result) {
         List<InventoryComparison.Candidate> all = Candidates.of(inventory, result);
         inventory.forEach(host -> hosts.put(host.name(), host));
         all.forEach(candidate -> candidates.put(candidate.name(), candidate));
+        result.seen().forEach(node -> seen.put(node.assignment().target().name(), node));
         clusters = result.clusters();
         comparison = InventoryComparison.of(all);
         listed = listed(inventory.stream());
+        standalone = inventory.stream()
+                .filter(host -> status(host) instanceof InventoryComparison.Outside)
+                .toList();
         unidentified = inventory.stream()
                 .filter(host -> status(host) instanceof InventoryComparison.Unreachable && !isIdentified(host))
                 .toList();
     }
 
     public InventoryGap of(ClusterResult cluster) {
+        List<Scan.Seen> members = cluster.members().stream()
+                .map(host -> Objects.requireNonNull(seen.get(host)))
+                .toList();
+        List<DepartedMember> departed = departed(members);
         List<String> missing = comparison.missing().stream()
                 .filter(member -> member.reportedBy().stream().anyMatch(cluster.members()::contains))
                 .map(InventoryComparison.NotInInventory::member)
+                .filter(name ->
+                        departed.stream().noneMatch(member -> member.name().equals(name)))
                 .toList();
         List<InventoryGap.Former> former = comparison.notInCluster().stream()
                 .filter(found -> hasLeft(found, cluster, !missing.isEmpty()))
-                .map(found -> new InventoryGap.Former(found.host(), found.message(), isRemovable(found)))
+                .filter(found ->
+                        departed.stream().noneMatch(member -> member.node().equals(found.host())))
+                .map(found -> new InventoryGap.Former(
+                        found.host(),
+                        found.message(),
+                        isRemovable(found),
+                        found.reason() == InventoryComparison.Reason.STANDALONE))
                 .toList();
         Set<String> left = former.stream().map(InventoryGap.Former::host).collect(Collectors.toSet());
         Set<String> groups = groups(cluster);
@@ -52,6 +75,8 @@ public final class InventoryGaps {
                 cluster.members().stream().filter(host -> !left.contains(host)).toList(),
                 missing,
                 former,
+                departed,
+                quorateHost(members),
                 missing.isEmpty()
                         ? List.of()
                         : names(host -> status(host) instanceof InventoryComparison.NotSelected
@@ -63,6 +88,44 @@ public final class InventoryGaps {
                         .filter(host -> groups.contains(host.groups().getLast()) && !left.contains(host.name()))
                         .map(Host::name)
                         .toList());
+    }
+
+    private static Optional<String> quorateHost(List<Scan.Seen> members) {
+        return members.stream()
+                .filter(member -> member.membership().then(Membership::members).matches(Membership.Members::quorate))
+                .map(member -> member.assignment().target().name())
+                .findFirst();
+    }
+
+    private List<DepartedMember> departed(List<Scan.Seen> members) {
+        List<Membership> views =
+                members.stream().flatMap(member -> member.membership().stream()).toList();
+        Set<String> caKeys = members.stream()
+                .flatMap(member -> member.authority().stream())
+                .map(CaIdentity::key)
+                .collect(Collectors.toSet());
+        List<DepartedMember> departed = new ArrayList<>();
+        for (Host host : standalone) {
+            Scan.Seen node = Objects.requireNonNull(seen.get(host.name()));
+            Membership own = node.membership().orThrow();
+            boolean hasSameAuthority = node.authority()
+                    .map(CaIdentity::key)
+                    .filter(caKeys::contains)
+                    .isPresent();
+            if (DepartedMember.hasLeft(own, addresses(host).toList(), hasSameAuthority, views)
+                    && !hasUnreadHost(own.nodeName())) {
+                departed.add(new DepartedMember(host.name(), own.nodeName()));
+            }
+        }
+        return departed;
+    }
+
+    /** Such a host may be the member, and the standalone node only a copy of it. */
+    private boolean hasUnreadHost(String member) {
+        return hosts.values().stream()
+                .anyMatch(host -> host.shortName().equals(member)
+                        && !(status(host) instanceof InventoryComparison.Inside
+                                || status(host) instanceof InventoryComparison.Outside));
     }
 
     /** Returns the hosts of a cluster's members that were not selected, or whose member list could not be read. */

@@ -215,6 +215,7 @@ public final class Scan {
             Assignment assignment,
             Reading<Source> source,
             Reading<Membership> membership,
+            Optional<CaIdentity> authority,
             Optional<LoginFailure> loginFailure,
             List<LoginExpiry> loginExpiries) {
 
@@ -422,6 +423,7 @@ public final class Scan {
                                 ? node.source(memory(home), members.computeIfAbsent(home, Datacenter::sources))
                                 : NOT_KEPT,
                         node.membership,
+                        node.cluster.authority(),
                         node.loginFailure,
                         node.loginExpiries));
             }

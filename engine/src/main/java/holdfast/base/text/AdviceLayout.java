@@ -24,6 +24,7 @@ public record AdviceLayout(String instruction, String command) {
 
     /** The programs that advice refers to, as named on a Proxmox VE node, and one line of ssh_config. */
     private static final Set<String> PROGRAMS = Set.of("""
+            ifup kill ping
             ProxyCommand age-keygen ansible-inventory ansible-vault apt apt-cache apt-get apt-mark augenrules awk bash
             bridge btrfs cat ceph chage chgrp chmod chown chronyc chronyd corosync corosync-cfgtool corosync-cmapctl
             corosync-keygen corosync-qdevice-tool corosync-qnetd-tool corosync-quorumtool cp curl cut

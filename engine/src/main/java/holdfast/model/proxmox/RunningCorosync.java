@@ -15,12 +15,14 @@ import java.util.OptionalInt;
  * @param settings the effective settings, or why they could not be read
  * @param links the links, or why they could not be read
  * @param device the QDevice client; unknown if it is not running or not installed
+ * @param hasDeviceClient whether the package corosync-qdevice is installed
  * @param servesDevice whether the server of this cluster's own QDevice runs on the member, or in one of its guests
  */
 public record RunningCorosync(
         Reading<Settings> settings,
         Reading<LinkStates> links,
         Reading<QuorumDevice> device,
+        boolean hasDeviceClient,
         Reading<Boolean> servesDevice) {
 
     /**
@@ -102,6 +104,7 @@ public record RunningCorosync(
                 sections.section("device").isEmpty()
                         ? Reading.unknown("corosync-qdevice is not installed")
                         : QuorumDevice.of(sections),
+                sections.section("device").isPresent(),
                 QuorumDevice.isServedLocally(sections));
     }
 

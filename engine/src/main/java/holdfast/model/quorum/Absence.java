@@ -28,6 +28,8 @@ record Absence(String name, Kind kind) {
         COROSYNC_UNRESPONSIVE,
         /** The member is up, but the login failed. */
         LOGIN_FAILED,
+        /** The node responded, and is standalone. */
+        DEPARTED,
         /** The member did not respond: it is down or disconnected. */
         UNREACHABLE,
         NOT_QUERIED
@@ -38,16 +40,21 @@ record Absence(String name, Kind kind) {
         List<Absence> absences = new ArrayList<>();
         cluster.names().forEach((id, name) -> {
             if (!from.sees().contains(id) && !without.contains(id)) {
+                Kind withoutView = cluster.departed(name).isPresent() ? Kind.DEPARTED : Kind.NOT_QUERIED;
                 absences.add(
-                        new Absence(name, cluster.queried(id).map(Absence::kind).orElse(Kind.NOT_QUERIED)));
+                        new Absence(name, cluster.queried(id).map(Absence::kind).orElse(withoutView)));
             }
         });
         return absences;
     }
 
-    /** Whether the member's host is known to be running. */
+    /** Whether the host is known to be running, and can vote again. */
     boolean isUp() {
-        return kind != Kind.UNREACHABLE && kind != Kind.NOT_QUERIED;
+        return !isSilent() && kind != Kind.DEPARTED;
+    }
+
+    boolean isSilent() {
+        return kind == Kind.UNREACHABLE || kind == Kind.NOT_QUERIED;
     }
 
     private static Kind kind(ClusterState.MemberView view) {
@@ -84,6 +91,8 @@ record Absence(String name, Kind kind) {
             case ISOLATED -> "%s up but isolated: %s may still be running".formatted(subject, guests);
             case COROSYNC_UNRESPONSIVE -> subject + " up, but corosync is not responding there";
             case LOGIN_FAILED -> subject + " up, but could not be queried";
+            case DEPARTED ->
+                names + Plural.of(members.size(), " has", " have") + " left the cluster without pvecm delnode";
             case UNREACHABLE -> subject + " offline and did not respond";
             case NOT_QUERIED -> subject + " missing";
         };
@@ -92,36 +101,52 @@ record Absence(String name, Kind kind) {
     /** Returns the steps that bring the members back, or remove them. */
     static List<String> remedies(List<Absence> absences, ClusterState cluster) {
         List<String> remedies = new ArrayList<>();
-        byKind(absences).forEach((kind, members) -> remedies.add(remedy(kind, String.join(", ", members))));
-        List<String> down = absences.stream()
-                .filter(absence -> !absence.isUp())
-                .map(Absence::name)
-                .toList();
-        if (down.isEmpty()) {
+        byKind(absences).forEach((kind, members) -> remedies.addAll(remedy(kind, members, cluster)));
+        List<String> down =
+                absences.stream().filter(Absence::isSilent).map(Absence::name).toList();
+        if (absences.stream().allMatch(Absence::isUp)) {
             return remedies;
         }
-        if (cluster.isQuorate()) {
+        if (!cluster.isQuorate()) {
+            VoteAdvice.removalWithoutQuorum(cluster).forEach(step -> remedies.add(step.toString()));
+        } else if (!down.isEmpty()) {
             remedies.add("if a member is permanently gone, remove it by running this on another member: pvecm delnode "
                     + (down.size() == 1 ? down.getFirst() : "NAME"));
-        } else {
-            VoteAdvice.removalWithoutQuorum(cluster).forEach(step -> remedies.add(step.toString()));
         }
         return remedies;
     }
 
-    private static String remedy(Kind kind, String names) {
+    private static List<String> remedy(Kind kind, List<String> members, ClusterState cluster) {
+        String names = String.join(", ", members);
         return switch (kind) {
-            case STOPPED -> "on %s: systemctl start corosync".formatted(names);
+            case STOPPED -> List.of("on %s: systemctl start corosync".formatted(names));
             case ISOLATED ->
-                "repair the cluster network; to see which links are down, run on %s: corosync-cfgtool -s"
-                        .formatted(names);
-            case COROSYNC_UNRESPONSIVE -> "on %s: systemctl status corosync".formatted(names);
+                LinkAdvice.ofCutOff(
+                        cluster,
+                        cluster.responding().stream()
+                                .filter(member ->
+                                        members.stream().anyMatch(member.state().name()::equalsIgnoreCase))
+                                .toList());
+            case COROSYNC_UNRESPONSIVE ->
+                List.of(
+                        "on %s: systemctl status corosync".formatted(names),
+                        "if corosync still does not respond, on %s: systemctl restart corosync".formatted(names));
             case LOGIN_FAILED ->
-                "see the error shown for each member; on the console of %s: systemctl status corosync pve-cluster"
-                        .formatted(names);
+                List.of(
+                        "see the error shown for each member; on the console of %s: systemctl status corosync pve-cluster"
+                                .formatted(names));
+            case DEPARTED -> cluster.isQuorate() ? removals(cluster) : List.of();
             case UNREACHABLE, NOT_QUERIED ->
-                "if this is a reboot, wait for %s (--wait 15m); otherwise check power, network and console"
-                        .formatted(names);
+                List.of("if this is a reboot, wait for %s (--wait 15m); otherwise check power, network and console"
+                        .formatted(names));
         };
+    }
+
+    /** Returns the steps that remove the departed members from a cluster with quorum. */
+    static List<String> removals(ClusterState cluster) {
+        String member = cluster.referenceMember().orElseThrow().node();
+        return cluster.departed().stream()
+                .flatMap(departed -> departed.removal(member).stream())
+                .toList();
     }
 }

@@ -34,6 +34,7 @@ public final class ClusterState {
 
     private final List<MemberView> queried;
     private final List<Former> former;
+    private final List<DepartedMember> departed;
     private final List<RespondingMember> responding;
     private final Map<Integer, String> names;
     private final Map<String, Set<String>> addresses;
@@ -229,7 +230,7 @@ public final class ClusterState {
      * @param queried the queried members in inventory order, including unreachable ones
      */
     public ClusterState(List<MemberView> queried) {
-        this(queried, Map.of());
+        this(queried, Map.of(), List.of());
     }
 
     /**
@@ -237,7 +238,8 @@ public final class ClusterState {
      *
      * @param reports what the members report about the runs of holdfast, by inventory name; empty to ignore those
      */
-    public ClusterState(List<MemberView> queried, Map<String, MemberWork> reports) {
+    public ClusterState(List<MemberView> queried, Map<String, MemberWork> reports, List<DepartedMember> departed) {
+        this.departed = List.copyOf(departed);
         this.former = List.copyOf(FormerMembers.among(queried));
         this.queried = queried.stream()
                 .filter(view -> former.stream().noneMatch(gone -> gone.node().equals(view.node())))
@@ -257,6 +259,15 @@ public final class ClusterState {
     /** Returns the nodes that were removed from the cluster but still run; their responses are ignored. */
     public List<Former> former() {
         return former;
+    }
+
+    /** Returns the configured members that have left. Only a query that also reads standalone nodes finds them. */
+    List<DepartedMember> departed() {
+        return departed;
+    }
+
+    Optional<DepartedMember> departed(String name) {
+        return departed.stream().filter(member -> member.name().equals(name)).findFirst();
     }
 
     /** Returns the members whose corosync reported a vote count. */

@@ -30,8 +30,6 @@ import java.util.Set;
  */
 public final class ConfigAdvice {
 
-    private static final String COPY = SHARED_FILE + ".new";
-
     private record Member(String node, MemberState state) {
 
         Optional<String> local() {
@@ -195,11 +193,8 @@ public final class ConfigAdvice {
         if (!optionConflicts().isEmpty()) {
             RestartAdvice.ofRemovingTwoNode(cluster).ifPresent(steps::add);
         }
-        steps.add("while the cluster has quorum, on %s: cp %s %s".formatted(node, SHARED_FILE, COPY));
-        steps.add("in that copy, %sset config_version to %d"
-                .formatted(needsCorrection() ? correction() + ", and " : "", nextVersion()));
-        steps.add("test the copy, and move it into place: corosync -t -c %1$s && mv %1$s %2$s"
-                .formatted(COPY, SHARED_FILE));
+        String correction = needsCorrection() ? correction() + ", and " : "";
+        steps.addAll(SharedFileEdit.steps(node, correction + "set config_version to " + nextVersion()));
         if (needsCorrection() && !rejoin.isSharedFileRejected()) {
             steps.add(RestartAdvice.ofIncompatibleFile(cluster));
         }
@@ -310,7 +305,7 @@ public final class ConfigAdvice {
     }
 
     /** Returns the command that fetches a file from a member, whose name may not resolve. It uses the host key that Proxmox VE uses. */
-    static String copyFrom(ClusterState cluster, String node, String from, String to) {
+    public static String copyFrom(ClusterState cluster, String node, String from, String to) {
         String address = cluster.loginAddress(node);
         String host = address.contains(":") ? "[" + address + "]" : address;
         String name = Clean.line(node, TextSize.NAME);

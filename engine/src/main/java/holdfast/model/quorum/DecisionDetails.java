@@ -78,6 +78,13 @@ record DecisionDetails(ClusterState cluster, Set<Integer> without) {
         List<QuorumDecision.Member> members = new ArrayList<>();
         Set<String> listed = new LinkedHashSet<>();
         cluster.names().forEach((id, name) -> {
+            Optional<DepartedMember> departed = cluster.departed(name);
+            if (departed.isPresent()) {
+                QuorumDecision.View standalone = new QuorumDecision.View.NoResponse("standalone", /* reached= */ true);
+                members.add(new QuorumDecision.Member(
+                        name, departed.map(DepartedMember::node), standalone, Optional.of(false)));
+                return;
+            }
             Optional<ClusterState.MemberView> view = cluster.queried(id);
             view.ifPresent(known -> listed.add(known.node()));
             members.add(new QuorumDecision.Member(

@@ -120,22 +120,22 @@ record MarginAssessment(ClusterState cluster, QuorumQuery query, MissingMembers 
 
     /** Suggests how to gain spare votes, other than from the missing members. */
     private void suggestSpareVotes(Votes votes) {
-        List<String> withoutDevice = votes.present().stream()
-                .filter(voter -> !voter.deviceVote() && !query.without().contains(voter.id()))
-                .map(Votes.Voter::name)
+        DeviceAdvice device = new DeviceAdvice(cluster);
+        List<RespondingMember> withoutDevice = cluster.responding().stream()
+                .filter(member -> member.lacksDevice() && cluster.isPresent(member.node()))
+                .filter(member -> !cluster.isAmong(member.node(), query.without()))
                 .toList();
-        if (votes.device().isPresent() && !withoutDevice.isEmpty()) {
-            findings.addStep("on %s: systemctl restart corosync-qdevice".formatted(String.join(", ", withoutDevice)));
-            findings.addStep("if the problem persists, on the QDevice host: systemctl status corosync-qnetd");
-        }
-        if (votes.deviceMember().isPresent()) {
-            VoteAdvice.MOVE_DEVICE.forEach(findings::addStep);
+        boolean isComplete = votes.absent().isEmpty();
+        if (votes.deviceMember().isPresent() || (isComplete && device.isUseless())) {
+            device.replacement().forEach(findings::addStep);
+        } else if (!withoutDevice.isEmpty()) {
+            device.repair(withoutDevice).forEach(findings::addStep);
         }
         // A cluster with two votes can never spare one.
-        if (votes.configured() < 3 && !votes.rules().twoNode()) {
-            findings.addStep(
-                    "quorum requires all %d configured votes; add a third member or a QDevice: pvecm qdevice setup ADDRESS"
-                            .formatted(votes.configured()));
+        if (votes.configured() < 3 && !votes.rules().twoNode() && device.canBeAdded()) {
+            findings.addStep("quorum requires all %d configured votes; add a third member, or a QDevice as follows"
+                    .formatted(votes.configured()));
+            device.addition().forEach(findings::addStep);
         }
         if (query.without().size() > 1
                 && query.without().stream()

@@ -166,6 +166,9 @@ public final class QuorumAssessment {
         }
         if (findings.decision() == Decision.NO_GO) {
             findings.unknowns().forEach(findings::addNote);
+        } else if (findings.decision() == Decision.GO) {
+            // A GO shows no steps.
+            Absence.removals(cluster).forEach(findings::addNote);
         }
         DecisionDetails details = new DecisionDetails(cluster, query.without());
         return new QuorumDecision(
@@ -369,6 +372,7 @@ public final class QuorumAssessment {
         String names = cluster.names().keySet().stream()
                 .filter(id -> cluster.queried(id).isEmpty())
                 .map(cluster::nameOf)
+                .filter(name -> cluster.departed(name).isEmpty())
                 .distinct()
                 .collect(Collectors.joining(", "));
         if (!names.isEmpty()) {

@@ -5,28 +5,47 @@ import holdfast.base.text.Shell;
 import holdfast.base.text.TextSize;
 import holdfast.model.proxmox.CorosyncConf;
 import holdfast.remote.remedy.Advice;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** What {@code holdfast quorum} and the cluster checks both say about missing and unreliable votes. */
 public final class VoteAdvice {
 
-    public static final String ADD_DEVICE =
-            "add a QDevice on a machine outside the cluster: pvecm qdevice setup ADDRESS";
-
-    public static final List<String> MOVE_DEVICE =
-            List.of("while all members are online, remove the QDevice: pvecm qdevice remove", "then " + ADD_DEVICE);
-
     public static final String TWO_NODE =
             "two_node is set: if the network between the members fails, both stay quorate and accept changes."
                     + " HA relies on a member without quorum fencing itself, so it can start a guest on both";
 
-    /** corosync does not accept a QDevice together with two_node. */
-    public static final List<String> REPLACE_TWO_NODE = List.of(
-            "while both members are online, remove two_node and wait_for_all from /etc/pve/corosync.conf, and increment config_version",
-            "then " + ADD_DEVICE);
-
     private VoteAdvice() {}
+
+    /** corosync does not accept a QDevice together with two_node. */
+    public static List<String> replacementOfTwoNode(ClusterState cluster) {
+        List<String> steps = new ArrayList<>(SharedFileEdit.steps(
+                cluster,
+                "remove two_node and wait_for_all, after which quorum needs both members until the QDevice works"));
+        steps.addAll(new DeviceAdvice(cluster).addition());
+        return steps;
+    }
+
+    /** Returns the steps that bring back those members outside the reference member's partition that have responded. */
+    public static List<String> ofRespondingAbsent(ClusterState cluster) {
+        return Absence.remedies(absences(cluster).stream().filter(Absence::isUp).toList(), cluster);
+    }
+
+    /** Returns the other members outside that partition, about which nothing is known. */
+    public static List<String> silentAbsent(ClusterState cluster) {
+        return absences(cluster).stream()
+                .filter(Absence::isSilent)
+                .map(Absence::name)
+                .toList();
+    }
+
+    private static List<Absence> absences(ClusterState cluster) {
+        return cluster.referenceMember()
+                .map(member -> Absence.of(cluster, member, Set.of()))
+                .orElse(List.of());
+    }
 
     public static String deviceOn(String member) {
         return "the QDevice runs on %s and would be lost with it".formatted(member);
@@ -52,10 +71,15 @@ public final class VoteAdvice {
         }
         String gone = names.getFirst();
         // pmxcfs becomes quorate a few seconds after corosync.
+        String forceQuorum =
+                "pvecm expected %d && sleep 10 && ".formatted(present.count().total());
+        Optional<DepartedMember> departed = cluster.departed(gone);
+        if (departed.isPresent()) {
+            return List.copyOf(departed.get().removal(present.node(), forceQuorum));
+        }
         return List.of(
                 "if %s is permanently gone, make sure that it is powered off and never starts again".formatted(gone),
-                "only then, restore quorum and remove it; on %s: pvecm expected %d && sleep 10 && pvecm delnode %s"
-                        .formatted(
-                                present.node(), present.count().total(), Shell.word(Clean.line(gone, TextSize.NAME))));
+                "only then, restore quorum and remove it; on %s: %spvecm delnode %s"
+                        .formatted(present.node(), forceQuorum, Shell.word(Clean.line(gone, TextSize.NAME))));
     }
 }

@@ -128,6 +128,7 @@ public record EndedAccess(
                             holding(seen.assignment().policy(), held.keySet(), accounts.state())),
                     seen.source(),
                     seen.membership(),
+                    seen.authority(),
                     seen.loginFailure(),
                     seen.loginExpiries());
             all.set(index, holding);
