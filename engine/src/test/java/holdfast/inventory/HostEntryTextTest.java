@@ -2,6 +2,7 @@ package holdfast.inventory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -9,6 +10,20 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class HostEntryTextTest {
 
     /** A slash stands for a line break. */
+    @Test
+    void entryLeavesItsGroupWithItsVariables() {
+        String yaml =
+                "all:\n  children:\n    lab:\n      hosts:\n        pve1:\n        pve3:\n          rack: c # top\n";
+
+        assertThat(HostEntryText.find(yaml, "pve3", 6).orElseThrow().withoutGroup())
+                .contains(
+                        "all:\n  children:\n    lab:\n      hosts:\n        pve1:\n  hosts:\n    pve3:\n      rack: c # top\n");
+        assertThat(HostEntryText.find("[lab]\npve1\npve3 rack=c\n", "pve3", 3)
+                        .orElseThrow()
+                        .withoutGroup())
+                .contains("pve3 rack=c\n[lab]\npve1\n");
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',

@@ -111,7 +111,7 @@ public final class ClusterVotes implements Check.OfCluster<MemberState> {
         }
 
         private Remedy remedy() {
-            List<String> steps =
+            List<CharSequence> steps =
                     new ArrayList<>(List.of("make sure that no other partition of the cluster is running"));
             steps.addAll(VoteAdvice.ofRespondingAbsent(cluster));
             String silent = String.join(", ", VoteAdvice.silentAbsent(cluster));
@@ -126,7 +126,7 @@ public final class ClusterVotes implements Check.OfCluster<MemberState> {
             return MemberProbes.refused(
                     "%d votes are configured, and the expected vote count cannot be raised again until all of them are present"
                             .formatted(configured()),
-                    steps.toArray(String[]::new));
+                    steps.toArray(CharSequence[]::new));
         }
     }
 

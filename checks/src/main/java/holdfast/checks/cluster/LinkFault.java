@@ -77,11 +77,11 @@ sealed interface LinkFault {
 
         @Override
         public Remedy remedy(ClusterState cluster) {
-            List<String> steps =
+            List<CharSequence> steps =
                     new ArrayList<>(List.of("do not start the guests of %s elsewhere, because they may still be running"
                             .formatted(MemberProbes.names(members))));
             steps.addAll(LinkAdvice.ofCutOff(cluster, members));
-            return Remedy.refused(NO_REPAIR, steps.toArray(String[]::new));
+            return Remedy.refused(NO_REPAIR, steps.toArray(CharSequence[]::new));
         }
     }
 

@@ -84,13 +84,13 @@ public final class Partition implements Check.OfCluster<MemberState> {
     }
 
     private static Remedy remedy(ClusterState cluster) {
-        List<String> steps =
+        List<CharSequence> steps =
                 new ArrayList<>(List.of("if a member has just joined or left, scan again in a few seconds"));
         steps.addAll(VoteAdvice.ofRespondingAbsent(cluster));
         steps.add("do not run 'pvecm expected' while the other partition may be running: it causes split-brain");
         return MemberProbes.refused(
                 "the corosync links between %s must be restored".formatted(MemberProbes.names(cluster.responding())),
-                steps.toArray(String[]::new));
+                steps.toArray(CharSequence[]::new));
     }
 
     /** A member that is down looks the same as one that is running but cut off. */

@@ -126,12 +126,12 @@ sealed interface QuorumFault {
         }
 
         private Remedy remedy(String names) {
-            List<String> advice = new ArrayList<>();
+            List<CharSequence> advice = new ArrayList<>();
             advice.add("on %s: systemctl start corosync".formatted(names));
             advice.add("if corosync does not start or stops again, check its log on %s: journalctl -u corosync"
                     .formatted(names));
-            advice.add(
-                    "if the log names corosync.conf or the key, see their repair: holdfast scan --checks cluster.config");
+            advice.add(Advice.holdfast(
+                    "if the log names corosync.conf or the key, see their repair", "scan --checks cluster.config"));
             if (cluster.responding().isEmpty()) {
                 advice.add("if the node no longer belongs to a cluster, follow 'A node has left its cluster' in "
                         + Manual.page("guides/recover.md"));

@@ -112,14 +112,50 @@ final class ClusterVotesTest {
                 .failsAs(
                         Severity.HIGH,
                         "pve2 counts only 2 of 3 votes as present: the QDevice's vote is not counted on pve2 (client not registered)")
-                .advising("on pve2: systemctl status corosync-qdevice")
-                .advising("systemctl enable --now corosync-qdevice")
-                .advising("systemctl status corosync-qnetd");
+                .advising("on pve2, start the client: systemctl enable corosync-qdevice")
+                .notAdvising("corosync-qnetd");
         bench(
                         new ClusterVotes(),
                         in("device-ffsplit-other-cut-off").source(),
                         in("device-ffsplit-cut-off").source())
                 .fails("not counted on pve2 (client has no vote)");
+    }
+
+    @Test
+    void unreachableQdeviceHostIsStarted() {
+        bench(new ClusterVotes(), in("device-lms-qnetd-stopped").source())
+                .advising("on the QDevice host, start the server: systemctl enable --now corosync-qnetd")
+                .notAdvising("start the client");
+    }
+
+    @Test
+    void memberWithoutQdeviceClientNeedsANewSetup() {
+        bench(
+                        new ClusterVotes(),
+                        in("device-ffsplit-daemon-stopped-on-2").source(),
+                        in("device-ffsplit-daemon-stopped").withoutDeviceClient())
+                .advising("on pve2, install the client")
+                .advising("pvecm qdevice remove")
+                .advising("pvecm qdevice setup");
+    }
+
+    @Test
+    void qdeviceIsOnlyRemovedAfterAThirdMemberHasJoined() {
+        MemberFixture joined = in("device-lms-qnetd-stopped").map(text -> text.replace("= lms", "= ffsplit"));
+        bench(new ClusterVotes(), joined.withoutDeviceClient())
+                .advising("remove the QDevice on pve1: pvecm qdevice remove")
+                .notAdvising("pvecm qdevice setup");
+    }
+
+    @Test
+    void stoppedCorosyncIsStartedAndItsMemberIsNotRemoved() {
+        bench(
+                        new ClusterVotes(),
+                        in("one-member-down").source(),
+                        in("one-member-down").as(2).source(),
+                        stopped())
+                .advising("on pve3: systemctl start corosync")
+                .notAdvising("delnode");
     }
 
     @Test
@@ -247,6 +283,8 @@ final class ClusterVotesTest {
                         in("quorate")
                                 .map(text -> "quorum.expected_votes (u32) = 1\n" + text)
                                 .source())
-                .fails("expected_votes on pve1 is below");
+                .fails("expected_votes on pve1 is below")
+                .advising("in that copy, remove expected_votes")
+                .advising("on pve1, test the copy");
     }
 }

@@ -34,6 +34,16 @@ final class CorosyncEncryptionTest {
     }
 
     @Test
+    void adviceDistributesAKeyAndEditsTheFile() {
+        MemberFixture off = HEALTHY.configured(
+                text -> text.replace("secauth: on", "secauth: off"), secauth("totem.secauth (str) = off\n"));
+        bench(new CorosyncEncryption(), off.source())
+                .advising("on pve1, create a key unless it has one")
+                .advising("on pve2, pve3: scp")
+                .advising("remove its transport, crypto_cipher and crypto_hash");
+    }
+
+    @Test
     void cipherAndHashPass() {
         bench(
                         new CorosyncEncryption(),
@@ -63,7 +73,7 @@ final class CorosyncEncryptionTest {
                         HEALTHY.source(),
                         HEALTHY.as(2).map(secauth(map.replace("\\n", "\n"))).source())
                 .failsAs(Severity.HIGH, "corosync on pve2 does not encrypt cluster traffic")
-                .advising("remove its transport, crypto_cipher and crypto_hash")
+                .advising("on every member: systemctl restart corosync")
                 .refusesToFix("cannot communicate");
     }
 

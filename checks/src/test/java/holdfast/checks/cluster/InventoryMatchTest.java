@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.audit.check.InventoryGap;
 import holdfast.audit.check.Verdict;
+import holdfast.model.quorum.DepartedMember;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -46,6 +47,24 @@ final class InventoryMatchTest {
                                 .singleElement()
                                 .asString()
                                 .contains("former-member", "pve4"));
+    }
+
+    private static Verdict.Fail withDeparted(Optional<String> quorateHost) {
+        List<DepartedMember> departed = List.of(new DepartedMember("rack-c", "pve3"));
+        return (Verdict.Fail) new InventoryMatch()
+                .compare(new InventoryGap(List.of("pve1"), NONE, List.of(), departed, quorateHost, NONE, NONE));
+    }
+
+    @Test
+    void memberThatHasLeftIsRemovedFromTheClusterFirst() {
+        Verdict.Fail failure = withDeparted(Optional.of("pve1"));
+
+        assertThat(failure.identity()).singleElement().asString().contains("former-member", "rack-c");
+        assertThat(String.join("\n", failure.advice()))
+                .containsSubsequence("deletes its vote", "On pve1: pvecm delnode pve3", "inventory sync");
+        assertThat(String.join("\n", withDeparted(Optional.empty()).advice()))
+                .contains("holdfast quorum")
+                .doesNotContain("delnode pve3");
     }
 
     @Test

@@ -113,7 +113,11 @@ final class MarginTest {
                 .failsAs(
                         Severity.MEDIUM,
                         "the cluster is quorate but has 0 spare votes, and the policy requires 1: 2 of 2 votes, 2 needed")
+                .advising("on the QDevice host: apt install corosync-qnetd")
+                .advising("/root/.ssh/id_rsa.pub of pve1")
+                .advising("on every member: apt install corosync-qdevice")
                 .advising("pvecm qdevice setup")
+                .notAdvising("restore the missing votes")
                 .refusesToFix("holdfast does not force quorum")
                 .refusesToFix("another member or a QDevice is needed to gain 1 more spare vote");
     }
@@ -160,7 +164,9 @@ final class MarginTest {
     void policyMayRequireLargerMargin() {
         bench(new Margin(), in("quorate").source())
                 .under("cluster: { min_margin: 2 }")
-                .fails("has 1 spare vote, and the policy requires 2");
+                .fails("has 1 spare vote, and the policy requires 2")
+                .advising("pvecm add")
+                .notAdvising("qdevice");
         bench(new Margin(), in("two-node").source())
                 .under("cluster: { min_margin: 2 }")
                 .fails("has 1 spare vote");
@@ -181,6 +187,7 @@ final class MarginTest {
                 .failsAs(
                         Severity.MEDIUM,
                         "5 of 5 votes, 3 needed, but the cluster would lose quorum if pve1 (3 votes) alone failed: 2 of 5 votes would remain, 3 are needed")
+                .advising("set quorum_votes to 1 for every node")
                 .refusesToFix("an administrator must decide how many votes each member gets");
     }
 

@@ -97,7 +97,8 @@ record MemberFixture(int id, String count, String map, String links, String loca
     FakeSource source() {
         return new FakeSource()
                 .gives("cluster.quorum", new Output(count.contains("Quorate:          Yes") ? 0 : 2, count, ""))
-                .outputs("cluster.corosync", section("map", map) + section("links", links) + finished())
+                .outputs(
+                        "cluster.corosync", section("map", map) + section("links", links) + deviceClient() + finished())
                 .outputs("cluster.corosync-conf", section("corosync.conf", local) + section("nodename", "pve" + id))
                 .outputs("cluster.corosync-start", RecordedMember.validStart())
                 .outputs("cluster.members", dotMembers())
@@ -109,6 +110,22 @@ record MemberFixture(int id, String count, String map, String links, String loca
                                 + section("agents", "")
                                 + absent("authority")
                                 + finished());
+    }
+
+    /** The package is installed wherever a QDevice is configured. */
+    private String deviceClient() {
+        if (!map.contains("quorum.device.")) {
+            return "";
+        }
+        boolean isStopped = count.matches("(?s).* NR +\\S+ \\(local\\).*") || !count.contains("Qdevice");
+        boolean hasVote = count.matches("(?s).* A,V,\\w+ +\\S+ \\(local\\).*");
+        return isStopped
+                ? section("device", "corosync-qdevice-tool: Can't connect to QDevice socket\n", 1)
+                : section("device", hasVote ? "State: Connected\n" : "State: Connect failed\n");
+    }
+
+    FakeSource withoutDeviceClient() {
+        return source().outputs("cluster.corosync", section("map", map) + section("links", links) + finished());
     }
 
     private String dotMembers() {

@@ -34,7 +34,7 @@ final class VersionsTest {
         bench(new Versions(), with("8.4.21", "9.2.0-7"), with("9.0.3", "10.0.2-4"), with("9.0.3", "10.0.2-4"))
                 .failsAs(Severity.LOW, "started with QEMU 10.0 on pve2, pve3 cannot live-migrate to pve1 (9.2)")
                 .showing("pve1: Proxmox VE 8.4.21, QEMU 9.2.0-7, qemu-server 8.4.4, kernel 6.8.12-11-pve")
-                .advising("upgrade pve1");
+                .advising("on pve1, upgrade");
     }
 
     @Test

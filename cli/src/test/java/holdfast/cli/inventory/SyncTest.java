@@ -349,6 +349,69 @@ final class SyncTest extends OwnState {
         }
     }
 
+    private static void separate(SimulatedCluster cluster, int number) {
+        cluster.node(number)
+                .without("/etc/corosync/corosync.conf")
+                .without("/etc/pve/corosync.conf")
+                .file("/etc/pve/.members", "{\n\"nodename\": \"pve%d\",\n\"version\": 0\n}\n".formatted(number));
+    }
+
+    @Test
+    void hostThatHasLeftWithoutDelnodeStaysUntilTheClusterHasRemovedIt() throws IOException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
+            String before = hosts(", ring0_addr: 192.0.2.1N", 1, 2, 3);
+            cluster.stopCorosync(cluster.node(3));
+            separate(cluster, 3);
+
+            for (String command : List.of("inventory sync --yes", "scan --checks cluster.inventory", "quorum")) {
+                assertThat(run(cluster, 1, command).out())
+                        .contains("pvecm delnode pve3")
+                        .doesNotContain("not queried", "next: holdfast fix");
+            }
+            assertThat(inventory()).hasContent(before);
+        }
+    }
+
+    @Test
+    void formerMemberThatRespondsIsKeptAsAStandaloneNode() throws IOException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
+            hosts(", ring0_addr: 192.0.2.1N", 1, 2, 3);
+            cluster.remove(cluster.node(3));
+            separate(cluster, 3);
+
+            run(cluster, 0, "inventory sync", "yes", "no");
+            assertThat(inventory()).content().doesNotContain("pve3");
+
+            Files.writeString(
+                    inventory(), hosts(", ring0_addr: 192.0.2.1N", 1, 2, 3) + "  vars: { ansible_user: ops }\n");
+            run(cluster, 0, "inventory sync --yes");
+            assertThat(inventory())
+                    .content()
+                    .containsSubsequence("all:", "pve3", "ansible_user: ops")
+                    .doesNotContain("ring0_addr: 192.0.2.13");
+            run(cluster, 0, "scan --checks cluster.inventory");
+        }
+    }
+
+    @Test
+    void newMemberGetsRootsLoginOnlyIfItLacksTheAdministrator() throws IOException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
+            Path policy = Files.writeString(
+                    directory.resolve("policy.yml"),
+                    "host: {admin_user: ops, admin_keys: [ssh-ed25519 %s]}".formatted(key(cluster, 1)));
+            String sync = "inventory sync --yes --policy " + policy;
+
+            hosts(", ansible_user: ops", 1, 2);
+            assertThat(run(cluster, 0, sync).out()).doesNotContain("fix -k");
+            assertThat(inventory()).content().contains("pve3").doesNotContain("root");
+
+            hosts(", ansible_user: ops", 1, 2);
+            cluster.node(3).file("/state/refuse-ops", "");
+            assertThat(run(cluster, 0, sync).out()).contains("fix -k");
+            assertThat(inventory()).content().contains("ansible_user: root");
+        }
+    }
+
     @Test
     void unreadHostWithAnotherNameIsNeitherMissingNorRemoved() throws IOException {
         try (SimulatedCluster cluster = SimulatedCluster.start(3)) {

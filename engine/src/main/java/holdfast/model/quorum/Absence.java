@@ -99,8 +99,8 @@ record Absence(String name, Kind kind) {
     }
 
     /** Returns the steps that bring the members back, or remove them. */
-    static List<String> remedies(List<Absence> absences, ClusterState cluster) {
-        List<String> remedies = new ArrayList<>();
+    static List<CharSequence> remedies(List<Absence> absences, ClusterState cluster) {
+        List<CharSequence> remedies = new ArrayList<>();
         byKind(absences).forEach((kind, members) -> remedies.addAll(remedy(kind, members, cluster)));
         List<String> down =
                 absences.stream().filter(Absence::isSilent).map(Absence::name).toList();
@@ -108,7 +108,7 @@ record Absence(String name, Kind kind) {
             return remedies;
         }
         if (!cluster.isQuorate()) {
-            VoteAdvice.removalWithoutQuorum(cluster).forEach(step -> remedies.add(step.toString()));
+            remedies.addAll(VoteAdvice.removalWithoutQuorum(cluster));
         } else if (!down.isEmpty()) {
             remedies.add("if a member is permanently gone, remove it by running this on another member: pvecm delnode "
                     + (down.size() == 1 ? down.getFirst() : "NAME"));
@@ -116,7 +116,7 @@ record Absence(String name, Kind kind) {
         return remedies;
     }
 
-    private static List<String> remedy(Kind kind, List<String> members, ClusterState cluster) {
+    private static List<? extends CharSequence> remedy(Kind kind, List<String> members, ClusterState cluster) {
         String names = String.join(", ", members);
         return switch (kind) {
             case STOPPED -> List.of("on %s: systemctl start corosync".formatted(names));

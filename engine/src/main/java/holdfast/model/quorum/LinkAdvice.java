@@ -6,6 +6,7 @@ import holdfast.base.text.TextSize;
 import holdfast.model.proxmox.LinkStates;
 import holdfast.model.proxmox.RunningCorosync;
 import holdfast.model.quorum.ClusterState.RespondingMember;
+import holdfast.remote.remedy.Advice;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -18,10 +19,10 @@ public final class LinkAdvice {
     private LinkAdvice() {}
 
     /** Returns the steps for members that are up, but outside the partition of the cluster's reference member. */
-    public static List<String> ofCutOff(ClusterState cluster, List<RespondingMember> members) {
-        List<String> steps = new ArrayList<>(ofDown(cluster, members));
-        steps.add(
-                "if the network works, compare the members' keys and configurations: holdfast scan --checks cluster.config");
+    public static List<CharSequence> ofCutOff(ClusterState cluster, List<RespondingMember> members) {
+        List<CharSequence> steps = new ArrayList<>(ofDown(cluster, members));
+        steps.add(Advice.holdfast(
+                "if the network works, compare the members' keys and configurations", "scan --checks " + Rejoin.CHECK));
         return steps;
     }
 

@@ -26,7 +26,7 @@ final class MissingMembers {
         List<Absence> withoutRepair = absences.stream()
                 .filter(absence -> !config.repairs(absence.name()))
                 .toList();
-        Absence.remedies(withoutRepair, cluster).forEach(findings::addStep);
+        Absence.remedies(withoutRepair, cluster).forEach(step -> findings.addStep(step.toString()));
         if (isDescribed) {
             return "";
         }

@@ -29,7 +29,7 @@ public final class VoteAdvice {
     }
 
     /** Returns the steps that bring back those members outside the reference member's partition that have responded. */
-    public static List<String> ofRespondingAbsent(ClusterState cluster) {
+    public static List<CharSequence> ofRespondingAbsent(ClusterState cluster) {
         return Absence.remedies(absences(cluster).stream().filter(Absence::isUp).toList(), cluster);
     }
 
