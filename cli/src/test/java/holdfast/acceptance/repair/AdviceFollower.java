@@ -199,7 +199,7 @@ public final class AdviceFollower {
         return steps;
     }
 
-    private void follow(List<PrintedStep> steps) {
+    void follow(List<PrintedStep> steps) {
         StepNodes locations = new StepNodes(cluster.nodes());
         for (PrintedStep step : steps) {
             List<Node> nodes = locations.of(step);
