@@ -120,8 +120,9 @@ public final class CorosyncEncryption implements Check.OfCluster<MemberState> {
     private static Remedy remedy(ClusterState cluster, List<MemberProtection> members) {
         String first = members.getFirst().node();
         List<String> steps = new ArrayList<>(List.of(
-                "schedule a maintenance window, and stop HA, which fences a member without quorum; first on every member: systemctl stop pve-ha-lrm",
-                "then on every member: systemctl stop pve-ha-crm"));
+                "schedule a maintenance window",
+                "if the cluster uses HA, stop it, because it fences a member without quorum; first on every member: systemctl stop pve-ha-lrm",
+                "if you stop HA, then on every member: systemctl stop pve-ha-crm"));
         // A key that encrypts a member's traffic already must stay.
         if (members.stream().noneMatch(member -> member.running().encrypted())) {
             steps.add("on %s, create a key unless it has one: test -e %s || corosync-keygen".formatted(first, KEY));
@@ -138,7 +139,8 @@ public final class CorosyncEncryption implements Check.OfCluster<MemberState> {
                     "set 'secauth: on' in the totem section, remove its transport, crypto_cipher and crypto_hash"));
         }
         steps.add("on every member: systemctl restart corosync");
-        steps.add("when the cluster is quorate, on every member: systemctl start pve-ha-crm pve-ha-lrm");
+        steps.add(
+                "if you have stopped HA, wait for quorum, and then on every member: systemctl start pve-ha-crm pve-ha-lrm");
         return Remedy.refused(
                 "members with and without encryption cannot communicate, so the cluster loses quorum during the change",
                 steps.toArray(String[]::new));

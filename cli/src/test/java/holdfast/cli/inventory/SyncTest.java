@@ -383,7 +383,9 @@ final class SyncTest extends OwnState {
             assertThat(inventory()).content().doesNotContain("pve3");
 
             Files.writeString(
-                    inventory(), hosts(", ring0_addr: 192.0.2.1N", 1, 2, 3) + "  vars: { ansible_user: ops }\n");
+                    inventory(),
+                    hosts(", ring0_addr: 192.0.2.1N", 1, 2, 3)
+                            + "  vars: { ansible_user: ops, ansible_become: true }\n");
             run(cluster, 0, "inventory sync --yes");
             assertThat(inventory())
                     .content()
@@ -401,11 +403,11 @@ final class SyncTest extends OwnState {
                     "host: {admin_user: ops, admin_keys: [ssh-ed25519 %s]}".formatted(key(cluster, 1)));
             String sync = "inventory sync --yes --policy " + policy;
 
-            hosts(", ansible_user: ops", 1, 2);
+            hosts(", ansible_user: ops, ansible_become: true", 1, 2);
             assertThat(run(cluster, 0, sync).out()).doesNotContain("fix -k");
             assertThat(inventory()).content().contains("pve3").doesNotContain("root");
 
-            hosts(", ansible_user: ops", 1, 2);
+            hosts(", ansible_user: ops, ansible_become: true", 1, 2);
             cluster.node(3).file("/state/refuse-ops", "");
             assertThat(run(cluster, 0, sync).out()).contains("fix -k");
             assertThat(inventory()).content().contains("ansible_user: root");

@@ -70,11 +70,13 @@ public record PmxcfsDiagnosis(String unit, String error, String ha, List<String>
         }
         steps.addAll(causes());
         boolean stopsHaFirst = !isArmed() && !ha.equals("none");
+
         if (stopsHaFirst) {
             steps.add(
                     (ha.equals("unknown") ? "if the cluster uses HA, stop it" : "stop HA")
                             + " on the other members, which a slow synchronization could otherwise reset; first on each of them: systemctl stop pve-ha-lrm");
-            steps.add("then on each of them (HA recovers no guest from now on): systemctl stop pve-ha-crm");
+            steps.add((ha.equals("unknown") ? "if you stop HA, " : "")
+                    + "then on each of them (HA recovers no guest from now on): systemctl stop pve-ha-crm");
         }
         steps.add("restart the service on this node; running guests are not affected: " + RESTART);
         if (error.contains("memdb_open failed") && !obstacles.contains("full")) {
@@ -92,7 +94,8 @@ public record PmxcfsDiagnosis(String unit, String error, String ha, List<String>
             steps.add("then start the guests that should have started at boot: pvenode startall");
         }
         if (stopsHaFirst) {
-            steps.add("when /etc/pve is writable again, on every member: systemctl start pve-ha-crm pve-ha-lrm");
+            steps.add((ha.equals("unknown") ? "if you have stopped HA, start it " : "")
+                    + "when /etc/pve is writable again, on every member: systemctl start pve-ha-crm pve-ha-lrm");
         }
         return steps;
     }
