@@ -343,7 +343,7 @@ final class QuorumCommandTest {
             golden("lowered", cluster);
             cluster.heal().partition(cluster.node(3));
             assertThat(reason(cluster, 1))
-                    .contains("pve3 is up but isolated: its guests may still be running", "corosync-cfgtool -s")
+                    .contains("pve3 is up but isolated: its guests may still be running", "on pve3, test link 0")
                     .containsPattern("pve3 +NOT QUORATE");
             cluster.heal().stopCorosync(cluster.node(2), cluster.node(3));
             cluster.lowerExpected(cluster.node(1), 1);

@@ -48,6 +48,8 @@ public final class DeviceAdvice {
                         .formatted(reference.node()),
                 "on every member: apt install corosync-qdevice",
                 "on %s, with the IP address of the QDevice host, whose TCP port 5403 all members must reach: pvecm qdevice setup ADDRESS"
+                        .formatted(reference.node()),
+                "if an earlier attempt has already initialized the certificate store, on %s: pvecm qdevice setup ADDRESS --force"
                         .formatted(reference.node()));
     }
 
@@ -84,9 +86,16 @@ public final class DeviceAdvice {
                             .formatted(stopped));
             steps.add(removalIf("the client does not start because it has no certificates"));
         }
-        if (members.stream().anyMatch(member -> client(member).matches(client -> !client.connected()))) {
+        String unconnected = names(members, member -> client(member).matches(client -> !client.connected()));
+        boolean isServerUp =
+                cluster.responding().stream().anyMatch(member -> client(member).matches(QuorumDevice::connected));
+        if (!unconnected.isEmpty() && isServerUp) {
+            steps.add(
+                    "allow TCP port 5403 from %1$s to the QDevice host in every firewall; to see the client's error, on %1$s: journalctl -n 20 -u corosync-qdevice"
+                            .formatted(unconnected));
+        } else if (!unconnected.isEmpty()) {
             steps.add("on the QDevice host, start the server: systemctl enable --now corosync-qnetd");
-            steps.add("if the server was running, allow TCP port 5403 from all members in the firewalls before it");
+            steps.add("if the server was running, allow TCP port 5403 from all members in every firewall");
             steps.add(removalIf("the QDevice host is permanently gone or was reinstalled"));
         }
         if (steps.isEmpty()) {
