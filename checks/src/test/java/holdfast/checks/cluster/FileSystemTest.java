@@ -88,6 +88,13 @@ final class FileSystemTest {
     }
 
     @Test
+    void everyStepForHaHasItsConditionIfHaIsUnknown() {
+        faulty("hung", "active", "", "unknown", "")
+                .advising("if you stop HA, then on each of them")
+                .advising("if you have stopped HA");
+    }
+
+    @Test
     void missingToolOfCorosyncIsUnknown(@TempDir Path root) throws IOException {
         ScriptNode member = new ScriptNode(root)
                 .file("/etc/pve/.members", "{\"nodename\": \"pve1\", \"cluster\": {}, \"pve1\": { \"id\": 1 }}")

@@ -61,6 +61,9 @@ final class LinksTest {
                         Severity.HIGH,
                         "corosync links are down between online members: link 1 between pve1 and pve3, link 1 between pve2 and pve3")
                 .showing("pve1: link 1, 198.51.100.11: pve2 connected, pve3 disconnected")
+                .advising("on pve3, test link 1 at 198.51.100.13")
+                .advising("on pve3: ifup INTERFACE")
+                .notAdvising("on pve1")
                 .refusesToFix("cannot repair the network from a node");
     }
 
@@ -75,6 +78,8 @@ final class LinksTest {
         MemberFixture cutOff = in("not-quorate");
         bench(new Links(), cutOff.source())
                 .failsAs(Severity.HIGH, "pve1 reaches no other member over any corosync link")
+                .advising("on pve1, test link 0")
+                .advising("scan --checks cluster.config")
                 .refusesToFix("cannot repair the network from a node");
         bench(new Links(), cutOff.source(), in("one-member-down").as(2).source())
                 .fails("pve1 reaches no other member");
@@ -85,6 +90,7 @@ final class LinksTest {
         bench(new Links(), in("quorate").source(), in("quorate").as(2).source())
                 .under("cluster: { min_links: 2 }")
                 .failsAs(Severity.HIGH, "the policy requires 2 links per member: pve1 has 1 link, pve2 has 1 link")
+                .advising("add ring1_addr to every node")
                 .refusesToFix("a wrong corosync.conf stops all members at once");
         bench(new Links(), in("two-links").source())
                 .under("cluster: { min_links: 3 }")

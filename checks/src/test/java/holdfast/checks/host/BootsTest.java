@@ -368,7 +368,9 @@ final class BootsTest {
         runs(
                 on(node.with("qdevice", "")).fails("running but disabled"),
                 "systemctl enable -q corosync-qdevice.service");
-        on(node.service("corosync-qdevice", "inactive", "disabled")).fails("has a QDevice");
+        on(node.service("corosync-qdevice", "inactive", "disabled"))
+                .fails("has a QDevice")
+                .advising("scan --checks cluster.votes");
         on(node.service("corosync-qdevice", "active", "enabled")).passes();
     }
 }

@@ -335,6 +335,23 @@ final class QuorumCommandTest {
     }
 
     @Test
+    void scanSummaryHasTheMarginOfTheMemberThatCountsLeast() throws IOException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(2).device("ffsplit")) {
+            cluster.stopDeviceDaemon(cluster.node(2));
+
+            Invocation scan = Invocation.of(
+                    "scan",
+                    "--checks=cluster.margin",
+                    "-i",
+                    cluster.inventory().toString(),
+                    "-F",
+                    cluster.sshConfig().toString());
+
+            assertThat(scan.out()).contains("can lose 0");
+        }
+    }
+
+    @Test
     void noGoIncludesNextSteps() throws IOException {
         try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
             cluster.stopCorosync(cluster.node(3));

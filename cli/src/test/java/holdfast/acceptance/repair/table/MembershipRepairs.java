@@ -88,7 +88,8 @@ final class MembershipRepairs extends RepairTable {
                 "a package of the QDevice is installed");
         cleanUp.run(nodes, "systemctl restart pvedaemon pveproxy pvestatd");
         cleanUp.restore(nodes, "", "/etc/passwd", "/etc/shadow", "/etc/group", "/etc/gshadow");
-        cleanUp.restore(nodes, "", "/root/.ssh/known_hosts", "/var/lib/pve-cluster/backup");
+        cleanUp.restore(
+                nodes, "", "/root/.ssh/known_hosts", "/root/.ssh/known_hosts.old", "/var/lib/pve-cluster/backup");
         staged.saveConfiguration();
         for (Node member : nodes) {
             String before = member.sh("dpkg-query -W -f '${Package} '");
