@@ -58,6 +58,10 @@ final class MemberLoginRepairs extends RepairTable {
 
     @RepairRow(check = CHECK, fault = "migration-tunnel-failed")
     void forwardingIsDisabled() {
+        // Only VMs migrate through a tunnel.
+        int vmid = cluster.marker().firstVmid();
+        cleanUp.run(node, "rm -f /etc/pve/local/qemu-server/%d.conf".formatted(vmid));
+        node.sh("qm create %d --name holdfast-acceptance".formatted(vmid));
         configureSshd("AllowTcpForwarding no\n");
         String tunnel = "%s -W 127.0.0.1:%d </dev/null | grep ^SSH-".formatted(ssh(node), node.port());
 
