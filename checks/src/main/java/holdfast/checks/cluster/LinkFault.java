@@ -164,7 +164,7 @@ sealed interface LinkFault {
         @Override
         public Remedy remedy(ClusterState cluster) {
             String edit =
-                    "add ring%1$d_addr to every node, with its address on another network; add 'interface { linknumber: %1$d }' to the totem section in three lines"
+                    "add ring%1$d_addr to every node, with its address on another network, give totem a further interface section with 'linknumber: %1$d'"
                             .formatted(freeLink());
             return Remedy.refused(
                     "holdfast cannot choose the network for another link, and a wrong corosync.conf stops all members at once",
