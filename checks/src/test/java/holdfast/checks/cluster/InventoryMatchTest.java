@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.audit.check.InventoryGap;
 import holdfast.audit.check.Verdict;
+import holdfast.model.quorum.DepartedMember;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class InventoryMatchTest {
@@ -20,8 +22,10 @@ final class InventoryMatchTest {
                         List.of("pve1", "pve2"),
                         missing,
                         former.stream()
-                                .map(host -> new InventoryGap.Former(host, "not listed", true))
+                                .map(host -> new InventoryGap.Former(host, "not listed", true, false))
                                 .toList(),
+                        List.of(),
+                        Optional.of("pve1"),
                         unselected,
                         unreachable));
     }
@@ -43,6 +47,24 @@ final class InventoryMatchTest {
                                 .singleElement()
                                 .asString()
                                 .contains("former-member", "pve4"));
+    }
+
+    private static Verdict.Fail withDeparted(Optional<String> quorateHost) {
+        List<DepartedMember> departed = List.of(new DepartedMember("rack-c", "pve3"));
+        return (Verdict.Fail) new InventoryMatch()
+                .compare(new InventoryGap(List.of("pve1"), NONE, List.of(), departed, quorateHost, NONE, NONE));
+    }
+
+    @Test
+    void memberThatHasLeftIsRemovedFromTheClusterFirst() {
+        Verdict.Fail failure = withDeparted(Optional.of("pve1"));
+
+        assertThat(failure.identity()).singleElement().asString().contains("former-member", "rack-c");
+        assertThat(String.join("\n", failure.advice()))
+                .containsSubsequence("deletes its vote", "On pve1: pvecm delnode pve3", "inventory sync");
+        assertThat(String.join("\n", withDeparted(Optional.empty()).advice()))
+                .contains("holdfast quorum")
+                .doesNotContain("delnode pve3");
     }
 
     @Test

@@ -335,6 +335,23 @@ final class QuorumCommandTest {
     }
 
     @Test
+    void scanSummaryHasTheMarginOfTheMemberThatCountsLeast() throws IOException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(2).device("ffsplit")) {
+            cluster.stopDeviceDaemon(cluster.node(2));
+
+            Invocation scan = Invocation.of(
+                    "scan",
+                    "--checks=cluster.margin",
+                    "-i",
+                    cluster.inventory().toString(),
+                    "-F",
+                    cluster.sshConfig().toString());
+
+            assertThat(scan.out()).contains("can lose 0");
+        }
+    }
+
+    @Test
     void noGoIncludesNextSteps() throws IOException {
         try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
             cluster.stopCorosync(cluster.node(3));
@@ -343,7 +360,7 @@ final class QuorumCommandTest {
             golden("lowered", cluster);
             cluster.heal().partition(cluster.node(3));
             assertThat(reason(cluster, 1))
-                    .contains("pve3 is up but isolated: its guests may still be running", "corosync-cfgtool -s")
+                    .contains("pve3 is up but isolated: its guests may still be running", "on pve3, test link 0")
                     .containsPattern("pve3 +NOT QUORATE");
             cluster.heal().stopCorosync(cluster.node(2), cluster.node(3));
             cluster.lowerExpected(cluster.node(1), 1);
