@@ -24,18 +24,18 @@ public record AdviceLayout(String instruction, String command) {
 
     /** The programs that advice refers to, as named on a Proxmox VE node, and one line of ssh_config. */
     private static final Set<String> PROGRAMS = Set.of("""
-            ifup kill ping
             ProxyCommand age-keygen ansible-inventory ansible-vault apt apt-cache apt-get apt-mark augenrules awk bash
             bridge btrfs cat ceph chage chgrp chmod chown chronyc chronyd corosync corosync-cfgtool corosync-cmapctl
             corosync-keygen corosync-qdevice-tool corosync-qnetd-tool corosync-quorumtool cp curl cut
-            debconf-set-selections df diff dpkg du echo fail2ban-client false findmnt fuser getent git gpasswd grep ha-manager holdfast hostnamectl
-            ifreload install ip ip6tables ip6tables-legacy ip6tables-nft iptables iptables-legacy iptables-nft
-            iptables-save journalctl kill loginctl ls lsblk lvconvert lvextend lvs mdadm mount multipath mv nft
-            openssl pam-auth-update passwd pct postqueue printf proxmox-backup-client proxmox-boot-tool
-            pve-firewall pve8to9 pveceph pvecm pvenode pvesh pvesm pvesr pvesubscription pveum qm readlink rm
-            scp sed setfacl setpriv sgdisk sh sha256sum shutdown sleep smartctl sort ss ssh ssh-copy-id ssh-keygen ssh-keyscan sshd
-            su sudo sync sysctl systemctl systemd-analyze tail test timedatectl timeout touch typeset udevadm ufw
-            update-ca-certificates update-grub update-initramfs useradd usermod visudo zfs zpool""".split("\\s"));
+            debconf-set-selections df diff dpkg du echo fail2ban-client false findmnt fuser getent git gpasswd grep
+            ha-manager holdfast hostnamectl ifreload ifup install ip ip6tables ip6tables-legacy ip6tables-nft iptables
+            iptables-legacy iptables-nft iptables-save journalctl kill loginctl ls lsblk lvconvert lvextend lvs mdadm
+            mount multipath mv nft openssl pam-auth-update passwd pct ping postqueue printf proxmox-backup-client
+            proxmox-boot-tool pve-firewall pve8to9 pveceph pvecm pvenode pvesh pvesm pvesr pvesubscription pveum qm
+            readlink rm scp sed setfacl setpriv sgdisk sh sha256sum shutdown sleep smartctl sort ss ssh ssh-copy-id
+            ssh-keygen ssh-keyscan sshd su sudo sync sysctl systemctl systemd-analyze tail test timedatectl timeout
+            touch typeset udevadm ufw update-ca-certificates update-grub update-initramfs useradd usermod visudo zfs
+            zpool""".split("\\s"));
 
     private static final Pattern QUOTED = Pattern.compile("'[^']*+'|\"(?:[^\"\\\\]++|\\\\.)*+\"");
 
