@@ -42,7 +42,7 @@ final class OwnAdviceTest {
     @Test
     void thousandNodesWithTheSameStepsAreOneEntry() {
         assertThat(GoldenTest.shown("own-advice-same", run(1000, _ -> "chronyc sources"), SHORT))
-                .containsOnlyOnce("no source responds")
+                .containsOnlyOnce("time.synchronized  on")
                 .containsOnlyOnce("chronyc sources");
     }
 
