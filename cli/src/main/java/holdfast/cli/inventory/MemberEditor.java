@@ -67,7 +67,7 @@ record MemberEditor(Supplier<Inventory> reload) {
                 text,
                 before,
                 host.name(),
-                edited -> edited.filter(one -> !one.groups().containsAll(host.groups())
+                edited -> edited.filter(one -> Set.of("all", "ungrouped").containsAll(one.groups())
                                 && login(one).equals(login(host)))
                         .isPresent());
     }

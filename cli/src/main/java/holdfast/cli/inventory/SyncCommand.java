@@ -402,7 +402,15 @@ final class SyncCommand implements Callable<Integer> {
             return true;
         }
         Scan.Result scan = ssh.on(List.of(host), notices, this::readMembership);
-        return scan.seen().getFirst().membership().isKnown() || logInAsRoot(host, view);
+        Scan.Seen node = scan.seen().getFirst();
+        if (ChangedHostKeys.refusesLogin(node)) {
+            return logInAsRoot(host, view);
+        }
+        if (node.membership() instanceof Reading.Unknown(var why)) {
+            view.line("your login to %s could not be tested: %s".formatted(name, why));
+            return false;
+        }
+        return true;
     }
 
     private Scan.Result readMembership(Sessions sessions, List<Assignment> nodes, Progress progress)
@@ -416,10 +424,18 @@ final class SyncCommand implements Callable<Integer> {
                 .run(nodes);
     }
 
+    private void reportIfOutsideLimit(String host, SyncView view) {
+        if (inventory.outside().contains(host)) {
+            view.line("%s is outside the project's limit; to scan and fix it, add it to limit in %s"
+                    .formatted(host, Settings.PROJECT));
+        }
+    }
+
     private boolean keepAsStandalone(Host host, SyncView view) {
         try {
             new MemberEditor(inventory::load).makeStandalone(host);
             view.keptAsStandalone(host);
+            reportIfOutsideLimit(host.name(), view);
             return true;
         } catch (EditException e) {
             view.line(
@@ -595,10 +611,7 @@ final class SyncCommand implements Callable<Integer> {
                 try {
                     editor.add(member.name(), variables, plan.siblings());
                     view.added(member);
-                    if (inventory.outside().contains(member.name())) {
-                        view.line("%s is outside the project's limit; to scan and fix it, add it to limit in %s"
-                                .formatted(member.name(), Settings.PROJECT));
-                    }
+                    reportIfOutsideLimit(member.name(), view);
                     usesRoot |= "root".equals(variables.get("ansible_user"));
                     if (plan.usesAdminAccounts()) {
                         isComplete &= chooseLogin(member.name(), view, notices);

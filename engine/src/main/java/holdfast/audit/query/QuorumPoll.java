@@ -338,8 +338,7 @@ public final class QuorumPoll {
             if (other.isStandalone() && node.membership() instanceof Reading.Known(var own)) {
                 boolean hasSameAuthority =
                         caKey.isPresent() && caKey.equals(node.authority().map(CaIdentity::key));
-                List<String> addresses = List.of(node.assignment().target().host());
-                if (DepartedMember.hasLeft(own, addresses, hasSameAuthority, members)
+                if (DepartedMember.hasLeft(own, hasSameAuthority, members)
                         && views.stream().noneMatch(view -> view.name().equals(Optional.of(own.nodeName())))) {
                     departed.add(new DepartedMember(node.name(), own.nodeName()));
                 }

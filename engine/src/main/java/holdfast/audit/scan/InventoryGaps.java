@@ -112,8 +112,7 @@ public final class InventoryGaps {
                     .map(CaIdentity::key)
                     .filter(caKeys::contains)
                     .isPresent();
-            if (DepartedMember.hasLeft(own, addresses(host).toList(), hasSameAuthority, views)
-                    && !hasUnreadHost(own.nodeName())) {
+            if (DepartedMember.hasLeft(own, hasSameAuthority, views) && !hasUnreadHost(own.nodeName())) {
                 departed.add(new DepartedMember(host.name(), own.nodeName()));
             }
         }

@@ -18,6 +18,7 @@ import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 
 /**
@@ -308,7 +309,8 @@ public final class ConfigAdvice {
     public static String copyFrom(ClusterState cluster, String node, String from, String to) {
         String address = cluster.loginAddress(node);
         String host = address.contains(":") ? "[" + address + "]" : address;
-        String name = Clean.line(node, TextSize.NAME);
+        OptionalInt id = cluster.idOf(node);
+        String name = Clean.line(id.isPresent() ? cluster.nameOf(id.getAsInt()) : node, TextSize.NAME);
         return "scp -o %s -o %s %s %s"
                 .formatted(
                         Shell.word("HostKeyAlias=" + name),

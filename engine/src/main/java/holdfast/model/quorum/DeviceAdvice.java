@@ -32,9 +32,17 @@ public final class DeviceAdvice {
 
     /** Whether a member has joined or left since the set-up, so that the QDevice's one vote is no spare vote. */
     public boolean isUseless() {
-        return cluster.names().size() % 2 == 1
+        return !hasEvenVotes()
                 && device().filter(device -> Votes.Algorithm.of(device.algorithm()) == Votes.Algorithm.FFSPLIT)
                         .isPresent();
+    }
+
+    private boolean hasEvenVotes() {
+        int votes = reference.conf().stream()
+                .flatMap(conf -> conf.nodes().stream())
+                .mapToInt(CorosyncConf.ConfNode::votes)
+                .sum();
+        return votes % 2 == 0;
     }
 
     private Optional<CorosyncConf.Device> device() {
@@ -61,7 +69,7 @@ public final class DeviceAdvice {
             steps.add("on %s, install the client, without which the removal stops halfway: apt install corosync-qdevice"
                     .formatted(withoutClient));
         }
-        boolean isEven = cluster.names().size() % 2 == 0;
+        boolean isEven = hasEvenVotes();
         String why = isEven
                 ? "only a new set-up gives every member the certificates of a QDevice host"
                 : "Proxmox VE supports a QDevice only with an even number of members";

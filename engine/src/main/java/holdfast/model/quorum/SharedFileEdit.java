@@ -16,13 +16,18 @@ public final class SharedFileEdit {
         String node = cluster.referenceMember()
                 .map(ClusterState.RespondingMember::node)
                 .orElse("one member");
-        return steps(node, edit + ", and increase config_version by 1");
+        // A member can have quorum alone only because of the setting that the edit removes.
+        return steps("while all members are online", node, edit + ", and increase config_version by 1");
     }
 
     /** @param edit includes the change of {@code config_version} */
     static List<String> steps(String node, String edit) {
+        return steps("while the cluster has quorum", node, edit);
+    }
+
+    private static List<String> steps(String condition, String node, String edit) {
         return List.of(
-                "while the cluster has quorum, on %s: cp %s %s".formatted(node, SHARED_FILE, COPY),
+                "%s, on %s: cp %s %s".formatted(condition, node, SHARED_FILE, COPY),
                 "in that copy, " + edit,
                 "on %3$s, test the copy, and move it into place: corosync -t -c %1$s && mv %1$s %2$s"
                         .formatted(COPY, SHARED_FILE, node));

@@ -13,8 +13,6 @@ import org.junit.jupiter.api.Test;
 
 final class DepartedMemberTest {
 
-    private static final List<String> ADDRESS = List.of("192.0.2.13");
-    private static final List<String> OTHER_ADDRESS = List.of("198.51.100.13");
     private static final List<Membership> WITHOUT_THIRD = cluster(/* isThirdOnline= */ false);
 
     private static List<Membership> cluster(boolean isThirdOnline) {
@@ -33,26 +31,24 @@ final class DepartedMemberTest {
     }
 
     @Test
-    void nameNeedsTheAddressOrTheAuthority() {
-        assertThat(DepartedMember.hasLeft(standalone("pve3"), ADDRESS, false, WITHOUT_THIRD))
+    void nodeNeedsTheNameOfAMemberAndTheAuthorityOfTheCluster() {
+        assertThat(DepartedMember.hasLeft(standalone("pve3"), true, WITHOUT_THIRD))
                 .isTrue();
-        assertThat(DepartedMember.hasLeft(standalone("pve3"), OTHER_ADDRESS, true, WITHOUT_THIRD))
-                .isTrue();
-        assertThat(DepartedMember.hasLeft(standalone("pve3"), OTHER_ADDRESS, false, WITHOUT_THIRD))
+        assertThat(DepartedMember.hasLeft(standalone("pve3"), false, WITHOUT_THIRD))
                 .isFalse();
-        assertThat(DepartedMember.hasLeft(standalone("pve4"), ADDRESS, true, WITHOUT_THIRD))
+        assertThat(DepartedMember.hasLeft(standalone("pve4"), true, WITHOUT_THIRD))
                 .isFalse();
     }
 
     @Test
     void copyOfAMemberThatIsOnlineHasNotLeft() {
-        assertThat(DepartedMember.hasLeft(standalone("pve3"), ADDRESS, true, cluster(/* isThirdOnline= */ true)))
+        assertThat(DepartedMember.hasLeft(standalone("pve3"), true, cluster(/* isThirdOnline= */ true)))
                 .isFalse();
     }
 
     @Test
     void nodeWhosePmxcfsIsStoppedHasNotLeft() {
-        assertThat(DepartedMember.hasLeft(node("pve3", Reading.unknown("stopped")), ADDRESS, true, WITHOUT_THIRD))
+        assertThat(DepartedMember.hasLeft(node("pve3", Reading.unknown("stopped")), true, WITHOUT_THIRD))
                 .isFalse();
     }
 }
