@@ -81,11 +81,14 @@ public record BaselineFile(Path path, Optional<ApprovedFleet> content) {
         return "the baseline file %s %s".formatted(name(), Files.exists(path) ? "is empty" : "does not exist yet");
     }
 
+    public String adviceForAbsence() {
+        String restore = Files.exists(path) ? "restore it from version control, or " : "";
+        return restore + "run a scan, then approve it: holdfast approve last --why '…'";
+    }
+
     /** Returns the error for a command that needs the file although it has no content. */
     public UsageError missing() {
-        String restore = Files.exists(path) ? "restore it from version control, or " : "";
-        return new UsageError("%s; %srun a scan, then approve it: holdfast approve last --why '…'"
-                .formatted(describeAbsence(), restore));
+        return new UsageError(describeAbsence() + "; " + adviceForAbsence());
     }
 
     /** Returns the file as the run that a later one is compared with. */

@@ -130,7 +130,7 @@ public final class ValidateCommand implements Callable<Integer> {
     private void validateBaseline(Path file, Notices notices) {
         result.attempt(() -> BaselineFile.read(file))
                 .filter(baseline -> baseline.content().isEmpty() && Files.exists(file))
-                .ifPresent(empty -> notices.accept(empty.missing().getMessage()));
+                .ifPresent(empty -> notices.accept(empty.describeAbsence() + "; " + empty.adviceForAbsence()));
     }
 
     private boolean reportIgnoredFiles(Settings settings, List<Path> policyFiles) {
