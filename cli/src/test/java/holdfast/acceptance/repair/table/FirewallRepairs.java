@@ -51,16 +51,18 @@ final class FirewallRepairs extends RepairTable {
     @RepairRow(check = "firewall.enabled", fault = "datacenter-disabled")
     void memberKeepsItsFormerLocalNetwork() {
         cluster.assumeMembers(2);
-        assumeTrue(!node.address().equals(node.clusterAddress()), "the nodes have only one network");
         String reload = "systemctl reload-or-restart pve-firewall";
-        cleanUp.restore(node, "", "/etc/hosts");
-        cleanUp.run(node, reload);
-        String hosts = node.sh("cat /etc/hosts") + "\n";
-        // The daemon determines its network when it first builds the rules.
-        node.write("/etc/hosts", hosts.replace(node.clusterAddress(), node.address()));
-        node.sh(reload);
+        String device = node.sh("ip -o address show to %s | cut -d ' ' -f 2".formatted(node.clusterAddress()));
+        String half = node.clusterAddress().replaceFirst("\\d+$", "0/25");
+        assumeTrue(
+                node.succeeds("ip -o address show to %s | grep /24".formatted(half)),
+                "needs an address in the lower half of a /24");
+        String route = "%s dev %s".formatted(half, device);
+        cleanUp.run(node, "ip route delete %s || :; %s".formatted(route, reload));
+        // The daemon takes its network from the routes when it first builds the rules.
+        node.sh("ip route add %s; %s".formatted(route, reload));
         enable("", node.clusterAddress().replaceFirst("\\d+$", "0/24"), "");
-        node.write("/etc/hosts", hosts);
+        node.sh("ip route delete " + route);
         node.sh("rm " + CLUSTER_FILE);
         cluster.onEveryNode(member -> member.await("the rules are removed", "! iptables-save | grep PVEFW"));
 
