@@ -41,6 +41,8 @@ import java.util.stream.Stream;
  */
 record ConfigLines(String main, List<Line> lines, Optional<Line> include, List<Line> matches) {
 
+    static final String DROP_IN_DIRECTORY = "/etc/ssh/sshd_config.d/";
+
     /** The criteria for which the probe can construct a matching connection. */
     private static final Pattern CRITERIA = Pattern.compile(
             "(?i)all|invalid-user|(?:(?:user|group|host|address|localaddress|localport)[\\s=]+\\S+\\s*+)++");
@@ -163,6 +165,11 @@ record ConfigLines(String main, List<Line> lines, Optional<Line> include, List<L
 
         boolean isGlobal() {
             return match.isEmpty();
+        }
+
+        /** sshd reads the drop-in files in the order of the C locale. */
+        boolean isReadBefore(String dropIn) {
+            return file.startsWith(DROP_IN_DIRECTORY) && file.compareTo(dropIn) < 0;
         }
 
         String place() {

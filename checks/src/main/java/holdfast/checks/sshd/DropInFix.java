@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  */
 final class DropInFix {
 
-    static final String DIRECTORY = "/etc/ssh/sshd_config.d/";
+    static final String DIRECTORY = ConfigLines.DROP_IN_DIRECTORY;
     private static final String MAIN = "/etc/ssh/sshd_config";
     private static final String DORMANT = ScriptFile.beside(DropInFix.class, "dormant.sh");
 
@@ -41,7 +41,7 @@ final class DropInFix {
         }
         return failing.stream()
                 .flatMap(cause -> cause.winner(written).stream())
-                .filter(line -> isEarlier(line, path))
+                .filter(line -> line.isReadBefore(path))
                 .findFirst()
                 .map(line -> earlierFile(sshd, line, path));
     }
@@ -131,12 +131,7 @@ final class DropInFix {
     }
 
     private static boolean isInLaterMatchBlock(ConfigLines.Line line, String path) {
-        return line.isInMatchBlock() && !isEarlier(line, path) && !line.file().equals(path);
-    }
-
-    /** sshd reads the files of the directory in the order of the C locale. */
-    static boolean isEarlier(ConfigLines.Line line, String path) {
-        return line.file().startsWith(DIRECTORY) && line.file().compareTo(path) < 0;
+        return line.isInMatchBlock() && !line.isReadBefore(path) && !line.file().equals(path);
     }
 
     /**

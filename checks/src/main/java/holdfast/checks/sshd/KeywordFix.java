@@ -177,7 +177,7 @@ final class KeywordFix {
                             .formatted(name, line.place()),
                     Advice.of("change or remove that line, then reload sshd").loading(Service.SSHD.reload())));
         }
-        if (!DropInFix.isEarlier(line, DROP_IN)) {
+        if (!line.isReadBefore(DROP_IN)) {
             return Optional.empty();
         }
         String advice = line.file().startsWith(DropInFix.DIRECTORY + "00-holdfast-")

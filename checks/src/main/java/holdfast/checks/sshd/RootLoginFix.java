@@ -188,7 +188,7 @@ final class RootLoginFix {
         boolean staysInOtherBlock = new DropInFix.Cause(KEYWORD, caller)
                 .winner(sshd.written())
                 .filter(line -> line.isInMatchBlock() && !line.file().equals(DROP_IN))
-                .filter(line -> DropInFix.isEarlier(line, DROP_IN) || !precedesLaterBlocks)
+                .filter(line -> line.isReadBefore(DROP_IN) || !precedesLaterBlocks)
                 .isPresent();
         return staysInOtherBlock
                 ? caller

@@ -12,7 +12,7 @@ import java.util.Optional;
 record UserBlock(ConfigLines written, String user, String from) {
 
     /** sshd uses the first block that matches, so this name sorts before holdfast's own drop-ins. */
-    static final String FILE = DropInFix.DIRECTORY + "00-exceptions.conf";
+    static final String FILE = ConfigLines.DROP_IN_DIRECTORY + "00-exceptions.conf";
 
     /** Returns the step that overrides the present line, or the default if there is none. */
     Advice overriding(String keyword, String value, Optional<ConfigLines.Line> present) {
@@ -21,7 +21,7 @@ record UserBlock(ConfigLines written, String user, String from) {
         boolean readsDropIns =
                 written.include().filter(ConfigLines.Line::isGlobal).isPresent();
         Optional<ConfigLines.Line> inEarlierBlock = present.filter(ConfigLines.Line::isInMatchBlock)
-                .filter(line -> !readsDropIns || line.file().equals(FILE) || DropInFix.isEarlier(line, FILE));
+                .filter(line -> !readsDropIns || line.file().equals(FILE) || line.isReadBefore(FILE));
         if (inEarlierBlock.isPresent()) {
             return Advice.of("insert the lines '%s' and '%s' above the Match block that contains %s"
                     .formatted(match, setting, inEarlierBlock.get().place()));
