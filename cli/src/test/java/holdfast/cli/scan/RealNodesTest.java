@@ -68,7 +68,8 @@ class RealNodesTest {
     void scanStartsFewProcesses() {
         RealScan scans = new RealScan(cluster, directory);
         // The first scan fills the cache of expensive probes.
-        assertThat(scans.as("ops", "-l", "pve1").code()).isZero();
+        Invocation first = scans.as("ops", "-l", "pve1");
+        assertThat(first.code()).as(first.problems()).isZero();
         // These daemons start processes every two seconds, which would count as the scan's.
         String daemons =
                 "$(pidof pmxcfs-status) $(systemctl show -P MainPID pve-firewall proxmox-firewall | grep -vx 0)";
