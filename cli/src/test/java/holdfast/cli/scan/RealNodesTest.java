@@ -77,7 +77,7 @@ class RealNodesTest {
         try {
             int before = lastProcess();
             assertThat(scans.as("ops", "-l", "pve1").code()).isZero();
-            assertThat(lastProcess() - before).isLessThan(168);
+            assertThat(lastProcess() - before).isLessThan(203);
         } finally {
             node(1).sh("kill -CONT " + daemons);
         }

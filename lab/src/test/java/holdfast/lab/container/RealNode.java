@@ -276,6 +276,8 @@ public final class RealNode {
 
     /** Records a successful off-node configuration backup, with a timer for the next one. */
     void recordBackup() {
+        writeFile("/etc/systemd/system/holdfast-backup.service", "[Service]\nType=oneshot\nExecStart=/bin/true\n");
+        writeFile("/etc/systemd/system/holdfast-backup.timer", "[Timer]\nOnCalendar=daily\n");
         sh("mkdir -p -m 0700 /var/lib/holdfast-backup && printf 'made %s\\nto root@backup.example.com:/srv/pve\\nfile"
                 + " holdfast-" + name
                 + ".tar.gz\\nsize 316506\\nkeep 14\\nrecipients \\n' \"$(date -u +%Y-%m-%dT%H:%M:%SZ)\""
