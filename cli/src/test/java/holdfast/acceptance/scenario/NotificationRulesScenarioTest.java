@@ -59,6 +59,10 @@ final class NotificationRulesScenarioTest extends Scenario {
 
     @Test
     void builtInEntriesAndEventTypesAreThoseOfTheNode() {
+        node.write(CONFIG, "unknown: type\n");
+        assumeTrue(!node.succeeds("pvesh get /cluster/notifications/matchers"), "the parser is a substitute");
+        node.sh("rm " + CONFIG);
+
         assertThat(api("matchers"))
                 .contains("\"default-matcher\"", "[\"mail-to-root\"]")
                 .doesNotContain("match-");
