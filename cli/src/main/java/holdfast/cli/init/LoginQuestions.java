@@ -85,7 +85,9 @@ final class LoginQuestions {
     private boolean mayEnterPassword(Failure failure, boolean hasOtherLogin) {
         boolean hasAttempt = sshPasswords == 0 || (sshPasswords < MAX_PASSWORDS && !hasOtherLogin);
         return hasAttempt
-                && refusal(failure).filter(LoginRefused::acceptsPassword).isPresent();
+                && LoginRefused.of(failure.error())
+                        .filter(LoginRefused::acceptsPassword)
+                        .isPresent();
     }
 
     private boolean prompt(Failure failure, boolean hasOtherLogin) {
@@ -104,7 +106,8 @@ final class LoginQuestions {
                             : "sudo on %s rejected the password.".formatted(host));
             return ssh.promptForSudoPassword();
         }
-        String login = Clean.line(refusal(failure).map(LoginRefused::login).orElse(host), COMPARED_LOGIN_LENGTH);
+        String login = Clean.line(
+                LoginRefused.of(failure.error()).map(LoginRefused::login).orElse(host), COMPARED_LOGIN_LENGTH);
         if (mayChooseUser(failure, hasOtherLogin)) {
             hasOfferedUser = true;
             say("The inventory names no user, and the login as %s was refused.".formatted(login));
@@ -117,15 +120,6 @@ final class LoginQuestions {
                                 .formatted(login)
                         : "%s rejected the password.".formatted(login));
         return ssh.promptForPassword(login);
-    }
-
-    private static Optional<LoginRefused> refusal(Failure failure) {
-        for (Throwable cause = failure.error().getCause(); cause != null; cause = cause.getCause()) {
-            if (cause instanceof LoginRefused refused) {
-                return Optional.of(refused);
-            }
-        }
-        return Optional.empty();
     }
 
     private static String user(String name) {

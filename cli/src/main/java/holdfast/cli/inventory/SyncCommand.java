@@ -16,6 +16,7 @@ import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.OutputFile;
+import holdfast.cli.console.Prompts;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.operation.ConfirmOptions;
@@ -67,7 +68,7 @@ import picocli.CommandLine.Option;
         },
         footer = {
             "",
-            "It changes nothing on the nodes. A member is added only if its host key matches the cluster's record. It gets root as its login if it lacks your administrator account.",
+            "It changes nothing on the nodes. A member is added only if its host key matches the cluster's record. It gets root as its login if it lacks your administrator account and accepts root.",
             "A former member that responds as a standalone node is kept outside the cluster's group, unless you decline that at the prompt.",
             "A member is followed to a new address if it presents its known host key there. For a standalone node, give the address with --address.",
             "An override in the policy that misses a member, or names no host, is corrected after a prompt.",
@@ -200,7 +201,7 @@ final class SyncCommand implements Callable<Integer> {
                 || !found.changed().refusals().isEmpty()
                 || !found.changed().replacements().isEmpty();
         for (Host host : found.withoutAccount()) {
-            differs |= !logInAsRoot(host, view);
+            differs |= !logInAsRoot(host, view, notices);
         }
         for (MovedStandalone.Move move : found.moved()) {
             differs |= !follow(move, keys, view);
@@ -349,7 +350,16 @@ final class SyncCommand implements Callable<Integer> {
         }
     }
 
-    private boolean logInAsRoot(Host host, SyncView view) {
+    private boolean logInAsRoot(Host host, SyncView view, Notices notices) throws InterruptedException {
+        Optional<String> obstacle = ssh.on(
+                List.of(host),
+                notices,
+                (sessions, nodes, _) ->
+                        RootLogin.obstacle(sessions, nodes.getFirst().target()));
+        if (obstacle.isPresent()) {
+            view.withoutLogin(host, obstacle.get(), new MemberEditor(inventory::load).place(host));
+            return false;
+        }
         if (confirm.confirmation().isDryRun()) {
             view.line("%s refuses your login, so its entry would get ansible_user: root until the fix"
                     .formatted(host.name()));
@@ -404,7 +414,7 @@ final class SyncCommand implements Callable<Integer> {
         Scan.Result scan = ssh.on(List.of(host), notices, this::readMembership);
         Scan.Seen node = scan.seen().getFirst();
         if (ChangedHostKeys.refusesLogin(node)) {
-            return logInAsRoot(host, view);
+            return logInAsRoot(host, view, notices);
         }
         if (node.membership() instanceof Reading.Unknown(var why)) {
             view.line("your login to %s could not be tested: %s".formatted(name, why));
@@ -429,6 +439,12 @@ final class SyncCommand implements Callable<Integer> {
             view.line("%s is outside the project's limit; to scan and fix it, add it to limit in %s"
                     .formatted(host, Settings.PROJECT));
         }
+    }
+
+    private boolean confirmsKeeping(Host host) {
+        Prompts prompts = Prompts.of(terminal, !confirm.confirmation().needsPrompt());
+        String question = "Keep %s as a standalone node, instead of removing it from the inventory?";
+        return !prompts.enabled() || prompts.confirm(question.formatted(Clean.line(host.name(), TextSize.NAME)), true);
     }
 
     private boolean keepAsStandalone(Host host, SyncView view) {
@@ -630,11 +646,7 @@ final class SyncCommand implements Callable<Integer> {
             }
             for (InventoryGap.Former former : plan.removed()) {
                 Host host = loaded.host(former.host()).orElseThrow();
-                boolean isKept = former.isStandalone()
-                        && confirm.confirmation()
-                                .confirmsAction(
-                                        terminal,
-                                        "keep %s as a standalone node, instead of removing it".formatted(host.name()));
+                boolean isKept = former.isStandalone() && confirmsKeeping(host);
                 isComplete &= isKept ? keepAsStandalone(host, view) : remove(host, view);
             }
         }

@@ -78,6 +78,13 @@ record SyncView(Terminal terminal) {
         variables.forEach((name, value) -> terminal.out().line("    %s: %s", name, value));
     }
 
+    void withoutLogin(Host host, String rootError, String place) {
+        print(
+                "",
+                "%s refuses your login, and root's login failed too: %s. Set ansible_user to an account that accepts your key at %s"
+                        .formatted(host.name(), rootError, place));
+    }
+
     void removed(Host host) {
         print("", "removed %s from the inventory. holdfast does not remove:".formatted(host.name()));
         print("  * ", "its directory in /etc/pve/nodes, which may still hold the configuration of guests");

@@ -411,6 +411,30 @@ final class SyncTest extends OwnState {
             cluster.node(3).file("/state/refuse-ops", "");
             assertThat(run(cluster, 0, sync).out()).contains("fix -k");
             assertThat(inventory()).content().contains("ansible_user: root");
+
+            hosts(", ansible_user: ops, ansible_become: true", 1, 2);
+            cluster.node(3).file("/state/refuse-root", "");
+            assertThat(run(cluster, 0, sync).out()).contains("fix -k");
+
+            hosts(", ansible_user: ops, ansible_become: true", 1, 2);
+            cluster.node(3).acceptOnlyKeys();
+            assertThat(run(cluster, 1, sync).out()).contains("ansible_user").doesNotContain("fix -k");
+            assertThat(inventory()).content().contains("pve3").doesNotContain("root");
+        }
+    }
+
+    @Test
+    void formerMemberOfAClusterOfTwoIsKeptByDefault() throws IOException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(2)) {
+            hosts(", ring0_addr: 192.0.2.1N", 1, 2);
+            cluster.remove(cluster.node(2));
+            separate(cluster, 2);
+            run(cluster, 1, "scan --checks cluster.inventory");
+
+            run(cluster, 0, "inventory sync", "yes", "");
+
+            assertThat(inventory()).content().contains("pve2").doesNotContain("ring0_addr: 192.0.2.12");
+            run(cluster, 0, "scan --checks cluster.inventory");
         }
     }
 

@@ -164,11 +164,10 @@ public final class InventoryGaps {
         if (found.reason() == InventoryComparison.Reason.REMOVED) {
             return cluster.members().contains(found.host());
         }
-        String name = cluster.name().replaceAll("\\W", "_");
         boolean isExpected = found.cluster().equals(cluster.name())
                 && !cluster.members().contains(found.host())
                 && groups(cluster).contains(host.groups().getLast())
-                && Stream.of(name, "cluster_" + name, name + "_cluster").anyMatch(host.groups()::contains);
+                && InventoryComparison.hasGroupOf(cluster.name(), host.groups());
         return isExpected
                 && (found.reason() != InventoryComparison.Reason.UNLISTED
                         || (addresses(host).noneMatch(listed::contains)

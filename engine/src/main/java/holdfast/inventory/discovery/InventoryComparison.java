@@ -156,6 +156,12 @@ public record InventoryComparison(
         }
     }
 
+    /** Whether one of these groups is named after the cluster, as {@code init} names it. */
+    public static boolean hasGroupOf(String cluster, List<String> groups) {
+        String name = cluster.replaceAll("\\W", "_");
+        return Stream.of(name, "cluster_" + name, name + "_cluster").anyMatch(groups::contains);
+    }
+
     /** Whether inventory and clusters differ. */
     public boolean differs() {
         return !missing.isEmpty() || !notInCluster.isEmpty();
@@ -456,15 +462,17 @@ public record InventoryComparison(
                                 .formatted(cluster.cluster())));
             }
             return peers(host)
-                    .filter(peers -> peers.count() >= 2)
+                    .filter(peers ->
+                            peers.count() >= 2 || hasGroupOf(peers.cluster().cluster(), host.groups()))
                     .map(peers -> new NotInCluster(
                             host.name(),
                             Reason.STANDALONE,
                             peers.cluster().cluster(),
-                            "the host is standalone, but the %d other hosts in %s are in cluster %s"
+                            "the host is standalone, but the %s in %s %s in cluster %s"
                                     .formatted(
-                                            peers.count(),
+                                            peers.count() == 1 ? "other host" : peers.count() + " other hosts",
                                             peers.group(),
+                                            Plural.of(peers.count(), "is", "are"),
                                             peers.cluster().cluster())));
         }
 

@@ -105,6 +105,21 @@ public record Target(
                 keys.withOnlyListed(true));
     }
 
+    /** Returns a copy that logs in as root, without sudo. */
+    public Target asRoot() {
+        return new Target(
+                name,
+                host,
+                port,
+                Optional.of("root"),
+                privateKey,
+                false,
+                local,
+                sshArguments,
+                secretArguments,
+                unusable);
+    }
+
     /** Returns the same login at another address. */
     public Target at(String other) {
         return new Target(

@@ -137,6 +137,11 @@ public class EmbeddedNode implements AutoCloseable {
         }
     }
 
+    /** Stops offering the method that takes a password, as a hardened node does. */
+    public void acceptOnlyKeys() {
+        server.setUserAuthFactories(List.of(UserAuthPublicKeyFactory.INSTANCE));
+    }
+
     /** Generates an ed25519 key pair. */
     public static KeyPair newKey() {
         try {

@@ -1,6 +1,7 @@
 package holdfast.remote.node.ssh;
 
 import java.util.List;
+import java.util.Optional;
 
 /** The server rejected the credentials, or closed the connection during authentication. */
 public final class LoginRefused extends Exception {
@@ -36,6 +37,16 @@ public final class LoginRefused extends Exception {
         this.problem = problem;
         this.details = details;
         this.advice = advice;
+    }
+
+    /** Returns the refusal that has caused an error. */
+    public static Optional<LoginRefused> of(Exception error) {
+        for (Throwable cause = error.getCause(); cause != null; cause = cause.getCause()) {
+            if (cause instanceof LoginRefused refused) {
+                return Optional.of(refused);
+            }
+        }
+        return Optional.empty();
     }
 
     /** Whether the server offers a method that takes a password. */
