@@ -42,7 +42,7 @@ public record NoticeAdvice(List<String> checks, List<String> places, List<Advice
             }
         }
         List<NoticeAdvice> shown = byCheck.values().stream()
-                .flatMap(bySteps -> bySteps.values().stream().limit(MAX_VARIANTS))
+                .flatMap(bySteps -> limited(List.copyOf(bySteps.values())))
                 .toList();
         Map<List<?>, NoticeAdvice> byFirstStep = new LinkedHashMap<>();
         for (NoticeAdvice advice : shown) {
@@ -50,6 +50,21 @@ public record NoticeAdvice(List<String> checks, List<String> places, List<Advice
             byFirstStep.merge(key, advice, NoticeAdvice::followedBy);
         }
         return List.copyOf(byFirstStep.values());
+    }
+
+    /** Replaces the variants beyond the limit by the command that shows them. */
+    private static Stream<NoticeAdvice> limited(List<NoticeAdvice> variants) {
+        Optional<NoticeAdvice> rest = variants.stream()
+                .skip(MAX_VARIANTS)
+                .reduce(NoticeAdvice::withPlacesOf)
+                .map(NoticeAdvice::referringToScan);
+        return Stream.concat(variants.stream().limit(MAX_VARIANTS), rest.stream());
+    }
+
+    private NoticeAdvice referringToScan() {
+        Advice scan =
+                Advice.holdfast("other steps apply; to see them", "scan -v --checks " + Shell.word(checks.getFirst()));
+        return new NoticeAdvice(checks, places, List.of(scan));
     }
 
     private static Optional<NoticeAdvice> of(Event event, Run run) {

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class NoticeAdviceTest {
@@ -34,6 +35,21 @@ final class NoticeAdviceTest {
                 Optional.of(Severity.MEDIUM),
                 Set.of(Topic.DRIFT),
                 "no source responds");
+    }
+
+    @Test
+    void nodesBeyondTheLimitAreNamedWithTheCommandThatShowsTheirSteps() {
+        List<NodeResult> nodes = IntStream.rangeClosed(1, 5)
+                .mapToObj(number -> node("pve" + number, List.of(Advice.onNode("", "getent hosts ntp" + number))))
+                .toList();
+        List<Notification.Event> events =
+                nodes.stream().map(NoticeAdviceTest::began).toList();
+
+        NoticeAdvice last =
+                NoticeAdvice.of(events, Map.of(), Runs.run(1, nodes)).getLast();
+
+        assertThat(last.places()).containsExactly("pve4", "pve5");
+        assertThat(last.steps().getFirst().action()).isEqualTo(new Advice.Holdfast("scan -v --checks " + CHECK));
     }
 
     @Test
