@@ -171,6 +171,7 @@ public final class Margin implements Check.OfCluster<MemberState> {
             steps.addAll(device.addition());
             steps.add(Advice.or(ADD_MEMBER));
         } else if (isComplete) {
+            device.removalBeforeJoin().ifPresent(steps::add);
             steps.add(ADD_MEMBER);
         }
         return steps;

@@ -87,6 +87,18 @@ final class MarginTest {
     }
 
     @Test
+    void qdeviceIsRemovedBeforeAnotherMemberJoins() {
+        bench(
+                        new Margin(),
+                        in("device-ffsplit").source(),
+                        in("device-ffsplit-seen-by-2").source())
+                .under("cluster: { min_margin: 2 }")
+                .fails("the policy requires 2")
+                .advising("pvecm qdevice remove")
+                .advising("pvecm add");
+    }
+
+    @Test
     void qnetdThatServesAnotherClusterIsNoFault() {
         bench(new Margin(), in("device-ffsplit").source(), withQnetd("192.0.2.20", 0))
                 .passes("QDevice included; spare votes: 1");

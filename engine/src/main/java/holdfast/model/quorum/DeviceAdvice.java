@@ -81,6 +81,13 @@ public final class DeviceAdvice {
         return steps;
     }
 
+    /** Returns the step that must precede a join; empty without a QDevice. */
+    public Optional<String> removalBeforeJoin() {
+        return device().map(_ ->
+                "Proxmox VE supports a QDevice only with an even number of members; before a node joins, remove the QDevice on %s: %s"
+                        .formatted(reference.node(), REMOVE));
+    }
+
     /** Returns the steps for members that do not count the QDevice's votes. */
     public List<String> repair(List<RespondingMember> members) {
         if (isUseless() || members.stream().anyMatch(DeviceAdvice::lacksClient)) {
