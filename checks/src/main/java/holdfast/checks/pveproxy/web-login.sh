@@ -39,16 +39,17 @@ is_synchronized() {
         [ "$(timedatectl show -p NTPSynchronized --value)" = yes ]
     fi
 }
-# Prints the time and text of a service's last error since it last started successfully. Perl's warnings explain no
+# Prints the time and text of a service's last error since it last started or stopped normally. Perl's warnings explain no
 # failure, and other messages can name users and clients.
 last_error() {
     not_compiled="syntax error|Can't (locate|find string)|Global symbol|(Missing|Unmatched) right|[^ ]+ did not return a true"
     not_started="start failed - |(/[^ ]+: )?(unable|failed) to |'[^']*' was not accepted as a valid cipher"
+    boundary='(re)?starting server|server stopped'
     # The tasks of pvedaemon log their own errors under its name.
     [ "$1" = pveproxy ] || not_started='start failed - '
     journalctl -q -b -t "$1" -o short-unix | sed -n 's/^\([0-9.]*\) [^ ]* [^ ]*: /\1 /p' |
         grep -avE '^[^ ]+ (authentication failure|problem with client)' | tail -n 30 |
-        grep -aE "^[^ ]+ ($not_started|$not_compiled|(re)?starting server)" | tail -n 1 | grep -av 'starting server' | cut -c 1-320
+        grep -aE "^[^ ]+ ($not_started|$not_compiled|$boundary)" | tail -n 1 | grep -avE "^[^ ]+ ($boundary)" | cut -c 1-320
 }
 # Also prints the settings' file, and the files in the error, if they have changed since.
 report_error() {
