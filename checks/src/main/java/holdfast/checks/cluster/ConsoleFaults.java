@@ -6,6 +6,7 @@ import holdfast.base.text.TextSize;
 import holdfast.checks.cluster.LoginCauses.Cause;
 import holdfast.model.proxmox.MemberLogins;
 import holdfast.remote.remedy.Advice;
+import holdfast.remote.remedy.SshdService;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -67,8 +68,8 @@ final class ConsoleFaults {
         String to = Clean.line(login.to(), TextSize.NAME);
         return List.of(new Cause(
                 "the variable %s does not reach %s".formatted(MemberLogins.TICKET_VARIABLE, to),
-                SshRepairs.reload(
-                        "make sure that /etc/ssh/ssh_config on %s has 'SendEnv LC_*', and that /etc/ssh/sshd_config on %s has 'AcceptEnv LC_*'; then reload sshd on %s"
+                SshdService.testAndRestart(
+                        "make sure that /etc/ssh/ssh_config on %s has 'SendEnv LC_*', and that /etc/ssh/sshd_config on %s has 'AcceptEnv LC_*'; then restart sshd on %s"
                                 .formatted(from, to, to))));
     }
 }

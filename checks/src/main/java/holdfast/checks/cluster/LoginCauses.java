@@ -7,6 +7,7 @@ import holdfast.model.proxmox.MemberLogins;
 import holdfast.model.proxmox.MemberSshSettings;
 import holdfast.model.proxmox.MemberSshSettings.Effective;
 import holdfast.remote.remedy.Advice;
+import holdfast.remote.remedy.SshdService;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -221,7 +222,7 @@ final class LoginCauses {
             return new Cause(
                     describe(program, node, settings, keyword),
                     program.equals("sshd")
-                            ? SshRepairs.reload(removal + ", and then reload sshd")
+                            ? SshdService.testAndRestart(removal + ", and then restart sshd")
                             : Advice.of(removal));
         });
     }

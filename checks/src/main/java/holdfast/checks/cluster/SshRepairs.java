@@ -3,6 +3,7 @@ package holdfast.checks.cluster;
 import holdfast.base.text.Shell;
 import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Service;
+import holdfast.remote.remedy.SshdService;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -33,14 +34,9 @@ final class SshRepairs {
                 "grep -qi '^Include %1$s.d/[*]' %1$s || sed -i '1i Include %2$s' %1$s".formatted(MAIN_FILE, file);
         return Advice.onNode(
                         instruction,
-                        "printf '%%s\\n' %1$s > %2$s && { %3$s; } && { sshd -t || rm %2$s; } && systemctl reload ssh"
-                                .formatted(words(lines), file, include))
-                .loading(Service.SSHD.reload());
-    }
-
-    /** Ends a manual edit of sshd's files. */
-    static Advice reload(String instruction) {
-        return Advice.onNode(instruction, "sshd -t && systemctl reload ssh").loading(Service.SSHD.reload());
+                        "printf '%%s\\n' %1$s > %2$s && { %3$s; } && { sshd -t || rm %2$s; } && %4$s"
+                                .formatted(words(lines), file, include, SshdService.RESTART))
+                .loading(Service.SSHD.restart());
     }
 
     /** Sets a keyword of root's ssh for these hosts. ssh uses the first value that it reads. */

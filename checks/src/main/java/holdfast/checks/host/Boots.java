@@ -29,6 +29,7 @@ import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
 import holdfast.remote.remedy.Service;
+import holdfast.remote.remedy.SshdService;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -292,10 +293,8 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
                     Clean.line(detail, TextSize.SENTENCE),
                     detail.contains("SSHD_OPTS")
                             ? "correct SSHD_OPTS in /etc/default/ssh before sshd is restarted"
-                            : Advice.onNode(
-                                            "correct the error before sshd is restarted, then test and load the configuration",
-                                            "sshd -t && systemctl reload ssh")
-                                    .loading(Service.SSHD.reload()));
+                            : SshdService.testAndRestart(
+                                    "correct the error before sshd is restarted, then test and load the configuration"));
         }
         // With socket activation, systemd binds the addresses.
         if (units.service(BootUnits.SSH_SOCKET).startsAtBoot()) {

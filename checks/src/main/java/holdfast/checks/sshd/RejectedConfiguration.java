@@ -9,8 +9,8 @@ import holdfast.model.service.LoadFault;
 import holdfast.model.service.NextLoad;
 import holdfast.model.service.ServiceProbe;
 import holdfast.remote.probe.Probe;
-import holdfast.remote.remedy.Advice;
 import holdfast.remote.remedy.Service;
+import holdfast.remote.remedy.SshdService;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -50,8 +50,7 @@ record RejectedConfiguration(String error, List<String> files) {
                 .advice(
                         "do not restart the SSH service or reboot the node until the configuration is valid",
                         "correct the error in " + place(),
-                        Advice.onNode("test the configuration, and reload sshd", "sshd -t && systemctl reload ssh")
-                                .loading(Service.SSHD.reload()));
+                        SshdService.testAndRestart("test the configuration, and restart sshd if it is valid"));
     }
 
     private String place() {

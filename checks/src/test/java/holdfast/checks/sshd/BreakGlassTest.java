@@ -371,7 +371,7 @@ final class BreakGlassTest {
                 .withSubjects("sshd-config-invalid")
                 .advising("do not restart")
                 .advising("correct the error in " + place)
-                .advising("sshd -t && systemctl reload ssh");
+                .advising("sshd -t && systemctl restart ssh");
     }
 
     @Test

@@ -2,7 +2,7 @@ package holdfast.model.netfilter;
 
 import holdfast.base.text.Cidr;
 import holdfast.remote.remedy.Advice;
-import holdfast.remote.remedy.Service;
+import holdfast.remote.remedy.SshdService;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
@@ -97,9 +97,9 @@ public final class PacketFilter {
 
     private static Advice admissionAdvice(ListeningSocket socket, Cidr network) {
         if (socket.program().equals("sshd")) {
-            String step = "if that client needs access, add USER@%s to AllowUsers, and reload sshd"
+            String step = "if that client needs access, add USER@%s to AllowUsers, and restart sshd"
                     .formatted(network.shortest());
-            return Advice.onNode(step, "sshd -t && systemctl reload ssh").loading(Service.SSHD.reload());
+            return SshdService.testAndRestart(step);
         }
         return ProxyAccess.reload(
                 "if that client needs access, add %s to ALLOW_FROM in /etc/default/pveproxy (with POLICY=deny, also remove it from DENY_FROM), and load the file"

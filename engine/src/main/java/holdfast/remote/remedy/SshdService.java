@@ -13,5 +13,13 @@ public final class SshdService {
             .manual("systemctl reload ssh")
             .keepingVote();
 
+    /** A restart keeps the sessions open, and unlike a reload also works for a socket-activated sshd. */
+    public static final String RESTART = "systemctl restart ssh";
+
     private SshdService() {}
+
+    /** Returns the step that ends a manual edit, for a node on which sshd may be socket-activated. */
+    public static Advice testAndRestart(String instruction) {
+        return Advice.onNode(instruction, "sshd -t && " + RESTART).loading(Service.SSHD.restart());
+    }
 }
