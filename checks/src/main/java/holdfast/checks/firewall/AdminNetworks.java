@@ -47,6 +47,8 @@ import java.util.stream.Collectors;
         })
 public final class AdminNetworks implements Check.OfNode<AdminNetworks.Facts> {
 
+    private static final int WEB_PORT = 8006;
+
     /** A fix without an offline member must still be verifiable on the others. */
     private enum Phase {
         SCAN,
@@ -163,7 +165,9 @@ public final class AdminNetworks implements Check.OfNode<AdminNetworks.Facts> {
                     "the firewall allows only a part of %s, and the addresses of %s there could not be read: scan all members while they are reachable",
                     Cidr.list(clusterNetworks(access)), unreadMembers.get());
         }
-        return filter.unrecognized().isEmpty() ? passed(access) : Verdict.unrecognized(filter.unrecognized());
+        return filter.unrecognized().isEmpty()
+                ? passed(access, admission)
+                : Verdict.unrecognized(filter.unrecognized());
     }
 
     private static List<BlockedClient> blockedClients(
@@ -209,13 +213,22 @@ public final class AdminNetworks implements Check.OfNode<AdminNetworks.Facts> {
         return onlyLacksPing ? failure.severity(Severity.LOW) : failure;
     }
 
-    private static Verdict passed(RequiredAccess access) {
+    private static Verdict passed(RequiredAccess access, Admission admission) {
         List<Cidr> networks = new ArrayList<>(access.adminNetworks());
         access.openings().forEach(opening -> networks.add(opening.source()));
         networks.addAll(clusterNetworks(access));
         List<String> names = networks.stream().map(Cidr::shortest).distinct().toList();
-        return pass("the Proxmox VE firewall blocks no required network or service")
+        Verdict.Pass passed = pass("the Proxmox VE firewall blocks no required network or service")
                 .evidence("networks", names, "/etc/pve/firewall/cluster.fw; iptables-save; nft list ruleset");
+        // This is no failure, because some administrators reach the web interface only through an SSH tunnel.
+        List<Cidr> withoutWeb = access.adminNetworks().stream()
+                .filter(admission::blocksWebInterfaceFrom)
+                .toList();
+        return withoutWeb.isEmpty()
+                ? passed
+                : passed.noting(
+                        "the firewall blocks the web interface (port 8006) for %s; unless that is intended, add it to [IPSET management] in /etc/pve/firewall/cluster.fw"
+                                .formatted(Cidr.list(withoutWeb)));
     }
 
     /**
@@ -230,6 +243,11 @@ public final class AdminNetworks implements Check.OfNode<AdminNetworks.Facts> {
 
         boolean blocksSshFromAllOf(Cidr network) {
             return blockedFromSsh(network).equals(AddressSet.of(network));
+        }
+
+        /** A pveproxy that the network could not reach anyway is not blocked by the firewall. */
+        boolean blocksWebInterfaceFrom(Cidr network) {
+            return !blocked(network, List.of(WEB_PORT)).isEmpty();
         }
 
         /** Without a listening socket, only the files can be evaluated. */
@@ -251,12 +269,16 @@ public final class AdminNetworks implements Check.OfNode<AdminNetworks.Facts> {
 
         /** A node that has no SSH server in the network's address family blocks nothing. */
         private AddressSet blockedFromSsh(Cidr network) {
+            return blocked(network, sshPorts);
+        }
+
+        private AddressSet blocked(Cidr network, List<Integer> ports) {
             AddressSet none = AddressSet.none(network.isIpv6());
-            if (!firewall.isClusterEnabled() || sshPorts.stream().anyMatch(port -> files.allowsTcp(network, port))) {
+            if (!firewall.isClusterEnabled() || ports.stream().anyMatch(port -> files.allowsTcp(network, port))) {
                 return none;
             }
             return kernel.sockets().stream()
-                    .filter(socket -> socket.transport() == Transport.TCP && sshPorts.contains(socket.port()))
+                    .filter(socket -> socket.transport() == Transport.TCP && ports.contains(socket.port()))
                     .flatMap(socket -> kernel.callers(socket, network.isIpv6()).stream())
                     .reduce(Reachability::or)
                     .map(callers -> AddressSet.of(network).minus(callers.allowed()))

@@ -76,6 +76,14 @@ final class AdminNetworksTest {
     }
 
     @Test
+    void blockedWebInterfaceIsNamedInThePass() {
+        node.hostRule("-s 203.0.113.0/24 -p tcp -m tcp --dport 22 -j RETURN");
+
+        under("203.0.113.0/24").passes("blocks the web interface (port 8006) for 203.0.113.0/24");
+        under("172.29.77.0/25").passes("blocks no required network");
+    }
+
+    @Test
     void ruleMustCoverTheEntireNetwork() {
         node.hostRule("-s 203.0.113.0/25 -p tcp -m tcp --dport 22 -j RETURN");
 
