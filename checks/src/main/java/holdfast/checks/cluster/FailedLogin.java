@@ -33,7 +33,7 @@ record FailedLogin(String from, String to, String network, String error, boolean
         if (error.contains("Host key verification failed")) {
             return "host-key-rejected";
         }
-        return error.contains("Connection refused") ? "connection-refused" : "login-failed";
+        return isRefused() ? "connection-refused" : "login-failed";
     }
 
     String sourceName() {
@@ -105,5 +105,9 @@ record FailedLogin(String from, String to, String network, String error, boolean
                 "on %s, restore root's key from a backup, or revoke it and let Proxmox VE create and publish a new one"
                         .formatted(sourceName()),
                 "test -e /etc/pve/priv/pve-root-ca.key && grep -vxFf /root/.ssh/id_rsa.pub /etc/pve/priv/authorized_keys > /root/.ssh/other-keys && cat /root/.ssh/other-keys > /etc/pve/priv/authorized_keys && rm /root/.ssh/other-keys && mv /root/.ssh/id_rsa /root/.ssh/id_rsa.damaged && rm /root/.ssh/id_rsa.pub && pvecm updatecerts");
+    }
+
+    boolean isRefused() {
+        return error.contains("Connection refused");
     }
 }

@@ -96,6 +96,12 @@ record MemberLoginFix(List<Member<MemberLogins>> members, LoginCauses settings) 
     /** Returns the step that shows the cause of a login for which no setting was found. */
     private Advice diagnosis(FailedLogin login) {
         String target = login.targetName();
+        if (login.isRefused()) {
+            return Advice.onNode(
+                    "on %s, correct any line that this reports, until it has started sshd; if sshd was running, a firewall rejects the connection"
+                            .formatted(target),
+                    "mkdir -p /run/sshd && sshd -t && systemctl start ssh");
+        }
         if (settings.limitsUsers(login.from(), login.to())) {
             return Advice.holdfast(
                     "sshd on %s admits only certain users or groups; check that these include root from the members"

@@ -191,6 +191,15 @@ final class MemberLoginTest {
     }
 
     @Test
+    void refusedConnectionIsRepairedByStartingSshd() {
+        String refused = "ssh: connect to host 192.0.2.12 port 22: Connection refused";
+        bench(new MemberLogin(), member("pve1", Map.of("pve2", refused)))
+                .fails("Connection refused")
+                .advising("on pve2, correct any line")
+                .advising("sshd -t && systemctl start ssh");
+    }
+
+    @Test
     void tunnelsThatFailForOneCauseShareASentence() {
         FakeSource node = pve3(section("login pve1", "")
                 + section("tunnel pve1 pve3", "tunnel refused", 9)

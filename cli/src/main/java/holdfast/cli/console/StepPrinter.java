@@ -56,6 +56,11 @@ public final class StepPrinter {
         } else {
             print(SafeText.block(layout.instruction()), layout.command());
         }
+        if (typed.lacksProject() && Advice.of(text).action() instanceof Advice.Entries) {
+            out.line(
+                    "%s# save this as policy.yml, and add --policy policy.yml to your commands",
+                    " ".repeat(prefix.length()));
+        }
     }
 
     /** Prints a subject, which can have colors, then a colon and a message that can end with a command. */

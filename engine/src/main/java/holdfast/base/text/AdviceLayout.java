@@ -30,8 +30,9 @@ public record AdviceLayout(String instruction, String command) {
             debconf-set-selections df diff dpkg du echo fail2ban-client false findmnt fuser getent git gpasswd grep
             ha-manager holdfast hostnamectl ifreload ifup install ip ip6tables ip6tables-legacy ip6tables-nft iptables
             iptables-legacy iptables-nft iptables-save journalctl kill loginctl ls lsblk lvconvert lvextend lvs mdadm
-            mount multipath mv nft openssl pam-auth-update passwd pct ping postqueue printf proxmox-backup-client
-            proxmox-boot-tool pve-firewall pve8to9 pveceph pvecm pvenode pvesh pvesm pvesr pvesubscription pveum qm
+            mkdir mount multipath mv nft openssl pam-auth-update passwd pct ping postqueue printf
+            proxmox-backup-client proxmox-boot-tool pve-firewall pve8to9 pveceph pvecm pvenode pvesh pvesm pvesr
+            pvesubscription pveum qm
             readlink rm scp sed setfacl setpriv sgdisk sh sha256sum shutdown sleep smartctl sort ss ssh ssh-copy-id
             ssh-keygen ssh-keyscan sshd su sudo sync sysctl systemctl systemd-analyze tail test timedatectl timeout
             touch typeset udevadm ufw update-ca-certificates update-grub update-initramfs useradd usermod visudo zfs

@@ -111,7 +111,7 @@ public record PmxcfsDiagnosis(String unit, String error, String ha, List<String>
         }
         if (obstacles.contains("name")) {
             steps.add(
-                    "in /etc/hosts, give the node's name its own address instead of a loopback address; to verify that: getent ahosts \"$(uname -n)\"");
+                    "in /etc/hosts, list the node's name with its own address, which must not be a loopback address; to verify that: getent ahosts \"$(uname -n)\"");
         }
         if (obstacles.contains("not-empty")) {
             steps.add(

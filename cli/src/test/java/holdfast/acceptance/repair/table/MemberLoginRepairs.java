@@ -56,6 +56,16 @@ final class MemberLoginRepairs extends RepairTable {
         operator.repairs(() -> cluster.first().succeeds(ssh(node) + " true"));
     }
 
+    @RepairRow(check = CHECK, fault = "connection-refused")
+    void sshdWasRestartedWithATypo() {
+        cleanUp.run(node, "systemctl start ssh");
+        cleanUp.restore(node, "", "/etc/ssh/sshd_config");
+        node.sh("echo 'PasswordAuthentification no' >>/etc/ssh/sshd_config; ! systemctl restart ssh");
+
+        operator.edits("correct any line", "sed -i /^PasswordAuthentification/d /etc/ssh/sshd_config")
+                .repairs(() -> cluster.first().succeeds(ssh(node) + " true"));
+    }
+
     @RepairRow(check = CHECK, fault = "migration-tunnel-failed")
     void forwardingIsDisabled() {
         // Only VMs migrate through a tunnel.

@@ -7,6 +7,7 @@ import holdfast.remote.node.ssh.config.LocalEnd;
 import holdfast.remote.node.ssh.config.Timeouts;
 import java.io.IOException;
 import java.net.BindException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketException;
@@ -22,9 +23,14 @@ import java.util.function.Supplier;
 import org.apache.sshd.client.session.ClientSession;
 import org.apache.sshd.common.SshConstants;
 import org.apache.sshd.common.channel.exception.SshChannelOpenException;
+import org.jspecify.annotations.Nullable;
 
 /** Opens the transport to a host: resolves its name and tries its addresses, or uses a jump host or a command. */
 final class Dialer {
+
+    private static final String AFTER_REFUSAL = "; if the port is right and no firewall rejects you, sshd is stopped."
+            + " On the host's console, run 'systemctl start ssh'. If that fails, correct the error that"
+            + " 'journalctl -u ssh -n 20' shows, and start it again";
 
     private final Resolver resolver;
     private final Duration limit;
@@ -131,9 +137,15 @@ final class Dialer {
         throw new NodeException(
                 last == null ? new IOException("no address") : last,
                 Phase.CONNECT,
-                "cannot connect to %s: %s",
+                "cannot connect to %s: %s%s",
                 host.alias(),
-                String.join("; ", tried));
+                String.join("; ", tried),
+                isRefusal(last) ? AFTER_REFUSAL : "");
+    }
+
+    /** The JDK has one exception for a refusal and for the kernel's own timeout. */
+    private static boolean isRefusal(@Nullable Throwable failure) {
+        return failure instanceof ConnectException && Failures.reason(failure).contains("refused");
     }
 
     /** Opens a session through the host's {@code ProxyCommand}, which resolves the name itself. */
