@@ -7,7 +7,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which part of an advice line is a command that can be copied, and which only looks like one. */
-final class AdviceTest {
+final class AdviceLayoutTest {
 
     @ParameterizedTest
     @CsvSource(
