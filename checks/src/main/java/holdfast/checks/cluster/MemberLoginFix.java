@@ -98,7 +98,7 @@ record MemberLoginFix(List<Member<MemberLogins>> members, LoginCauses settings) 
         String target = login.targetName();
         if (login.isRefused()) {
             return Advice.onNode(
-                    "on %s, correct any line that this reports, until it has started sshd; if sshd was running, a firewall rejects the connection"
+                    "on %s, test the configuration and start sshd; correct any line that the test names, and repeat. If sshd was already running, a firewall rejects the connection"
                             .formatted(target),
                     "mkdir -p /run/sshd && sshd -t && systemctl start ssh");
         }

@@ -34,7 +34,7 @@ final class SshRepairs {
                 "grep -qi '^Include %1$s.d/[*]' %1$s || sed -i '1i Include %2$s' %1$s".formatted(MAIN_FILE, file);
         return Advice.onNode(
                         instruction,
-                        "printf '%%s\\n' %1$s > %2$s && { %3$s; } && { sshd -t || rm %2$s; } && %4$s"
+                        "printf '%%s\\n' %1$s > %2$s && { %3$s; } && { sshd -t || rm %2$s; } && sshd -t && %4$s"
                                 .formatted(words(lines), file, include, SshdService.RESTART))
                 .loading(Service.SSHD.restart());
     }

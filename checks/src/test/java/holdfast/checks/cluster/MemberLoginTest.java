@@ -195,7 +195,7 @@ final class MemberLoginTest {
         String refused = "ssh: connect to host 192.0.2.12 port 22: Connection refused";
         bench(new MemberLogin(), member("pve1", Map.of("pve2", refused)))
                 .fails("Connection refused")
-                .advising("on pve2, correct any line")
+                .advising("on pve2, test the configuration and start sshd")
                 .advising("sshd -t && systemctl start ssh");
     }
 
