@@ -12,6 +12,8 @@ fi
 for log in /var/log/pveproxy/access.log.1 /var/log/pveproxy/access.log; do
     if [ -e "$log" ]; then cat "$log"; fi
 done | awk '
+    # An offboarding tests sessions with this call. The user of a proxy makes others too.
+    $1 ~ /^(::ffff:)?127[.]/ && $7 == "/api2/json/version" { next }
     # One integration can have several tokens, so only users count.
     $3 ~ /^[^!]+@[^!]+$/ { sub(/^::ffff:/, "", $1); if (!seen[$1, $3]++) users[$1]++ }
     END { for (address in users) print "client", address, users[address] }' | sort

@@ -25,7 +25,7 @@ final class ApiProxiesTest {
     private Path root;
 
     private static String request(String address, String user) {
-        return "%s - %s [02/01/2027:10:00:00 +0000] \"GET /api2/json/version HTTP/1.1\" 200 72\n"
+        return "%s - %s [02/01/2027:10:00:00 +0000] \"GET /api2/json/cluster/resources HTTP/1.1\" 200 72\n"
                 .formatted(address, user);
     }
 
@@ -63,6 +63,14 @@ final class ApiProxiesTest {
                 + request("::ffff:127.0.0.1", "-");
         assertThat(plan("", log)).isEqualTo(FIX);
         assertThat(plan("", "")).isEqualTo(FIX);
+    }
+
+    @Test
+    void sessionTestOfAnOffboardingIsNoProxy() {
+        String local = request("::ffff:127.0.0.1", "root@pam");
+
+        assertThat(advice(plan("", local))).contains("127.0.0.1");
+        assertThat(plan("", local.replace("/cluster/resources", "/version"))).isEqualTo(FIX);
     }
 
     @Test
