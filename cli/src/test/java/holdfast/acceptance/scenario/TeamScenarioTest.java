@@ -138,11 +138,11 @@ final class TeamScenarioTest extends Scenario {
     }
 
     private Path key(String name) {
-        return holdfast.files().directory().resolve(name);
+        return cluster.workspace().directory().resolve(name);
     }
 
     private String publicKey(String name) {
-        return holdfast.files().read(name + ".pub").strip();
+        return cluster.workspace().read(name + ".pub").strip();
     }
 
     private String entry(String key) {
