@@ -244,8 +244,18 @@ final class ReportEvidenceTest {
 
         export(0, "--from", date(-100), "--to", date(2), "--framework", "iso27001");
         assertThat(section("conclusion"))
-                .contains("pve2 %s erin until %s".formatted(date(1), date(2)), "no-daemon erin moving")
+                .contains(
+                        "No failure was open",
+                        "; 1 waived",
+                        "no time daemon is running pve2 %s erin: moving".formatted(date(2)))
+                .doesNotContain("no-daemon")
                 .contains("100 days before it", "No stored scan on 1 day");
+        assertThat(section("decisions")).doesNotContain("no-daemon");
+        assertThat(replay.program()
+                        .run("report", "show", "last", "--format", "html")
+                        .out())
+                .contains("No open failures; 1 waived", "Accepted risks", "erin: moving")
+                .doesNotContain("Nothing.");
         assertThat(section("controls")).contains("ISO/IEC 27001", "Accurate clocks ! waived", "not configured");
         assertThat(section("calendar")).contains(date(0)).doesNotContain(date(-1), "✓");
 
@@ -268,7 +278,7 @@ final class ReportEvidenceTest {
                 """));
 
         export(0, "--from", date(0), "--to", date(0));
-        assertThat(section("conclusion")).contains("(first scan) bea, erin until 2099-01-01");
+        assertThat(section("conclusion")).contains("pve1 2099-01-01 bea: a; erin: b");
     }
 
     @Test

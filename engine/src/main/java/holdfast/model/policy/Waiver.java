@@ -44,6 +44,8 @@ public record Waiver(
     /** The subjects of a waiver that explicitly accepts any fault. */
     public static final List<String> ALL = List.of("*");
 
+    private static final int SOON_DAYS = 30;
+
     public Waiver {
         nodes = List.copyOf(nodes);
         subjects = List.copyOf(subjects);
@@ -56,6 +58,11 @@ public record Waiver(
     /** Whether the waiver accepts any fault of its check. */
     public boolean isEntire() {
         return subjects.isEmpty() || subjects.equals(ALL);
+    }
+
+    /** Whether the waiver has expired, or expires within 30 days. */
+    public boolean endsSoon(LocalDate today) {
+        return !expires.isAfter(today.plusDays(SOON_DAYS));
     }
 
     /** Whether the waiver is for members that are off on purpose. */
@@ -113,6 +120,14 @@ public record Waiver(
     /** Names what the waiver accepts. */
     public String scope() {
         return isEntire() ? "the entire check" : Plural.list(subjects, 10);
+    }
+
+    /** Like {@link #scope}, without the subjects, which only an operator can read. */
+    public String extent() {
+        if (isForOffline()) {
+            return "an offline member";
+        }
+        return isEntire() ? scope() : Plural.count(subjects.size(), "specific fault");
     }
 
     /** Returns "by OWNER until DATE: REASON" for each waiver, with its subjects if there are several waivers. */

@@ -139,7 +139,7 @@ record CheckTables(Evidence evidence, List<Framework> frameworks) {
                                 use.getKey().reason(),
                                 use.getKey().isEntire()
                                         ? ""
-                                        : "covers " + use.getKey().scope())));
+                                        : "covers " + use.getKey().extent())));
     }
 
     private static String values(Episode episode, int limit) {

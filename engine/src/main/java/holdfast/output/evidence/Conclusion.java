@@ -6,6 +6,7 @@ import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.TextSize;
 import holdfast.model.policy.Waiver;
+import holdfast.output.report.AcceptedRisk;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.temporal.ChronoUnit;
@@ -28,6 +29,8 @@ public final class Conclusion {
 
     private final Evidence evidence;
     private final Export export;
+
+    /** The failures that no waiver accepts at the end, worst first. */
     private final List<Episode> open;
 
     /** The open failures of a check that differ only in their node. The last three are cells, as in a {@link Table}. */
@@ -38,6 +41,7 @@ public final class Conclusion {
         this.evidence = evidence;
         this.export = export;
         this.open = unresolved(AuditResult.FAILED)
+                .filter(one -> !one.isAcceptedOn(evidence.period.to()))
                 .sorted(Comparator.comparing((Episode one) -> one.latest.severity())
                         .reversed()
                         .thenComparing(one -> one.first))
@@ -64,9 +68,19 @@ public final class Conclusion {
     }
 
     public long waived() {
-        return open.stream()
-                .filter(one -> one.isAcceptedOn(evidence.period.to()))
-                .count();
+        return accepted().count();
+    }
+
+    /** As in the report of a scan, a waived unknown result is accepted too. */
+    private Stream<Episode> accepted() {
+        return Stream.concat(unresolved(AuditResult.FAILED), unresolved(AuditResult.UNKNOWN))
+                .filter(one -> one.isAcceptedOn(evidence.period.to()));
+    }
+
+    public List<AcceptedRisk> risks() {
+        return AcceptedRisk.of(accepted()
+                .map(one -> new AcceptedRisk.Occurrence(one.subject, one.latest))
+                .toList());
     }
 
     public long unknownChecks() {
@@ -81,7 +95,9 @@ public final class Conclusion {
 
     /** Counts the failures that ended without a fix. */
     public long dropped() {
-        return evidence.fleet.failures().count() - fixed() - open.size();
+        return evidence.fleet.failures().count()
+                - fixed()
+                - unresolved(AuditResult.FAILED).count();
     }
 
     public List<String> exemptions() {
@@ -95,7 +111,7 @@ public final class Conclusion {
     public List<OpenFailure> failures() {
         Map<List<Object>, List<Episode>> same = open.stream()
                 .collect(Collectors.groupingBy(
-                        one -> List.of(one.latest.check(), one.latest.severity(), since(one), accepted(one)),
+                        one -> List.of(one.latest.check(), one.latest.severity(), since(one), acceptance(one)),
                         LinkedHashMap::new,
                         Collectors.toList()));
         return same.values().stream().map(this::failure).toList();
@@ -111,7 +127,7 @@ public final class Conclusion {
                 (differs ? "on " + first.subject + ", " : "") + finding.message(),
                 Plural.list(group.stream().map(one -> one.subject).toList(), NAMES),
                 since(first),
-                accepted(first));
+                acceptance(first));
     }
 
     private String since(Episode episode) {
@@ -122,24 +138,20 @@ public final class Conclusion {
                         : "");
     }
 
-    private String accepted(Episode episode) {
+    /** Says why an open failure is not accepted in spite of its waivers. */
+    private String acceptance(Episode episode) {
         LocalDate end = evidence.period.to();
-        boolean isAccepted = episode.isAcceptedOn(end);
-        List<String> lines = new ArrayList<>();
+        List<String> lines = new ArrayList<>(List.of("not accepted"));
         List<Waiver> waivers = Stream.concat(
                         episode.latest.basis().waivers().stream(),
                         episode.latest.waiver().filter(one -> episode.latest.waiverExpired()).stream())
                 .distinct()
                 .toList();
-        lines.add(
-                isAccepted
-                        ? waivers.stream().map(Waiver::owner).distinct().collect(Collectors.joining(", "))
-                        : "not accepted");
         for (Waiver waiver : waivers) {
             if (waiver.expiredOn(end)) {
                 lines.add("waiver by %s expired after %s".formatted(waiver.owner(), waiver.expires()));
             } else {
-                lines.add(isAccepted ? "until " + waiver.expires() : waiver.owner() + " waived only a part");
+                lines.add(waiver.owner() + " waived only a part");
             }
         }
         return Table.items(lines.stream().distinct());
@@ -158,7 +170,7 @@ public final class Conclusion {
                         .map(waiver -> List.of(
                                 waiver.check(),
                                 waiver.nodes().equals(List.of("*")) ? "all" : Plural.list(waiver.nodes(), NAMES),
-                                waiver.scope(),
+                                waiver.extent(),
                                 waiver.owner(),
                                 Clean.line(waiver.reason(), TextSize.VALUE),
                                 waiver.expires())));

@@ -297,4 +297,9 @@ public final class Evidence {
     public List<String> omissions() {
         return List.copyOf(omissions);
     }
+
+    /** Returns the series without its options. */
+    public String fleetName() {
+        return selection.fleet();
+    }
 }

@@ -28,6 +28,14 @@ public record Table(String name, List<String> columns, List<List<String>> rows) 
                 .collect(Collectors.joining("\n"));
     }
 
+    public Table withoutLastColumn() {
+        int count = columns.size() - 1;
+        return new Table(
+                name,
+                columns.subList(0, count),
+                rows.stream().map(row -> row.subList(0, count)).toList());
+    }
+
     public String file() {
         return name + ".csv";
     }

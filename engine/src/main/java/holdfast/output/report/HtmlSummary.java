@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The opening of the HTML report, for readers who are not operators: the next actions, the state and the trend. */
 public final class HtmlSummary {
@@ -113,6 +114,21 @@ public final class HtmlSummary {
                         .thenComparingInt(action -> action.subjects().size())
                         .reversed())
                 .toList();
+    }
+
+    public List<AcceptedRisk> risks() {
+        return AcceptedRisk.of(Scope.of(run).stream()
+                // Its cluster has the one result that stands for an offline member.
+                .filter(subject -> subject.error().isEmpty())
+                .flatMap(HtmlSummary::waived)
+                .toList());
+    }
+
+    private static Stream<AcceptedRisk.Occurrence> waived(Scope subject) {
+        String place = subject.cluster() ? "cluster " + subject.label() : subject.label();
+        return subject.findings().stream()
+                .filter(finding -> finding.status() == Finding.Status.WAIVED)
+                .map(finding -> new AcceptedRisk.Occurrence(place, finding));
     }
 
     public String problem(Action action) {

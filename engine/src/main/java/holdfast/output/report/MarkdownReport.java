@@ -49,7 +49,7 @@ final class MarkdownReport {
             return MarkdownPlan.render(reported.plan().get(), reported.run());
         }
         MarkdownReport report = new MarkdownReport(reported.run());
-        report.summary();
+        report.summary(reported.heading().project());
         reported.drift().ifPresent(report::drift);
         List<Scope> subjects = Scope.of(reported.run());
         report.unread(subjects);
@@ -62,7 +62,7 @@ final class MarkdownReport {
         return report.out.toString();
     }
 
-    private void summary() {
+    private void summary(Optional<String> project) {
         Counts counts = run.counts();
         String headline = counts.of(Finding.Status.FAIL) > 0
                 ? Plural.count(counts.of(Finding.Status.FAIL), "check failed", "checks failed")
@@ -74,7 +74,8 @@ final class MarkdownReport {
                         : counts.of(Finding.Status.WAIVED) > 0
                                 ? "no open failures; %d waived".formatted(counts.of(Finding.Status.WAIVED))
                                 : "all applicable checks passed";
-        out.append("## holdfast: ").append(headline).append("\n\n");
+        String site = project.map(name -> code(name) + ": ").orElse("");
+        out.append("## holdfast: ").append(site).append(headline).append("\n\n");
         out.append("Run ")
                 .append(code(run.id()))
                 .append(" from ")

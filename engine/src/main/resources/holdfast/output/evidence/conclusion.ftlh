@@ -9,18 +9,22 @@
   <@verdict result/>
   <#list result.failures>
     <h3>Open failures</h3>
-    <@cards "open failures", ["Severity", "Failure", "Where", "Open since", "Accepted by"]>
+    <@cards "open failures", ["Severity", "Failure", "Where", "Open since", "Waiver"]>
       <#items as failure>
         <tr>
           <td><@severityBadge failure.finding.severity/></td>
           <td><a href="#${failure.anchor}">${failure.finding.check}</a>: ${cut(failure.message, 130)}</td>
           <@cell "Where", failure.where/>
           <@cell "Open since", failure.since/>
-          <@cell "Accepted by", failure.acceptedBy/>
+          <@cell "Waiver", failure.acceptedBy/>
         </tr>
       </#items>
     </@cards>
   </#list>
+  <#if result.risks?has_content>
+    <h3>Accepted risks</h3>
+    <@riskTable result.risks/>
+  </#if>
   <h3>Active waivers</h3>
   <@dataTable result.waivers/>
   <#if result.exemptions?has_content>
@@ -32,13 +36,13 @@
 
 <#macro verdict result>
   <#local open = result.openSeverities  waived = result.waived  unknown = result.unknownChecks>
-  <p class="verdict <#if (open?size > waived)>bad<#elseif (waived + unknown > 0)>unsure<#else>good</#if>">
+  <p class="verdict <#if open?has_content>bad<#elseif (waived + unknown > 0)>unsure<#else>good</#if>">
     <#if open?has_content>
-      ${Plural.count(open?size, "failure was", "failures were")} open at the last scan, on ${result.lastDay}:
-      ${open?size - waived} not accepted, ${waived} waived<#t>
+      ${Plural.count(open?size, "failure was", "failures were")} open at the last scan, on ${result.lastDay}<#t>
     <#else>
       No failure was open at the last scan, on ${result.lastDay}<#t>
     </#if>
+    <#if (waived > 0)>; ${grouped(waived)}${open?has_content?then(" more", "")} waived</#if><#t>
     <#if (unknown > 0)>; ${Plural.count(unknown, "check")} unknown</#if>
   </p>
   <p>

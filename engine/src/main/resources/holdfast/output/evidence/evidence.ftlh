@@ -1,5 +1,6 @@
 <#-- The index.html of an evidence archive. The page is an EvidencePage. -->
 <#include "../report/layout.ftlh">
+<#include "../report/risks.ftlh">
 <#include "tables.ftlh">
 <#include "charts.ftlh">
 <#include "conclusion.ftlh">
@@ -7,7 +8,7 @@
 <#assign
   export = page.export
   history = export.history
-  title = export.heading.title!"Audit evidence"
+  title = export.heading.titleOr("Audit evidence")
   charts = page.charts
   tables = page.tables>
 <@document "${title}, ${page.period}">
@@ -34,7 +35,7 @@
     </@section>
     <@section "decisions", "Waivers, approvals and changes">
       <p class="soft">Names and reasons are as typed, or are the local login name. holdfast does not authenticate them.</p>
-      <@fileTable "Waivers", tables.waivers>A waiver accepts a failure until it expires.</@fileTable>
+      <@fileTable "Waivers", tables.waivers.withoutLastColumn()>A waiver accepts a failure until it expires. The file also has the faults that each covers.</@fileTable>
       <@fileTable "Approvals", tables.approvals>An approval makes a scan the baseline for later ones.</@fileTable>
       <@fileTable "Fixes, maintenance runs and grants", tables.changes>
         Only changes that were made with holdfast. The reason is what the operator gave with --why.

@@ -126,7 +126,7 @@
 
 <#macro waiverTerms waiver>
   ${waiver.expires} by <bdi>${cut(waiver.owner, 300)}</bdi>: <span>${cut(waiver.reason, 1000)}</span><#t>
-  <#if !waiver.isEntire()>${cut(" (only for ${waiver.scope})", 1000)}</#if><#t>
+  <#if !waiver.isEntire()>${cut(" (only for ${waiver.extent})", 1000)}</#if><#t>
 </#macro>
 
 <#macro findingCase case reference isFirst>

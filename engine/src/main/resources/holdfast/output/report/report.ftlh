@@ -1,5 +1,6 @@
 <#-- The report of a run. The page is an HtmlReport. -->
 <#include "layout.ftlh">
+<#include "risks.ftlh">
 <#include "summary.ftlh">
 <#include "changes.ftlh">
 <#include "findings.ftlh">
@@ -10,6 +11,7 @@
 
 <#assign
   reported = page.reported
+  title = reported.heading.titleOr("")
   run = reported.run
   counts = run.counts
   anchors = page.anchors
@@ -22,7 +24,7 @@
   hasExemptions = run.context.policy.exemptions?has_content
   severities = [Severity.CRITICAL, Severity.HIGH, Severity.MEDIUM, Severity.LOW]
   statuses = [Status.FAIL, Status.UNKNOWN, Status.WAIVED, Status.PASS, Status.SKIP]>
-<@document (reported.heading.title!"holdfast") + ": " + headline()>
+<@document (title == "")?then("holdfast", title) + ": " + headline()>
   <a class="skip" href="#findings">Skip to findings</a>
   <@header/>
   <@navigation/>
@@ -107,7 +109,7 @@
             <th scope="row">${signs[review.state.name]} ${review.state.displayName}</th>
             <td><code>${cut(review.waiver.check, 300)}</code></td>
             <td>${review.waiver.nodes?join(", ")}</td>
-            <td>${review.waiver.scope}</td>
+            <td>${review.waiver.extent}</td>
             <td>${review.waiver.reason}</td>
             <td>${review.waiver.owner}</td>
             <td class="day">${review.waiver.expires}</td>

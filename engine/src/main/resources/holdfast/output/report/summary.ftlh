@@ -28,8 +28,8 @@
   <#local isUnsure = (counts.of(Status.UNKNOWN) > 0) || run.missing?has_content>
   <header>
     <p class="brand">${cut(reported.heading.organisation!"holdfast ${run.command}", 200)}</p>
-    <#if reported.heading.title??>
-      <p class="title">${cut(reported.heading.title, 200)}</p>
+    <#if title != "">
+      <p class="title">${cut(title, 400)}</p>
     </#if>
     <h1 class="verdict <#if (counts.of(Status.FAIL) > 0)>bad<#elseif isUnsure>unsure<#else>good</#if>">${headline()}</h1>
     <#if (counts.expired > 0)>
@@ -38,6 +38,7 @@
     </#if>
     <div class="summary">
       <@nextActions/>
+      <@acceptedRisks/>
       <@stateParagraph/>
       <@trendParagraph/>
       <#list compliance.assessments as assessment><@scoreParagraph assessment, 3/></#list>
@@ -54,6 +55,8 @@
       Restore access to ${Plural.list(run.missing, 3)}, which could not be checked.
     <#elseif (unknown > 0)>
       Investigate ${Plural.count(unknown, "unknown result")}.
+    <#elseif !actions?has_content && (counts.of(Status.WAIVED) > 0)>
+      Resolve each accepted risk before its last day, or accept it again.
     <#elseif !actions?has_content>
       Nothing.
     </#if>
@@ -78,6 +81,15 @@
       </tbody>
     </table>
   </#list>
+</#macro>
+
+<#macro acceptedRisks>
+  <#local risks = summary.risks  limit = 20>
+  <#if risks?has_content>
+    <p><strong>Accepted risks.</strong> These are not resolved. Each counts as open again after its last day.
+      <#if (risks?size > limit)>These are the worst ${limit} of ${grouped(risks?size)}, and the <a href="#findings">findings</a> have all.</#if></p>
+    <@riskTable risks[0..*limit]/>
+  </#if>
 </#macro>
 
 <#macro stateParagraph>

@@ -40,7 +40,7 @@ class HtmlReportTest {
                     .split(" "));
 
     private static final Set<String> ATTRIBUTES = Set.of(
-            ("lang charset http-equiv content name class href id role aria-label aria-labelledby aria-live aria-hidden hidden"
+            ("lang charset http-equiv content name class href id role data-label aria-label aria-labelledby aria-live aria-hidden hidden"
                             + " type autocomplete spellcheck placeholder value checked tabindex scope colspan rowspan title"
                             + " open datetime viewbox x y x1 x2 y1 y2 cx cy r points text-anchor data-area data-status"
                             + " data-severity data-nodes")
