@@ -27,7 +27,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -48,6 +47,7 @@ public final class ConsoleView {
     private final boolean verbose;
     private final boolean all;
     private final TypedCommand typed;
+    private boolean hasSteps = true;
 
     /**
      * Creates the view.
@@ -64,6 +64,12 @@ public final class ConsoleView {
         this.verbose = verbose;
         this.all = all || verbose;
         this.typed = typed;
+    }
+
+    /** Chooses whether the failures of a scan have their steps, or only one short entry each. */
+    ConsoleView withSteps(boolean wanted) {
+        hasSteps = wanted;
+        return this;
     }
 
     public void show(Run run) {
@@ -86,7 +92,7 @@ public final class ConsoleView {
      * @param offline the hosts that their clusters report offline, and that have no waiver for it
      */
     void show(Run run, Optional<Drift> drift, List<String> omitted, List<String> offline) {
-        found(run, drift, check -> true, /* isScan= */ true);
+        found(run, drift, _ -> hasSteps, /* isScan= */ true);
         first(omitted, DIFFERENCES).forEach(sentence -> out.wrapped("  ", sentence));
         more(omitted.size(), DIFFERENCES, "line");
         if (!offline.isEmpty() && !typed.arguments().isEmpty() && !typed.lacksProject()) {
@@ -136,7 +142,7 @@ public final class ConsoleView {
         if (isScan) {
             unapproved(run);
         }
-        drift.ifPresent(found -> new DriftView(terminal, verbose).show(found, run));
+        drift.ifPresent(found -> new DriftView(terminal, verbose).showBesideWaivers(found, run));
         compliance.showScores();
         if (!all && isScan) {
             new Overview(terminal, registry, typed, inFull).counts(run);
@@ -169,16 +175,16 @@ public final class ConsoleView {
         more(exemptions.size(), WAIVERS, "exemption");
         // Each state has its own limit, so that many unneeded waivers cannot hide an expired one.
         Map<WaiverReview.State, Integer> seen = new EnumMap<>(WaiverReview.State.class);
-        // Waivers that differ only in their subjects have the same short line.
-        Set<String> shortLines = new HashSet<>();
         for (WaiverReview review : run.waivers()) {
-            boolean isUsed = review.state() == WaiverReview.State.USED;
-            boolean isListed = isUsed ? all || shortLines.add(shortLine(review.waiver())) : review.needsAttention();
+            boolean isListed = review.needsAttention() || (all && review.state() == WaiverReview.State.USED);
             if (isListed && (seen.merge(review.state(), 1, Integer::sum) <= WAIVERS || all)) {
                 waiver(review);
             }
         }
         seen.forEach((state, count) -> more(count, WAIVERS, state.displayName() + " waiver"));
+        if (!all) {
+            new ActiveWaivers(run).lines().forEach(line -> out.wrapped("  waived: ", line));
+        }
         Counts counts = run.counts();
         if ((all && counts.of(Finding.Status.WAIVED) > 0) || counts.expired() > 0) {
             out.line(
@@ -195,12 +201,6 @@ public final class ConsoleView {
         out.wrapped("  exempted: ", text);
     }
 
-    private static String shortLine(Waiver waiver) {
-        return waiver.isForOffline()
-                ? "%s may be offline until %s".formatted(few(waiver.nodes()), waiver.expires())
-                : "%s on %s until %s".formatted(waiver.check(), few(waiver.nodes()), waiver.expires());
-    }
-
     private void waiver(WaiverReview review) {
         Waiver waiver = review.waiver();
         SafeText check = terminal.bold(waiver.check());
@@ -211,12 +211,10 @@ public final class ConsoleView {
             SafeText symbol = symbols.of(expired ? Finding.Status.FAIL : Finding.Status.UNKNOWN);
             out.line("  %s %s  waiver %s", symbol, check, review.state().label());
             wrapped("%s (%s): %s".formatted(scope, reason, review.message()));
-        } else if (all) {
+        } else {
             out.line("  %s %s  waived until %s", symbols.of(Finding.Status.WAIVED), check, waiver.expires());
             wrapped("%s: %s".formatted(scope, reason));
             wrapped("covers " + waiver.scope());
-        } else {
-            out.wrapped("  waived: ", shortLine(waiver));
         }
     }
 

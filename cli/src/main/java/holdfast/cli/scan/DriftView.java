@@ -10,6 +10,7 @@ import holdfast.cli.console.SafeText;
 import holdfast.cli.console.Terminal;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -44,6 +45,19 @@ public final class DriftView {
     private record DifferenceGroup(Difference difference, List<String> where, Set<String> consequences) {}
 
     public void show(Drift drift, Run later) {
+        show(drift, later, EnumSet.allOf(Difference.Kind.class));
+    }
+
+    /** Only counts the newly accepted failures, because the scan has printed their waivers. */
+    void showBesideWaivers(Drift drift, Run later) {
+        show(
+                drift,
+                later,
+                EnumSet.complementOf(
+                        verbose ? EnumSet.noneOf(Difference.Kind.class) : EnumSet.of(Difference.Kind.ACCEPTED)));
+    }
+
+    private void show(Drift drift, Run later, Set<Difference.Kind> listed) {
         String since = "%s%s (%s)"
                 .formatted(
                         drift.since().what().isEmpty() ? "run " : drift.since().what() + " ",
@@ -52,7 +66,7 @@ public final class DriftView {
         out.line("  since %s: %s", since, drift.any() ? summary(drift) : "no changes");
         drift.remarks().forEach(remark -> out.wrapped(" ".repeat(INDENT), "note: " + remark));
         DifferenceCauses causes = new DifferenceCauses(drift, later);
-        for (Difference.Kind kind : Difference.Kind.values()) {
+        for (Difference.Kind kind : listed) {
             List<DifferenceGroup> grouped = verbose
                     ? grouped(drift.differences(), kind, cause -> Stream.empty())
                     : grouped(causes.independent(), kind, causes::consequencesOf);
