@@ -10,7 +10,7 @@ import holdfast.cli.console.Notices;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
 import holdfast.cli.options.Connections;
-import holdfast.cli.options.DurationConverter;
+import holdfast.cli.options.DateOrDuration;
 import holdfast.cli.options.ForksOption;
 import holdfast.cli.options.FormatOption;
 import holdfast.cli.options.InventoryLoader;
@@ -63,8 +63,9 @@ public final class AccessFailuresCommand implements Callable<Integer> {
             names = "--since",
             paramLabel = "TIME",
             defaultValue = "24h",
-            converter = DurationConverter.class,
-            description = "Period to cover, such as 2h or 7d (default: ${DEFAULT-VALUE})")
+            converter = DateOrDuration.Past.class,
+            description =
+                    "Period to cover, such as 2h or 7d, or its first day as YYYY-MM-DD (default: ${DEFAULT-VALUE})")
     @NotRepeated
     private Duration since = Duration.ofHours(24);
 
@@ -96,7 +97,6 @@ public final class AccessFailuresCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        Terminal screen = view.on(terminal);
         ssh.options.validate();
         Notices notices = new Notices(environment, view.quiet);
         List<Host> hosts = inventory.selectMembers(notices);
@@ -107,9 +107,9 @@ public final class AccessFailuresCommand implements Callable<Integer> {
                 (sessions, members, progress) ->
                         new FailedLoginsPoll(sessions, forks.reads(), progress).query(members, hours));
         if (format.json()) {
-            screen.out().document(FailedLoginsReport.of(nodes));
+            terminal.out().document(FailedLoginsReport.of(nodes));
         } else {
-            show(screen, nodes, hours);
+            show(terminal, nodes, hours);
         }
         return nodes.stream().allMatch(AccessFailuresCommand::isComplete) ? ExitCode.OK : ExitCode.INCOMPLETE;
     }

@@ -10,7 +10,7 @@ import holdfast.cli.console.Notices;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.Choice;
-import holdfast.cli.options.DurationConverter;
+import holdfast.cli.options.DateOrDuration;
 import holdfast.model.access.AclPaths;
 import holdfast.model.access.ActivityFilter;
 import holdfast.model.access.ClusterAccess;
@@ -64,8 +64,9 @@ public final class AccessLogCommand implements Callable<Integer> {
             names = "--since",
             paramLabel = "TIME",
             defaultValue = "24h",
-            converter = DurationConverter.class,
-            description = "Period to cover, such as 2h or 7d (default: ${DEFAULT-VALUE})")
+            converter = DateOrDuration.Past.class,
+            description =
+                    "Period to cover, such as 2h or 7d, or its first day as YYYY-MM-DD (default: ${DEFAULT-VALUE})")
     @NotRepeated
     private Duration since = Duration.ofHours(24);
 
@@ -108,7 +109,7 @@ public final class AccessLogCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        Terminal screen = options.screen.on(environment.terminal());
+        Terminal screen = environment.terminal();
         ActivityFilter filter = new ActivityFilter(
                 since,
                 reads,

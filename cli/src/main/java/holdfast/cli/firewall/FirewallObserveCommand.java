@@ -17,7 +17,7 @@ import holdfast.cli.history.Archive;
 import holdfast.cli.operation.ConfirmOptions;
 import holdfast.cli.operation.FleetContext;
 import holdfast.cli.operation.JournaledRun;
-import holdfast.cli.options.DurationConverter;
+import holdfast.cli.options.DateOrDuration;
 import holdfast.cli.options.StoreOptions;
 import holdfast.inventory.Host;
 import holdfast.operation.fix.apply.Share;
@@ -67,8 +67,8 @@ public final class FirewallObserveCommand implements Callable<Integer> {
             names = "--for",
             required = true,
             paramLabel = "DURATION",
-            description = "Duration from 1m to 35d, such as 7d",
-            converter = DurationConverter.class)
+            description = "Duration from 1m to 35d, such as 7d, or the last day as YYYY-MM-DD",
+            converter = DateOrDuration.Future.class)
     @NotRepeated
     private Duration duration = Duration.ZERO;
 
@@ -102,7 +102,7 @@ public final class FirewallObserveCommand implements Callable<Integer> {
         if (duration.compareTo(SHORTEST) < 0 || duration.compareTo(LONGEST) > 0) {
             throw new UsageError("--for must be between 1m and 35d, with one unit, such as 90m or 7d");
         }
-        Terminal screen = fleet.screen.on(environment.terminal());
+        Terminal screen = environment.terminal();
         confirm.confirmation().requireTerminal(screen, "start counting");
         Notices notices = new Notices(environment, fleet.screen.quiet);
         List<Host> hosts = fleet.hosts();

@@ -4,7 +4,7 @@ import holdfast.base.text.Clean;
 import holdfast.cli.access.AclPath;
 import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.options.DurationConverter;
+import holdfast.cli.options.DateOrDuration;
 import holdfast.model.access.Principal;
 import holdfast.model.access.TemporaryRole;
 import holdfast.operation.fix.apply.Share;
@@ -69,8 +69,8 @@ public final class AccessGrantCommand implements Callable<Integer> {
             names = "--for",
             required = true,
             paramLabel = "TIME",
-            description = "Duration from 2m to 30d, such as 2h",
-            converter = DurationConverter.class)
+            description = "Duration from 2m to 30d, such as 2h, or the last day as YYYY-MM-DD",
+            converter = DateOrDuration.Future.class)
     @NotRepeated
     private Duration duration = Duration.ZERO;
 

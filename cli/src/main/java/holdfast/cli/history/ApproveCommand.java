@@ -18,7 +18,7 @@ import holdfast.cli.console.Notices;
 import holdfast.cli.console.SafeText;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.options.DurationConverter;
+import holdfast.cli.options.DateOrDuration;
 import holdfast.cli.options.RunIdentity;
 import holdfast.cli.options.StoreOptions;
 import holdfast.output.store.Approval;
@@ -75,8 +75,8 @@ public final class ApproveCommand implements Callable<Integer> {
     @Option(
             names = "--for",
             paramLabel = "DURATION",
-            converter = DurationConverter.class,
-            description = "Require the next review after this time, such as 90d")
+            converter = DateOrDuration.Future.class,
+            description = "Require the next review after this time, such as 90d, or after a day as YYYY-MM-DD")
     @NotRepeated
     @Nullable
     private Duration valid;

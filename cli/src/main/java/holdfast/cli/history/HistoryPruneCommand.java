@@ -7,12 +7,14 @@ import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
+import holdfast.cli.options.DateOrDuration;
 import holdfast.cli.options.RunIdentity;
 import holdfast.cli.options.StoreOptions;
 import holdfast.output.store.Retention;
 import holdfast.output.store.Store;
 import holdfast.output.store.StoreException;
 import holdfast.output.store.StoredRun;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -40,7 +42,10 @@ final class HistoryPruneCommand implements Callable<Integer> {
 
     private static final int MAX_DAYS = 999_999;
 
-    @Option(names = "--keep", paramLabel = "DAYSd", description = "Retain runs up to this age, such as 365d")
+    @Option(
+            names = "--keep",
+            paramLabel = "DAYSd|DATE",
+            description = "Retain runs up to this age, such as 365d, or since a day as YYYY-MM-DD")
     @NotRepeated
     @Nullable
     private String keep;
@@ -135,8 +140,12 @@ final class HistoryPruneCommand implements Callable<Integer> {
         String age = String.valueOf(keep);
         return Durations.parseDays(age, MAX_DAYS)
                 .filter(days -> age.endsWith("d"))
-                .map(days -> new Retention.Since(now.minus(days)))
-                .orElseThrow(
-                        () -> new UsageError("--keep expects a number of days, such as 365d, not '%s'".formatted(age)));
+                .map(now::minus)
+                .or(() -> DateOrDuration.startOfDay(age)
+                        .filter(start -> !start.plus(Duration.ofDays(1)).isAfter(now)))
+                .map(Retention.Since::new)
+                .orElseThrow(() -> new UsageError(
+                        "--keep expects a number of days, such as 365d, or an earlier day as YYYY-MM-DD, not '%s'"
+                                .formatted(age)));
     }
 }

@@ -10,7 +10,7 @@ import picocli.CommandLine.ITypeConverter;
 public class DurationConverter implements ITypeConverter<Duration> {
 
     /** Keeps calculations with dates from overflowing. */
-    private static final long MAX_DAYS = 9_999_999;
+    static final long MAX_DAYS = 9_999_999;
 
     @Override
     public Duration convert(String value) {

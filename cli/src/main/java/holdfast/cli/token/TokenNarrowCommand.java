@@ -6,7 +6,7 @@ import holdfast.base.problem.ExitCode;
 import holdfast.cli.arguments.NotRepeated;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.options.DurationConverter;
+import holdfast.cli.options.DateOrDuration;
 import holdfast.model.access.AccessImpact;
 import holdfast.model.access.ActivityFilter;
 import holdfast.model.access.Principal;
@@ -56,8 +56,9 @@ final class TokenNarrowCommand implements Callable<Integer> {
             names = "--since",
             paramLabel = "TIME",
             defaultValue = "7d",
-            converter = DurationConverter.class,
-            description = "Period to cover, such as 24h or 7d (default: ${DEFAULT-VALUE})")
+            converter = DateOrDuration.Past.class,
+            description =
+                    "Period to cover, such as 24h or 7d, or its first day as YYYY-MM-DD (default: ${DEFAULT-VALUE})")
     @NotRepeated
     private Duration since = Duration.ofDays(7);
 
