@@ -177,6 +177,7 @@ final class ConfigCommand implements Callable<Integer> {
             case NOTIFY_SMTP -> "local sendmail";
             case OPERATOR -> "the user who started the CI job, or your local name";
             case KNOWN_HOSTS,
+                    PROJECT_NAME,
                     TEMPLATES,
                     CHECKS_DIR,
                     VULNERABILITY_DATA,

@@ -6,7 +6,6 @@ import holdfast.cli.console.Environment;
 import holdfast.cli.console.ProgramName;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.options.ColourOption;
 import holdfast.cli.settings.Settings;
 import holdfast.lab.embedded.EmbeddedCluster;
 import holdfast.lab.embedded.EmbeddedNode;
@@ -16,7 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Starts three simulated nodes in this process and runs real commands against them. */
@@ -41,9 +39,6 @@ final class DemoCommand implements Callable<Integer> {
             description = "Show the evidence for each finding")
     @NotRepeated
     private boolean verbose;
-
-    @Mixin
-    private ColourOption colours = new ColourOption();
 
     private final Environment environment;
     private final Terminal terminal;
@@ -75,15 +70,11 @@ final class DemoCommand implements Callable<Integer> {
             if (verbose) {
                 options.add("-v");
             }
-            if (colours.off) {
-                options.add("--no-color");
-            }
             if (keep) {
                 cluster.addDemoFaults();
                 return keepRunning(program, where, options, cluster);
             }
-            if (!new DemoTour(environment.with(colours.off ? terminal.withoutColour() : terminal), cluster, options)
-                    .run()) {
+            if (!new DemoTour(environment, cluster, options).run()) {
                 return ExitCode.INCOMPLETE;
             }
             terminal.out().line("To try your own commands on these nodes: %s demo --keep", program);

@@ -5,6 +5,7 @@ import holdfast.base.problem.ProblemsException;
 import holdfast.base.text.Plural;
 import holdfast.cli.backup.BackupCommand;
 import holdfast.cli.checks.ChecksCommand;
+import holdfast.cli.console.ColourOption;
 import holdfast.cli.console.Commands;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.InvalidUtf8;
@@ -156,16 +157,16 @@ public final class Main implements Runnable {
                     Stream.concat(Arrays.stream(args).skip(1), Stream.of("--help"))
                             .toArray(String[]::new));
         }
-        Terminal terminal = environment.terminal();
+        List<String> own =
+                Arrays.stream(args).takeWhile(word -> !word.equals("--")).toList();
+        Terminal terminal =
+                own.contains(ColourOption.NAME) ? environment.terminal().withoutColour() : environment.terminal();
         String[] words = args.clone();
-        int helpAll = Arrays.stream(args)
-                .takeWhile(word -> !word.equals("--"))
-                .toList()
-                .indexOf(HelpPages.ALL);
+        int helpAll = own.indexOf(HelpPages.ALL);
         if (helpAll >= 0) {
             words[helpAll] = "--help";
         }
-        CommandLine line = line(environment, words);
+        CommandLine line = line(environment.with(terminal), words);
         line.setOut(new PrintWriter(terminal.out().documentStream(), true, StandardCharsets.UTF_8));
         line.setErr(new PrintWriter(terminal.err().documentStream(), true, StandardCharsets.UTF_8));
         line.setColorScheme(CommandLine.Help.defaultColorScheme(

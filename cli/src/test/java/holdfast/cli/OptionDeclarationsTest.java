@@ -53,6 +53,18 @@ final class OptionDeclarationsTest {
     }
 
     @Test
+    void everyCommandAcceptsNoColor() {
+        assertThat(commands(ROOT)).allMatch(command -> command.getCommandSpec().findOption("--no-color") != null);
+        assertThat(Invocation.of("checks", "--no-color").code()).isZero();
+    }
+
+    private static List<CommandLine> commands(CommandLine command) {
+        List<CommandLine> all = new ArrayList<>(List.of(command));
+        command.getSubcommands().values().forEach(subcommand -> all.addAll(commands(subcommand)));
+        return all;
+    }
+
+    @Test
     void repeatedPathIsDeclaredAsOne() {
         assertThat(repeated())
                 .filteredOn(option -> List.of(option.auxiliaryTypes()).contains(Path.class)

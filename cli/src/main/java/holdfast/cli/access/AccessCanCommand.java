@@ -84,7 +84,6 @@ public final class AccessCanCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        Terminal screen = options.screen.on(terminal);
         AccessRun.AccessQuery query = new AccessRun.AccessQuery(subject(), privilege, path);
         List<ProposedCommand> commands =
                 assumed.stream().map(AccessCanCommand::parse).toList();
@@ -98,10 +97,10 @@ public final class AccessCanCommand implements Callable<Integer> {
         List<AccessRun.AccessResult> results = run.can(query);
         AccessRun.Decision decision = run.decision(results);
         if (format.json()) {
-            screen.out().document(AccessReport.can(run, query, results, changed.impacts()));
+            terminal.out().document(AccessReport.can(run, query, results, changed.impacts()));
         } else {
-            new AccessView(screen).results(run, results);
-            new AccessView(screen).impacts(changed, false);
+            new AccessView(terminal).results(run, results);
+            new AccessView(terminal).impacts(changed, false);
         }
         return switch (decision) {
             case ALLOWED -> ExitCode.OK;

@@ -92,11 +92,10 @@ public final class AccessDiffCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        Terminal screen = options.screen.on(terminal);
         String outputFormat = result.format(format, new Formats());
         Optional<OutputFile> file = result.file();
         if (assumed != null) {
-            return whatIf(assumed, screen, outputFormat, file);
+            return whatIf(assumed, terminal, outputFormat, file);
         }
         List<Host> hosts = options.hosts();
         if (hosts.stream()
@@ -108,16 +107,16 @@ public final class AccessDiffCommand implements Callable<Integer> {
         String text = switch (outputFormat) {
             case "json" -> AccessReport.diff(run, found);
             case "csv" -> AccessReport.diffCsv(found);
-            default -> ResultOptions.render(screen, file, shown -> new AccessView(shown).diff(run, found));
+            default -> ResultOptions.render(terminal, file, shown -> new AccessView(shown).diff(run, found));
         };
-        boolean written = result.put(screen, file, text);
+        boolean written = result.put(terminal, file, text);
         if (outputFormat.equals("csv") || file.isPresent()) {
-            new AccessView(screen).printProblems(run);
+            new AccessView(terminal).printProblems(run);
         }
         List<AccessRun.Compared> unlisted =
                 found.stream().filter(AccessRun.Compared::unlisted).toList();
         if (!unlisted.isEmpty()) {
-            screen.err()
+            terminal.err()
                     .line(
                             "holdfast: the policy has no access list for %s; %s",
                             unlisted.stream().map(one -> one.cluster().name()).collect(Collectors.joining(", ")),

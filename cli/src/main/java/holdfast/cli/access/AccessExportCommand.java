@@ -77,7 +77,6 @@ public final class AccessExportCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        Terminal screen = options.screen.on(terminal);
         boolean json = result.format(format, new Formats()).equals("json");
         if (!json && result.extension().filter("json"::equals).isPresent()) {
             throw new UsageError(
@@ -86,7 +85,7 @@ public final class AccessExportCommand implements Callable<Integer> {
         Optional<OutputFile> file = result.file();
         List<Host> hosts = options.hosts();
         AccessRun run = options.query(hosts);
-        AccessView view = new AccessView(screen);
+        AccessView view = new AccessView(terminal);
         List<AccessList> lists = new ArrayList<>();
         boolean complete = run.polled().unplaced().isEmpty();
         view.printProblems(run);
@@ -95,7 +94,7 @@ public final class AccessExportCommand implements Callable<Integer> {
                 case Reading.Known<AccessList>(var list) -> lists.add(list);
                 case Reading.Unknown<AccessList>(var why) -> {
                     complete = false;
-                    screen.err()
+                    terminal.err()
                             .line(
                                     "holdfast: %s was omitted from the export: %s",
                                     one.cluster().name(), why);
@@ -103,16 +102,16 @@ public final class AccessExportCommand implements Callable<Integer> {
             }
         }
         if (lists.isEmpty()) {
-            screen.err().line("holdfast: nothing was written: no cluster could be read");
+            terminal.err().line("holdfast: nothing was written: no cluster could be read");
             return ExitCode.INCOMPLETE;
         }
         String text = AccessReport.policy(run, lists, json);
         Optional<String> validate = validate(text, json, lists);
         if (validate.isPresent()) {
-            screen.err().line("holdfast: nothing was written: %s", validate.get());
+            terminal.err().line("holdfast: nothing was written: %s", validate.get());
             return ExitCode.INCOMPLETE;
         }
-        return result.put(screen, file, text) && complete ? ExitCode.OK : ExitCode.INCOMPLETE;
+        return result.put(terminal, file, text) && complete ? ExitCode.OK : ExitCode.INCOMPLETE;
     }
 
     /**

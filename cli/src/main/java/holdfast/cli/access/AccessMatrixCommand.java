@@ -106,7 +106,6 @@ public final class AccessMatrixCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        Terminal screen = options.screen.on(terminal);
         String outputFormat = result.format(format, new Formats());
         AccessRun.MatrixFilter wanted = wanted();
         Optional<OutputFile> file = result.file();
@@ -117,14 +116,14 @@ public final class AccessMatrixCommand implements Callable<Integer> {
             case "json" -> AccessReport.matrix(run, wanted, found);
             case "csv" -> AccessReport.matrixCsv(found);
             case "html" -> AccessPage.of(run, found, Version.number());
-            default -> ResultOptions.render(screen, file, shown -> new AccessView(shown).matrix(run, found));
+            default -> ResultOptions.render(terminal, file, shown -> new AccessView(shown).matrix(run, found));
         };
-        boolean written = result.put(screen, file, text);
+        boolean written = result.put(terminal, file, text);
         if (outputFormat.equals("csv") || file.isPresent()) {
-            new AccessView(screen).printProblems(run);
+            new AccessView(terminal).printProblems(run);
             for (AccessRun.Matrix one : found) {
                 one.gaps()
-                        .forEach(gap -> screen.err()
+                        .forEach(gap -> terminal.err()
                                 .line(
                                         "holdfast: the output for %s is incomplete: %s",
                                         one.cluster().name(), gap));

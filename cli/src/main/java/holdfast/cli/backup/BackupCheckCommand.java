@@ -60,6 +60,7 @@ public final class BackupCheckCommand implements Callable<Integer> {
     private @Nullable Path identity;
 
     @Mixin
+    @SuppressWarnings("UnusedVariable") // scripts pass -q, although this command has no notes
     private ScreenOptions view = new ScreenOptions();
 
     private final Environment environment;
@@ -72,10 +73,9 @@ public final class BackupCheckCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Terminal screen = view.on(terminal);
         int code = ExitCode.OK;
         for (Path file : files) {
-            code = ExitCode.combine(code, check(screen, file));
+            code = ExitCode.combine(code, check(terminal, file));
         }
         return code;
     }

@@ -46,6 +46,9 @@ public final class Commands {
     /** Applies what all commands have in common, also to the subcommands. */
     public static CommandLine configured(CommandLine line) {
         CommandSpec spec = line.getCommandSpec().mixinStandardHelpOptions(true).versionProvider(new Version());
+        if (spec.findOption(ColourOption.NAME) == null) {
+            line.addMixin("colour", new ColourOption());
+        }
         if (!spec.usageMessage().exitCodeList().isEmpty()) {
             spec.usageMessage().exitCodeListHeading("%nExit codes:%n");
         }

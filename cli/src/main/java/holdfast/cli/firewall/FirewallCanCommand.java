@@ -80,7 +80,6 @@ public final class FirewallCanCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        Terminal screen = view.on(terminal);
         FirewallPoll.FirewallQuery query = query();
         ssh.options.validate();
         Notices notices = new Notices(environment, view.quiet);
@@ -90,9 +89,9 @@ public final class FirewallCanCommand implements Callable<Integer> {
                 notices,
                 (sessions, nodes, progress) -> new FirewallPoll(sessions, forks.reads(), progress).query(nodes, query));
         if (format.json()) {
-            screen.out().document(FirewallReport.can(query, results));
+            terminal.out().document(FirewallReport.can(query, results));
         } else {
-            results.forEach(result -> show(screen, result));
+            results.forEach(result -> show(terminal, result));
         }
         return switch (FirewallPoll.overall(results)) {
             case YES -> ExitCode.OK;

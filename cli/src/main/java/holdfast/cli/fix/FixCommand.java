@@ -159,7 +159,6 @@ public final class FixCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         // Validate the options.
-        Terminal screen = options.screen.on(terminal);
         options.validate();
         fixing.validate(terminal);
         entries.validate();
@@ -168,11 +167,11 @@ public final class FixCommand implements Callable<Integer> {
             throw new UsageError("--resume uses the hosts of its run; omit HOST, or select some of them with -l");
         }
         if (resume == null) {
-            return load(screen, files, Optional.empty());
+            return load(terminal, files, Optional.empty());
         }
         try (ResumedFix resumed = ResumedFix.take(environment, resume)) {
             restoreOptions(resumed.run());
-            return load(screen, files, Optional.of(resumed));
+            return load(terminal, files, Optional.of(resumed));
         }
     }
 

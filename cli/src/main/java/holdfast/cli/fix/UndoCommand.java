@@ -141,7 +141,6 @@ public final class UndoCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        Terminal screen = options.screen.on(terminal);
         options.validate();
         List<ReportFile> files = options.files();
         if (fromNodes && !NodeRecord.isRunId(wanted)) {
@@ -158,7 +157,7 @@ public final class UndoCommand implements Callable<Integer> {
         ssh.options.validate();
         Inventory loaded = inventory.load();
         List<Host> hosts = inventory.select(loaded);
-        List<String> quorumOverrides = fixing.overrides(screen);
+        List<String> quorumOverrides = fixing.overrides(terminal);
         Notices notices = new Notices(environment, options.screen.quiet);
         Consumer<String> facts = notices.once(options.verbose());
         // Always show which inventory and policy a changing command uses.
@@ -167,7 +166,7 @@ public final class UndoCommand implements Callable<Integer> {
         Set<String> superseded = recorded.map(run -> announce(run, notices)).orElse(Set.of());
         try (Sessions sessions = ssh.sessions(hosts, notices);
                 JournaledRun run = new JournaledRun(
-                        new FleetContext(spec, screen, notices, inventory, ssh, store, hosts, sessions), "undo")) {
+                        new FleetContext(spec, terminal, notices, inventory, ssh, store, hosts, sessions), "undo")) {
             // Use the entire inventory: a cluster-wide change is verified on the other members too.
             List<Assignment> nodes = recordedOptions.resolveKeys(ssh.assignments(loaded.hosts(), notices, facts));
             try (Archive archive = run.fleet().openArchive()) {

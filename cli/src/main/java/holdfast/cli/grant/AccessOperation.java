@@ -48,7 +48,7 @@ record AccessOperation(
 
     int run(CommandSpec spec, AccessChangeOptions options) throws InterruptedException {
         AccessOptions access = options.access;
-        Terminal screen = access.screen.on(options.environment.terminal());
+        Terminal screen = options.environment.terminal();
         options.confirmation().requireTerminal(screen, "apply the changes");
         Notices notices = new Notices(options.environment, access.screen.quiet);
         List<Host> hosts = access.hosts();

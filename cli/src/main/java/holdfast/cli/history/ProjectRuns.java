@@ -6,6 +6,8 @@ import holdfast.cli.console.Environment;
 import holdfast.cli.options.InventoryLoader;
 import holdfast.cli.options.RunIdentity;
 import holdfast.cli.options.StoreOptions;
+import holdfast.cli.settings.Setting;
+import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
 import holdfast.operation.journal.Entry;
 import holdfast.output.store.RunFilter;
@@ -17,7 +19,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -27,8 +28,9 @@ import java.util.function.Predicate;
  *
  * @param series the series of the project's complete scans
  * @param inventory its sources; empty if a limit makes the project only a part of them
+ * @param directory empty for a fleet without a project file
  */
-public record ProjectRuns(Series series, List<String> inventory) {
+public record ProjectRuns(Series series, List<String> inventory, Optional<Path> directory) {
 
     /** Returns empty outside a project, and in one that names no inventory. */
     public static Optional<ProjectRuns> here(Environment environment) {
@@ -40,7 +42,27 @@ public record ProjectRuns(Series series, List<String> inventory) {
             return Optional.empty();
         }
         boolean isPart = Settings.limitOf(sources).isPresent();
-        return Optional.of(new ProjectRuns(RunIdentity.seriesOf(sources), isPart ? List.of() : sources));
+        Optional<Path> directory = Settings.ofProcess().project().map(Path::getParent);
+        return Optional.of(new ProjectRuns(RunIdentity.seriesOf(sources), isPart ? List.of() : sources, directory));
+    }
+
+    /** Returns empty if these settings name no inventory. */
+    public static Optional<ProjectRuns> of(Settings settings) {
+        List<String> sources =
+                settings.get(SettingKey.INVENTORY).map(Setting::values).orElse(List.of());
+        boolean isPart = settings.ofOwnInventory(SettingKey.LIMIT).isPresent();
+        Optional<Path> directory = settings.project().map(Path::getParent);
+        return RunIdentity.seriesOf(settings)
+                .map(series -> new ProjectRuns(series, isPart ? List.of() : sources, directory));
+    }
+
+    /** Whether one of these inventory files is in this project's directory, and not in a project below it. */
+    public boolean holds(List<String> sources) {
+        return directory.isPresent()
+                && sources.stream()
+                        .filter(source -> source.startsWith("/"))
+                        .anyMatch(source ->
+                                Settings.projectAround(Path.of(source)).equals(directory));
     }
 
     /**
@@ -57,14 +79,15 @@ public record ProjectRuns(Series series, List<String> inventory) {
 
     /** Selects the journals among which {@code last} is looked up: in a project its own, and elsewhere all. */
     public static Predicate<Entry.Started> journals(Environment environment, StoreOptions options) {
-        Optional<ProjectRuns> project = here(environment);
-        if (project.isEmpty()) {
-            return run -> true;
-        }
+        return here(environment).map(project -> project.journals(options)).orElse(_ -> true);
+    }
+
+    /** Selects the journals of this project's runs. */
+    public Predicate<Entry.Started> journals(StoreOptions options) {
         Map<String, Series> stored = storedSeries(options);
         return run -> Optional.ofNullable(stored.get(run.run()))
-                .map(series -> project.get().includes(series, run.inventory()))
-                .orElseGet(() -> project.get().includesUnstored(run));
+                .map(runSeries -> includes(runSeries, run.inventory()))
+                .orElseGet(() -> includesUnstored(run));
     }
 
     /** The journals are usable without the history, and the command reports a database that it cannot open. */
@@ -86,13 +109,23 @@ public record ProjectRuns(Series series, List<String> inventory) {
 
     /** A journal has no series, and projects that share an inventory differ only in their directories. */
     private boolean includesUnstored(Entry.Started run) {
-        Path directory = Objects.requireNonNull(
-                Settings.ofProcess().project().orElseThrow().toAbsolutePath().getParent());
-        boolean ranHere = run.directory()
-                .map(Path::of)
-                .filter(started -> started.startsWith(directory))
+        boolean ranHere = directory.isEmpty()
+                || run.directory()
+                        .map(Path::of)
+                        .filter(started -> started.startsWith(directory.get()))
+                        .isPresent();
+        if (ranHere && hasConfiguredInventory(run)) {
+            return true;
+        }
+        boolean hasOwnSeries = ranHere || holds(run.inventory());
+        return includes(hasOwnSeries ? RunIdentity.seriesOf(run.inventory()) : Series.NONE, run.inventory());
+    }
+
+    private boolean hasConfiguredInventory(Entry.Started run) {
+        return directory
+                .flatMap(project -> Settings.in(project).get(SettingKey.INVENTORY))
+                .filter(configured -> Settings.real(configured.values()).equals(Settings.real(run.inventory())))
                 .isPresent();
-        return includes(ranHere ? RunIdentity.seriesOf(run.inventory()) : Series.NONE, run.inventory());
     }
 
     /** Returns the project's latest scan, whatever hosts and checks it selected. */
@@ -101,7 +134,7 @@ public record ProjectRuns(Series series, List<String> inventory) {
     }
 
     /** Returns the last of these runs that belongs to the project. */
-    Optional<Run> last(Store store, List<StoredRun> runs) throws StoreException {
+    public Optional<Run> last(Store store, List<StoredRun> runs) throws StoreException {
         Set<String> otherProjects = new HashSet<>();
         for (StoredRun stored : runs.reversed()) {
             if (otherProjects.contains(stored.series().fleet())) {

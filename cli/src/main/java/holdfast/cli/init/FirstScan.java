@@ -1,5 +1,6 @@
 package holdfast.cli.init;
 
+import holdfast.audit.result.Finding;
 import holdfast.audit.result.Run;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Plural;
@@ -24,10 +25,13 @@ record FirstScan(Baseline baseline, ScanCommand scan, Printer out, UnaryOperator
     /** Returns the exit code. */
     int run(Fleet fleet, String why) throws InterruptedException {
         int scanned = scan.call();
-        out.blankLine();
         Run run = baseline.last(fleet.sources())
                 .orElseThrow(
                         () -> new UsageError("the scan was not stored; resolve the errors above, then run init again"));
+        if (run.findings().anyMatch(finding -> finding.status() == Finding.Status.FAIL)) {
+            out.line("  details and steps: %s", SafeText.uncut(completion.apply("scan")));
+        }
+        out.blankLine();
         List<String> unreadableNodes = run.missing();
         if (!unreadableNodes.isEmpty()) {
             out.line(

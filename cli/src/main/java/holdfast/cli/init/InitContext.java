@@ -4,7 +4,6 @@ import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Printer;
 import holdfast.cli.console.Prompts;
-import holdfast.cli.console.Terminal;
 import holdfast.cli.history.Baseline;
 import holdfast.cli.options.Connections;
 import holdfast.cli.settings.Trust;
@@ -36,10 +35,6 @@ record InitContext(InitOptions options, Project project, Prompts prompts, Enviro
 
     BackupTrial backupTrial() {
         return new BackupTrial(options.ssh, notices(), environment.terminal());
-    }
-
-    Terminal screen() {
-        return options.colours.off ? environment.terminal().withoutColour() : environment.terminal();
     }
 
     Printer out() {

@@ -6,7 +6,6 @@ import holdfast.cli.console.Prompts;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.inventory.AddressOption;
 import holdfast.cli.inventory.FingerprintOption;
-import holdfast.cli.options.ColourOption;
 import holdfast.cli.options.Connections;
 import holdfast.cli.options.StoreOptions;
 import java.nio.file.Path;
@@ -36,6 +35,14 @@ final class InitOptions {
     @NotRepeated
     @Nullable
     Path directory;
+
+    @Option(
+            names = "--project-name",
+            paramLabel = "NAME",
+            description = "Name of this site in notifications and reports (default: the directory's name)")
+    @NotRepeated
+    @Nullable
+    String projectName;
 
     @Mixin
     PolicyOptions policy = new PolicyOptions();
@@ -93,9 +100,6 @@ final class InitOptions {
     @Mixin
     StoreOptions store;
 
-    @Mixin
-    ColourOption colours = new ColourOption();
-
     InitOptions(Environment environment) {
         this.ssh = new Connections(environment);
         inventory.ansible.vault.promptIn(environment);
@@ -104,6 +108,9 @@ final class InitOptions {
     /** Validates the options before any node is contacted. */
     void validate(Prompts prompts) {
         ssh.options.validate();
+        if (projectName != null && projectName.isBlank()) {
+            throw new UsageError("--project-name is empty; give a name, or omit the option");
+        }
         policy.validate();
         addresses.byNode();
         fingerprints.validate();

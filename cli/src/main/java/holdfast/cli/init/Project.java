@@ -242,9 +242,13 @@ record Project(Path directory) {
                 && !Files.readString(settings(), StandardCharsets.ISO_8859_1).startsWith(SETTINGS_HEADER);
     }
 
+    String directoryName() {
+        return String.valueOf(directory.toAbsolutePath().normalize().getFileName());
+    }
+
     /** Returns a name for the series that is the same in every clone, and that no other fleet has. */
     String newSeries() {
-        String name = String.valueOf(directory.toAbsolutePath().normalize().getFileName());
+        String name = directoryName();
         return "%s-%08x"
                 .formatted(name.matches("[A-Za-z0-9][\\w.-]{0,39}") ? name : "fleet", new SecureRandom().nextInt());
     }

@@ -42,15 +42,16 @@ record ProjectWriter(boolean force, Connections ssh, Printer out) {
         }
     }
 
-    Map<SettingKey, String> settings(Project project, List<String> sources, Baseline baseline) {
+    Map<SettingKey, String> settings(Project project, String name, List<String> sources, Baseline baseline) {
         StoreOptions store = baseline.store();
         Map<SettingKey, String> settings = new EnumMap<>(SettingKey.class);
         // An inventory that has been scanned keeps its series.
         Settings.ofInventory(sources, SettingKey.SERIES)
                 .or(() -> Optional.of(project.newSeries())
-                        .filter(name -> store.none() || baseline.last(sources).isEmpty()))
-                .ifPresent(name -> settings.put(SettingKey.SERIES, name));
+                        .filter(_ -> store.none() || baseline.last(sources).isEmpty()))
+                .ifPresent(series -> settings.put(SettingKey.SERIES, series));
 
+        settings.put(SettingKey.PROJECT_NAME, name);
         ssh.options.key().ifPresent(file -> settings.put(SettingKey.PRIVATE_KEY, absolute(file)));
         ssh.options.configuration().ifPresent(file -> settings.put(SettingKey.SSH_CONFIG, absolute(file)));
         for (Argument given : Arguments.of(store).absolute().all()) {

@@ -62,8 +62,7 @@ record ScanStage(InitContext init, Surveyed surveyed) {
         if (ProjectWriter.isSame(project.directory(), Path.of("")) && !project.hasForeignSettings()) {
             files.enterProject();
         }
-        ScanCommand scan =
-                ScanCommand.of(init.environment().with(init.screen()), files, init.ssh(), init.options().store);
+        ScanCommand scan = ScanCommand.of(init.environment(), files, init.ssh(), init.options().store);
         return new FirstScan(init.baseline(), scan, init.out(), this::inProject).run(fleet, init.options().why);
     }
 

@@ -2,10 +2,12 @@ package holdfast.cli.init;
 
 import holdfast.base.yaml.YamlEditor;
 import holdfast.cli.settings.PersonalFile;
+import holdfast.cli.settings.Setting;
 import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
@@ -33,6 +35,18 @@ record SettingsWriter(InitContext init, Surveyed surveyed, Decided decided) {
                 }
             }
         }
+        reportUnusedName();
+    }
+
+    private void reportUnusedName() {
+        String wanted = init.options().projectName;
+        Path settings = init.project().settings();
+        Optional<String> present = Settings.in(init.project().directory())
+                .get(SettingKey.PROJECT_NAME)
+                .map(Setting::value);
+        if (wanted != null && !present.equals(Optional.of(wanted.strip()))) {
+            init.out().line("warning: --project-name applies only to a new project; set project_name in %s", settings);
+        }
     }
 
     private void writeAll(Map<SettingKey, String> ofInventory) throws IOException, InterruptedException {
@@ -57,7 +71,7 @@ record SettingsWriter(InitContext init, Surveyed surveyed, Decided decided) {
             throws IOException, InterruptedException {
         Project project = init.project();
         List<String> sources = surveyed.fleet().sources();
-        Map<SettingKey, String> shared = init.writer().settings(project, sources, init.baseline());
+        Map<SettingKey, String> shared = init.writer().settings(project, projectName(), sources, init.baseline());
         shared.putAll(ofInventory);
         if (needsSudoSetting()) {
             shared.put(SettingKey.BECOME, "true");
@@ -75,6 +89,12 @@ record SettingsWriter(InitContext init, Surveyed surveyed, Decided decided) {
         init.writer().write(project.settings(), project.settingsText(sources, shared));
         init.writer().listDropped(project, project.settings(), before);
         return personal;
+    }
+
+    private String projectName() {
+        return Optional.ofNullable(init.options().projectName)
+                .or(() -> Settings.ofInventory(surveyed.fleet().sources(), SettingKey.PROJECT_NAME))
+                .orElseGet(init.project()::directoryName);
     }
 
     private void addPersonal() throws IOException, InterruptedException {

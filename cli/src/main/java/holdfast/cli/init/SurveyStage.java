@@ -336,7 +336,8 @@ final class SurveyStage {
     }
 
     private ClusterDiscovery discovery() {
-        MemberDiscovery reader = new MemberDiscovery(ssh, options.addresses, init.notices(), init.screen());
+        MemberDiscovery reader = new MemberDiscovery(
+                ssh, options.addresses, init.notices(), init.environment().terminal());
         return new ClusterDiscovery(
                 project, options.knownHosts, options.fingerprints, reader, logins, confirmsHostKeys());
     }

@@ -100,13 +100,12 @@ public final class DiscoverCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        Terminal screen = view.on(terminal);
         ssh.options.validate();
         MemberAddress first = MemberAddress.parse(member);
         Optional<OutputFile> inventory = Optional.ofNullable(output)
                 .map(file -> OutputFile.shared("--output", file).check(force));
         Optional<KeyFile> keys = keyFile();
-        MemberDiscovery reader = new MemberDiscovery(ssh, addresses, new Notices(environment, view.quiet), screen);
+        MemberDiscovery reader = new MemberDiscovery(ssh, addresses, new Notices(environment, view.quiet), terminal);
         return reader.read(first)
                 .map(found -> write(reader, found, inventory, keys))
                 .orElse(ExitCode.INCOMPLETE);

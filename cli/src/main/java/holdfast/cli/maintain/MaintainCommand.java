@@ -194,13 +194,17 @@ public final class MaintainCommand implements Callable<Integer> {
         RecordedOptions recorded = mode instanceof MaintainMode.Continue run
                 ? RecordedOptions.restore(run.first(), Journal.RESUME, this, inventory)
                 : RecordedOptions.NONE;
-        Terminal screen = view.on(environment.terminal());
+        Terminal screen = environment.terminal();
         Confirmation confirmation = mode instanceof MaintainMode.TakeOver
                 ? confirm.confirmation().alwaysPrompting(screen)
                 : confirm.confirmation();
         confirmation.requireTerminal(screen, "start");
         ssh.options.validate();
         Notices notices = new Notices(environment, view.quiet);
+        notify.limitTo(inventory.options.sources);
+        if (notify.omitsProjectChannels()) {
+            notices.accept(NotifyOptions.OMITTED);
+        }
         MaintainNotifier notifier = new MaintainNotifier(notify.channels(), notify.topics(), notices);
         CheckRegistry registry = sources.load();
         Inventory loaded = inventory.load();

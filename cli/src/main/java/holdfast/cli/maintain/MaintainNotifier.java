@@ -4,6 +4,7 @@ import holdfast.audit.result.Series;
 import holdfast.base.text.Plural;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Operator;
+import holdfast.cli.options.ProjectName;
 import holdfast.cli.options.ReportPaths;
 import holdfast.cli.options.RunIdentity;
 import holdfast.operation.maintenance.Remark;
@@ -90,6 +91,7 @@ final class MaintainNotifier {
                         Optional.empty(),
                         new Notification(List.of(event), Map.of()),
                         now)
+                .about(ProjectName.of(series, inventory))
                 .from(
                         RunIdentity.attribution(notices.environment(), inventory),
                         ReportPaths.inProject(notices.environment(), inventory));

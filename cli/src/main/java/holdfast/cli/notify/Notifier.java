@@ -52,6 +52,7 @@ public final class Notifier {
 
     private final List<Channel> channels;
     private final Set<Topic> topics;
+    private final Optional<String> project;
     private final Notices notices;
     private final Notice.CommandOptions options;
 
@@ -61,11 +62,18 @@ public final class Notifier {
     /** The ids of the channels that need no summary: this run has sent them events, or cannot use them. */
     private final Set<String> finished = new HashSet<>();
 
-    public Notifier(List<Channel> channels, Set<Topic> topics, Notices notices) {
-        this(channels, topics, notices, Notice.CommandOptions.NONE);
+    /** Creates a notifier whose subjects name this site. */
+    public Notifier(List<Channel> channels, Set<Topic> topics, Optional<String> project, Notices notices) {
+        this(channels, topics, project, notices, Notice.CommandOptions.NONE);
     }
 
-    private Notifier(List<Channel> channels, Set<Topic> topics, Notices notices, Notice.CommandOptions options) {
+    private Notifier(
+            List<Channel> channels,
+            Set<Topic> topics,
+            Optional<String> project,
+            Notices notices,
+            Notice.CommandOptions options) {
+        this.project = project;
         this.options = options;
         this.channels = channels;
         this.topics = topics;
@@ -74,7 +82,7 @@ public final class Notifier {
 
     /** Returns a notifier whose suggested commands have these options. */
     public Notifier with(Notice.CommandOptions others) {
-        return new Notifier(channels, topics, notices, others);
+        return new Notifier(channels, topics, project, notices, others);
     }
 
     /** Computes the notification for one channel from its delivered state. */
@@ -132,6 +140,7 @@ public final class Notifier {
                     channel.send(Notice.summary(
                                     run, undelivered.getOrDefault(channel.id(), List.of()), Operator.machine(), now)
                             .with(options)
+                            .about(project)
                             .from(
                                     run.context().by(),
                                     ReportPaths.inProject(
@@ -357,6 +366,7 @@ public final class Notifier {
                                     part,
                                     now)
                             .with(options)
+                            .about(project)
                             .from(by, paths);
                     channel.send(shown.map(notice::explainedBy).orElse(notice));
                 });

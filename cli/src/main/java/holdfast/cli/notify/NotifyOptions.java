@@ -16,11 +16,15 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The notification channels and topics, from the command line or else from the settings. */
 public final class NotifyOptions {
+
+    public static final String OMITTED =
+            "this project's channels are not notified, because the hosts are not from its inventory";
 
     @Option(
             names = "--notify",
@@ -76,6 +80,8 @@ public final class NotifyOptions {
     @Repeated(value = ValueKind.FILE, timer = true, hint = Hint.NEVER)
     private @Nullable Path authorities;
 
+    private Supplier<Settings> settings = Settings::ofProcess;
+
     /** Returns the channel for an address and an SMTP server, whatever the settings say. */
     public static Channel mail(String address, String server, Optional<Path> password) {
         return new ChannelFactory(Optional.of(server), password, Optional.empty(), Optional.empty(), Optional.empty())
@@ -112,6 +118,23 @@ public final class NotifyOptions {
                                 Problems.hint(label, Topic.labels()))));
     }
 
+    /** Uses a project's channels only if these inventory sources are its own. */
+    public void limitTo(List<String> sources) {
+        // A channel on the command line still needs the project's mail server or secret.
+        settings = isGiven() ? Settings::ofProcess : () -> Settings.notifyingAbout(sources);
+    }
+
+    /** Whether {@link #limitTo} has left out a project's channels. */
+    public boolean omitsProjectChannels() {
+        return !isGiven()
+                && !setting(SettingKey.NOTIFY).equals(Settings.ofProcess().get(SettingKey.NOTIFY));
+    }
+
+    /** Uses no channel of the settings. */
+    public void ignoreSettings() {
+        settings = () -> Settings.NONE;
+    }
+
     /** Whether any channel is configured. */
     public boolean isConfigured() {
         return !channelSpecs.isEmpty() || setting(SettingKey.NOTIFY).isPresent();
@@ -122,15 +145,15 @@ public final class NotifyOptions {
         return !channelSpecs.isEmpty();
     }
 
-    private static Optional<Setting> setting(SettingKey key) {
-        return Settings.ofProcess().get(key);
+    Optional<Setting> setting(SettingKey key) {
+        return settings.get().get(key);
     }
 
-    private static Optional<Path> file(@Nullable Path given, SettingKey key) {
-        return Optional.ofNullable(given).or(() -> Settings.ofProcess().file(key));
+    private Optional<Path> file(@Nullable Path given, SettingKey key) {
+        return Optional.ofNullable(given).or(() -> settings.get().file(key));
     }
 
-    private static Optional<String> text(@Nullable String given, SettingKey key) {
+    private Optional<String> text(@Nullable String given, SettingKey key) {
         return Optional.ofNullable(given).or(() -> setting(key).map(Setting::value));
     }
 

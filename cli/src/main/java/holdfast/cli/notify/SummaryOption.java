@@ -5,7 +5,6 @@ import holdfast.cli.arguments.Repeated;
 import holdfast.cli.arguments.Repeated.Hint;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.settings.SettingKey;
-import holdfast.cli.settings.Settings;
 import picocli.CommandLine.Option;
 
 /** Whether a scan shows a quiet channel that scans are still running. */
@@ -24,10 +23,9 @@ public final class SummaryOption {
     }
 
     /** Whether a scan sends summaries. The setting applies only to scans of all hosts and checks. */
-    public boolean isWanted(Series series) {
+    public boolean isWanted(Series series, NotifyOptions notify) {
         return isGiven
-                || Settings.ofProcess()
-                        .get(SettingKey.NOTIFY_SUMMARY)
+                || notify.setting(SettingKey.NOTIFY_SUMMARY)
                         .filter(setting -> setting.isOn() && series.isComplete())
                         .isPresent();
     }

@@ -104,6 +104,13 @@ public final class RunIdentity {
                 Settings.ofInventory(sources, SettingKey.SERIES).orElseGet(() -> String.join(" ", absolute(sources))));
     }
 
+    /** Returns the series of the inventory that these settings name; empty if they name none. */
+    public static Optional<Series> seriesOf(Settings settings) {
+        return settings.ofOwnInventory(SettingKey.SERIES)
+                .map(name -> Series.parse(name.value()))
+                .or(() -> settings.get(SettingKey.INVENTORY).map(inventory -> seriesOf(inventory.values())));
+    }
+
     /** Returns the inventory sources with absolute paths. */
     public static List<String> absolute(List<String> sources) {
         return sources.stream()

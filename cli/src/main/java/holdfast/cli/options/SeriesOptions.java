@@ -29,6 +29,11 @@ public final class SeriesOptions {
     @NotRepeated
     private @Nullable String series;
 
+    /** Whether the command line selects a fleet. */
+    public boolean isGiven() {
+        return !sources.isEmpty() || series != null;
+    }
+
     /** Returns the series of the options or the settings; empty if neither names one. */
     public Optional<Series> wanted() {
         List<String> inventory = !sources.isEmpty()

@@ -13,6 +13,7 @@ import holdfast.output.store.Store;
 import holdfast.output.store.StoreAddress;
 import holdfast.output.store.StoreException;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -32,6 +33,7 @@ public final class StoreOptions {
     private String store;
 
     private final Environment environment;
+    private Supplier<Settings> settings = Settings::ofProcess;
 
     public StoreOptions(Environment environment) {
         this.environment = environment;
@@ -75,6 +77,14 @@ public final class StoreOptions {
         return address().exists() ? Optional.of(open()) : Optional.empty();
     }
 
+    /** Returns these options with the settings of another directory. */
+    public StoreOptions under(Settings other) {
+        StoreOptions copy = new StoreOptions(environment);
+        copy.store = store;
+        copy.settings = () -> other;
+        return copy;
+    }
+
     /** Whether the history is disabled. */
     public boolean none() {
         return chosen().equals(NONE);
@@ -94,7 +104,7 @@ public final class StoreOptions {
         return store != null ? store : setting().map(Setting::value).orElse("");
     }
 
-    private static Optional<Setting> setting() {
-        return Settings.ofProcess().get(SettingKey.STORE);
+    private Optional<Setting> setting() {
+        return settings.get().get(SettingKey.STORE);
     }
 }

@@ -155,7 +155,6 @@ public final class QuorumCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        Terminal screen = view.on(terminal);
         Optional<Duration> maxWait = Optional.ofNullable(wait);
         // Keep empty names so that they are rejected. Dropping an unset shell variable would change the query.
         without = lists.stream().flatMap(list -> Stream.of(list.split(",", -1))).toList();
@@ -192,9 +191,9 @@ public final class QuorumCommand implements Callable<Integer> {
             return tasks.addTo(last);
         });
         if (format.json()) {
-            screen.out().document(QuorumReport.render(run));
+            terminal.out().document(QuorumReport.render(run));
         } else {
-            new QuorumView(screen).show(run);
+            new QuorumView(terminal).show(run);
         }
         boolean hasOnlyArguments = !named.words().isEmpty() && outside.isEmpty();
         if (hasOnlyArguments && run.exitCode() == ExitCode.INCOMPLETE) {

@@ -82,16 +82,15 @@ final class ReportDiffCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Terminal screen = view.on(terminal);
         try (Archive archive = Archive.existing(options, new Notices(environment, view.quiet), earlier, later)) {
             Run after = archive.runs().run(later);
             RunLookup.ReferenceRun reference = archive.runs().comparedWith(earlier, after);
             Drift drift = Drift.between(reference.run(), after, reference.what());
             if (format.json()) {
-                screen.out().document(DriftReport.render(after.id(), drift));
+                terminal.out().document(DriftReport.render(after.id(), drift));
             } else {
-                screen.out().line("run %s", after.id());
-                new DriftView(screen, verbose).show(drift, after);
+                terminal.out().line("run %s", after.id());
+                new DriftView(terminal, verbose).show(drift, after);
             }
             return failOn != null && failOn.reached(drift) ? ExitCode.NEGATIVE : ExitCode.OK;
         }

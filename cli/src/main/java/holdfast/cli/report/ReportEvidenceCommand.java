@@ -14,6 +14,7 @@ import holdfast.cli.console.ProgramName;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
 import holdfast.cli.options.CheckSources;
+import holdfast.cli.options.DateOrDuration;
 import holdfast.cli.options.FrameworkOption;
 import holdfast.cli.options.HeadingOptions;
 import holdfast.cli.options.RunIdentity;
@@ -32,7 +33,6 @@ import holdfast.output.store.Verification;
 import holdfast.output.store.VerificationInputs;
 import java.nio.file.Path;
 import java.time.LocalDate;
-import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -66,11 +66,15 @@ final class ReportEvidenceCommand implements Callable<Integer> {
 
     private static final int MAX_YEARS = 10;
 
-    @Option(names = "--from", required = true, paramLabel = "DATE", description = "First day, as YYYY-MM-DD in UTC")
+    @Option(
+            names = "--from",
+            required = true,
+            paramLabel = "DATE",
+            description = "First day, as YYYY-MM-DD in UTC or a number of days ago such as 30d")
     @NotRepeated
     private String from = "";
 
-    @Option(names = "--to", paramLabel = "DATE", description = "Last day (default: today)")
+    @Option(names = "--to", paramLabel = "DATE", description = "Last day, in the same forms (default: today)")
     @NotRepeated
     private @Nullable String to;
 
@@ -147,7 +151,7 @@ final class ReportEvidenceCommand implements Callable<Integer> {
                 environment.now(),
                 RunIdentity.attribution(environment, List.of()).operator() + " on " + Operator.machine(),
                 Version.number(),
-                heading.heading(),
+                heading.heading(Series.parse(evidence.fleetName()), fleet.sources),
                 selected,
                 verification);
         boolean signs = signer.isPresent() && verification.intact();
@@ -172,8 +176,8 @@ final class ReportEvidenceCommand implements Callable<Integer> {
     /** Days after today are cut off, because they would count as gaps. */
     private Period period() {
         LocalDate today = Period.day(environment.now());
-        LocalDate first = date("--from", from);
-        LocalDate last = to == null ? today : date("--to", to);
+        LocalDate first = date("--from", from, today);
+        LocalDate last = to == null ? today : date("--to", to, today);
         if (first.isAfter(today)) {
             throw new UsageError("--from %s is in the future; today is %s in UTC".formatted(first, today));
         }
@@ -187,13 +191,15 @@ final class ReportEvidenceCommand implements Callable<Integer> {
         return period;
     }
 
-    private static LocalDate date(String option, String text) {
-        try {
-            return LocalDate.parse(text);
-        } catch (DateTimeParseException e) {
-            throw new UsageError(
-                    "%s expects an existing date as YYYY-MM-DD, such as 2026-01-31, not '%s'".formatted(option, text));
+    private static LocalDate date(String option, String text, LocalDate today) {
+        if (text.matches("\\d{1,5}d")) {
+            return today.minusDays(Long.parseLong(text.replace("d", "")));
         }
+        return DateOrDuration.startOfDay(text)
+                .map(Period::day)
+                .orElseThrow(() -> new UsageError(
+                        "%s expects an existing date as YYYY-MM-DD, such as 2026-01-31, or a number of days such as 30d, not '%s'"
+                                .formatted(option, text)));
     }
 
     private Evidence.Selection select(Chronology history, Period period) {

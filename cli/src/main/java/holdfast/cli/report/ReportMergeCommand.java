@@ -101,7 +101,6 @@ final class ReportMergeCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Terminal screen = view.on(terminal);
         String format = ReportShowCommand.format(result, requestedFormat);
         Optional<OutputFile> file = result.file();
         Map<String, Run> parts = new LinkedHashMap<>();
@@ -135,11 +134,11 @@ final class ReportMergeCommand implements Callable<Integer> {
         }
         Optional<ReportFormat> reportFormat = ReportFormat.of(format);
         if (reportFormat.isEmpty()) {
-            new ConsoleView(screen, registry, verbose, all, TypedCommand.NOTHING).show(merge.run());
+            new ConsoleView(terminal, registry, verbose, all, TypedCommand.NOTHING).show(merge.run());
             return exitCode;
         }
         ReportModel reported = heading.on(ReportData.of(registry, merge.run(), reportFormat.get())
                 .withCheckOptions(sources.typedFor(merge.run())));
-        return result.put(environment.with(screen), file, reportFormat.get(), reported) ? exitCode : ExitCode.NEGATIVE;
+        return result.put(environment, file, reportFormat.get(), reported) ? exitCode : ExitCode.NEGATIVE;
     }
 }

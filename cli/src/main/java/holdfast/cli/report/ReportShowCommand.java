@@ -117,7 +117,6 @@ final class ReportShowCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Terminal screen = view.on(terminal);
         String format = format(result, requestedFormat);
         Optional<OutputFile> file = result.file();
         try (Archive archive = Archive.existing(options, new Notices(environment, view.quiet), wanted)) {
@@ -130,16 +129,14 @@ final class ReportShowCommand implements Callable<Integer> {
                 Arguments shown = RunLookup.isFile(wanted)
                         ? Arguments.plain("report", "show", wanted)
                         : Arguments.plain("report", "show", run.id()).plus(Arguments.of(options));
-                new ConsoleView(screen, registry, verbose, all, TypedCommand.of(shown.plus(Arguments.of(sources))))
+                new ConsoleView(terminal, registry, verbose, all, TypedCommand.of(shown.plus(Arguments.of(sources))))
                         .show(run, drift);
                 return ExitCode.OK;
             }
             ReportFormat reportFormat = ReportFormat.of(format).orElseThrow();
             ReportModel report =
                     ReportData.of(registry, archive, run, drift, reportFormat).withCheckOptions(sources.typedFor(run));
-            return result.put(environment.with(screen), file, reportFormat, heading.on(report))
-                    ? ExitCode.OK
-                    : ExitCode.NEGATIVE;
+            return result.put(environment, file, reportFormat, heading.on(report)) ? ExitCode.OK : ExitCode.NEGATIVE;
         }
     }
 

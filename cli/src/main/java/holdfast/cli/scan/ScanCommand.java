@@ -55,7 +55,6 @@ import holdfast.inventory.Inventory;
 import holdfast.inventory.ShardAssignment;
 import holdfast.inventory.discovery.InventoryComparison;
 import holdfast.model.access.ApiUse;
-import holdfast.output.notify.Channel;
 import holdfast.output.report.ReportFormat;
 import holdfast.output.report.ReportModel;
 import holdfast.remote.session.Sessions;
@@ -150,7 +149,7 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
     @SuppressWarnings("NullAway.Init") // injected by picocli
     private CommandSpec spec;
 
-    private boolean suggestsCommands = true;
+    private boolean isOwnCommand = true;
     private List<String> offline = List.of();
 
     private final Environment environment;
@@ -161,7 +160,7 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
         this.terminal = environment.terminal();
     }
 
-    /** Returns a scan with the default checks, for a command that prints its own next steps. */
+    /** Returns a scan with the default checks, for a command that prints its own next steps. It notifies no channel. */
     public static ScanCommand of(
             Environment environment, InventoryLoader inventory, Connections ssh, StoreOptions store) {
         ScanCommand scan = new ScanCommand(environment);
@@ -170,7 +169,7 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
         scan.store = store;
         scan.sources = new CheckSources(environment);
         scan.vulnerabilities = new VulnerabilityOptions(environment);
-        scan.suggestsCommands = false;
+        scan.isOwnCommand = false;
         return scan;
     }
 
@@ -180,21 +179,24 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
     }
 
     private TypedCommand typed() {
-        return suggestsCommands ? options.typed(spec) : TypedCommand.NOTHING;
+        return isOwnCommand ? options.typed(spec) : TypedCommand.NOTHING;
     }
 
     @Override
     public Integer call() throws InterruptedException {
-        Terminal screen = options.screen.on(terminal);
         Notices notices = new Notices(environment, options.screen.quiet);
-        List<Channel> channels = notify.channels();
-        Notifier notifier = new Notifier(channels, notify.topics(), notices);
+        // Invalid channels are reported before anything else is done.
+        selectChannels();
+        notify.channels();
         try {
-            return scan(screen, notices, notifier);
+            return scan(notices);
         } catch (UsageError | ProblemsException e) {
             // Notify about the failure; otherwise it would look like a scan with nothing to report.
-            notifier.failed(
-                    store, series(), e instanceof UsageError usage ? usage.why() : String.valueOf(e.getMessage()));
+            notifier(notices)
+                    .failed(
+                            store,
+                            series(),
+                            e instanceof UsageError usage ? usage.why() : String.valueOf(e.getMessage()));
             throw e;
         }
     }
@@ -203,17 +205,32 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
     public void onUsageError(String why) throws InterruptedException {
         Notices notices = new Notices(environment, options.screen.quiet);
         try {
-            new Notifier(notify.channels(), notify.topics(), notices).failed(store, series(), why);
+            notifier(notices).failed(store, series(), why);
         } catch (UsageError | ProblemsException e) {
             notices.error("the failure notification could not be sent: " + e.getMessage());
         }
+    }
+
+    /** The channels depend on the inventory, which a HOST argument can replace. */
+    private void selectChannels() {
+        if (isOwnCommand) {
+            notify.limitTo(inventory.options.sources);
+        } else {
+            notify.ignoreSettings();
+        }
+    }
+
+    private Notifier notifier(Notices notices) {
+        selectChannels();
+        Optional<String> project = options.heading.projectName(series(), inventory.options.sources);
+        return new Notifier(notify.channels(), notify.topics(), project, notices);
     }
 
     private Series series() {
         return RunIdentity.series(options.seriesName(), inventory, selection);
     }
 
-    private Integer scan(Terminal screen, Notices notices, Notifier notifier) throws InterruptedException {
+    private Integer scan(Notices notices) throws InterruptedException {
         Severity threshold = options.failOn;
         options.validate();
         since.validate();
@@ -233,6 +250,10 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
         CheckRegistry available = sources.load(vulnerabilities);
         Consumer<String> facts = notices.once(options.verbose());
         Inventory loaded = named.load(inventory, available);
+        Notifier notifier = notifier(notices);
+        if (isOwnCommand && notify.omitsProjectChannels()) {
+            notices.accept(NotifyOptions.OMITTED);
+        }
         List<Host> selected = inventory.select(loaded);
         CheckRegistry registry = selection.withFrameworks(available, selected, sources);
         List<Check<?>> checks = sources.select(selection, registry, inventory.options.sources, notices);
@@ -272,17 +293,18 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
                             .withCheckOptions(typed().checkOptions()));
             if (options.printed().isPresent()) {
                 ReportFormat format = options.printed().get();
-                ReportFile.print(environment.with(screen), format, reported.apply(format));
+                ReportFile.print(environment, format, reported.apply(format));
             } else {
                 TypedCommand typed = named.asOption(typed(), spec).with(scanned.advice());
                 boolean hasPolicy = !inventory.options.policyFiles().isEmpty()
                         || hosts.stream().anyMatch(host -> host.vars().containsKey("holdfast"));
                 new ConsoleView(
-                                screen,
+                                terminal,
                                 registry,
                                 options.verbose(),
                                 options.all,
                                 hasPolicy ? typed : typed.withoutProject())
+                        .withSteps(isOwnCommand)
                         // One line of the console can be for several clusters, so it renders the entries itself.
                         .show(scanned.run(), drift, scanned.omitted(), offline);
             }
@@ -351,15 +373,15 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
         if (!notify.isConfigured()) {
             return true;
         }
-        Arguments typed = suggestsCommands ? Arguments.typed(spec) : Arguments.NONE;
+        Arguments typed = isOwnCommand ? Arguments.typed(spec) : Arguments.NONE;
         Notifier withOptions = notifier.with(PortableOptions.of(
-                        suggestsCommands ? named.asOption(typed(), spec).targets() : Arguments.NONE,
+                        isOwnCommand ? named.asOption(typed(), spec).targets() : Arguments.NONE,
                         Arguments.of(sources).plus(typed.only("--framework")),
                         inventory.options.sources,
                         store)
                 .proposing(baselineOptions.proposalName()));
         boolean isSent = withOptions.send(archive, run, earlier.map(RunLookup.ReferenceRun::run), hasAllMembers);
-        return (!summary.isWanted(run.context().series()) || withOptions.summarize(archive, run)) && isSent;
+        return (!summary.isWanted(run.context().series(), notify) || withOptions.summarize(archive, run)) && isSent;
     }
 
     private ShardedRun.StoreResult store(

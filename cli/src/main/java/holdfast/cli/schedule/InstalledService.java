@@ -1,6 +1,8 @@
 package holdfast.cli.schedule;
 
+import holdfast.audit.result.Series;
 import holdfast.cli.console.Environment;
+import holdfast.cli.history.ProjectRuns;
 import holdfast.cli.settings.CheckDirectories;
 import holdfast.cli.settings.Setting;
 import holdfast.cli.settings.SettingKey;
@@ -162,6 +164,40 @@ record InstalledService(List<String> words, Optional<Path> stateHome) {
         return lines;
     }
 
+    List<String> inventory() {
+        return values(SettingKey.INVENTORY);
+    }
+
+    /** Whether it scans anything that still exists. Files that this user cannot see count as existing. */
+    boolean hasExistingInventory() {
+        return inventory().stream().anyMatch(source -> source.contains(",") || !Files.notExists(Path.of(source)));
+    }
+
+    boolean belongsTo(ProjectRuns project) {
+        // Without a name, the series changes with the project's list of inventory files.
+        boolean isUnnamed = values(SettingKey.SERIES).isEmpty();
+        return project.includes(series(), inventory()) || (isUnnamed && project.holds(inventory()));
+    }
+
+    /** Whether it scans a project that still exists. */
+    boolean scansProject() {
+        boolean isInProject = inventory().stream()
+                .filter(source -> source.startsWith("/"))
+                .anyMatch(source -> Settings.projectAround(Path.of(source)).isPresent());
+        return hasExistingInventory() && (stateHome.isPresent() || isInProject);
+    }
+
+    /** Whether both services scan one fleet. */
+    boolean hasFleetOf(InstalledService other) {
+        Optional<Path> project =
+                other.inventory().stream().findFirst().map(Path::of).flatMap(Settings::projectAround);
+        return belongsTo(new ProjectRuns(other.series(), other.inventory(), project));
+    }
+
+    private Series series() {
+        return Series.parse(values(SettingKey.SERIES).stream().findFirst().orElse(String.join(" ", inventory())));
+    }
+
     boolean hasInventoryOf(Settings settings) {
         return sharedInventory(settings).isPresent();
     }
@@ -176,8 +212,10 @@ record InstalledService(List<String> words, Optional<Path> stateHome) {
     /** Whether the service scans the inventory of these settings with another limit. */
     boolean hasOldLimit(Settings settings) {
         return sharedInventory(settings)
-                .map(inventory ->
-                        Settings.limitOf(inventory).map(Setting::values).orElse(List.of()))
+                .map(inventory -> settings.ofOwnInventory(SettingKey.LIMIT)
+                        .or(() -> Settings.limitOf(inventory))
+                        .map(Setting::values)
+                        .orElse(List.of()))
                 .filter(limit -> !limit.equals(values(SettingKey.LIMIT)))
                 .isPresent();
     }

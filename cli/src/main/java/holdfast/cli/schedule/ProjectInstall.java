@@ -232,6 +232,9 @@ record ProjectInstall(Environment environment, ScheduleOptions options, Options 
     private void confirmReplacement(UnitInstaller installer, Prompts prompts) throws IOException {
         Systemd systemd = installer.systemd();
         Schedule schedule = installer.schedule();
+        if (!force) {
+            ProjectTimers.here(systemd, environment).requireNotForeign(schedule.name());
+        }
         Map<Path, String> units = installer.units();
         Optional<String> conflict = InstalledTimer.read(systemd, schedule.name())
                 .conflictWith(new InstalledTimer(

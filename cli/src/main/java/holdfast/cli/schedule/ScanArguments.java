@@ -129,7 +129,9 @@ record ScanArguments(List<ScanArguments.Word> words) {
         InventoryLoader inventory = mixin(parsed, "inventory", InventoryLoader.class);
         AnsibleOptions ansible = inventory.options.ansible;
         // A timer does not read the user's settings, so make the effective ones explicit.
-        Settings settings = Settings.ofProcess();
+        Settings settings = parsed.hasMatchedOption(SettingKey.NOTIFY.option())
+                ? Settings.ofProcess()
+                : Settings.notifyingAbout(inventory.options.sources);
         for (SettingKey key : copiedSettings(parsed.hasMatchedOption(SettingKey.NOTIFY.option())
                 || settings.get(SettingKey.NOTIFY).isPresent())) {
             boolean isReplaced = (key == SettingKey.VULNERABILITY_DATA || key == SettingKey.VULNERABILITY_DOWNLOAD)
@@ -171,7 +173,7 @@ record ScanArguments(List<ScanArguments.Word> words) {
             });
         }
         List<String> sources = named.map(Setting::values).orElse(inventory.options.sources);
-        for (SettingKey key : List.of(SettingKey.SERIES, SettingKey.USER)) {
+        for (SettingKey key : List.of(SettingKey.SERIES, SettingKey.PROJECT_NAME, SettingKey.USER)) {
             Word option = new Word.Text(declared(parsed, key).name());
             Settings.ofInventory(sources, key)
                     .filter(value -> !all.contains(option))

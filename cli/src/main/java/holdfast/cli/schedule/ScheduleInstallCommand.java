@@ -77,6 +77,10 @@ final class ScheduleInstallCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (options.isProject()) {
+            ProjectTimers timers = ProjectTimers.here(Systemd.of(options.userUnit), environment);
+            if (!spec.commandLine().getParseResult().hasMatchedOption("--name")) {
+                options.name = timers.name();
+            }
             return new ProjectInstall(environment, options, project, force)
                     .run(spec.root().commandLine().getParseResult().originalArgs());
         }
@@ -99,6 +103,11 @@ final class ScheduleInstallCommand implements Callable<Integer> {
                     "%s is not writable; run as root, or use --user-unit for a user timer".formatted(systemd.units()));
         }
         installer.check(force);
+        InstalledService present = InstalledService.read(systemd.file(schedule.service()));
+        InstalledService after = InstalledService.of(wanted.getOrDefault(systemd.file(schedule.service()), ""));
+        if (!force && present.scansProject() && !present.hasFleetOf(after)) {
+            throw ProjectTimers.belongsToOther(schedule.name(), present);
+        }
         ScheduleOptions.notes(planned).forEach(note -> terminal.err().line("note: %s", note));
         Map<Path, Optional<String>> before = installer.installed();
         wanted.forEach((file, text) -> terminal.out().line("# %s\n%s", file, SafeText.block(text)));

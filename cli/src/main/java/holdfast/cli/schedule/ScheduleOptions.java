@@ -10,9 +10,11 @@ import holdfast.cli.console.Environment;
 import holdfast.cli.console.Operator;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
+import holdfast.cli.notify.NotifyOptions;
 import holdfast.cli.options.Credentials;
 import holdfast.cli.options.DurationConverter;
 import holdfast.cli.settings.SettingKey;
+import holdfast.cli.settings.Settings;
 import holdfast.output.schedule.Schedule;
 import holdfast.output.schedule.TimerSpec;
 import holdfast.output.schedule.Units;
@@ -47,9 +49,10 @@ final class ScheduleOptions {
     @Option(
             names = "--name",
             paramLabel = "NAME",
-            description = "Schedule name; the units are named holdfast-NAME (default: ${DEFAULT-VALUE})")
+            description =
+                    "Schedule name; the units are named holdfast-NAME (default: scan; a further project on this machine gets scan-DIRECTORY from install without scan arguments)")
     @NotRepeated
-    String name = "scan";
+    String name = ProjectTimers.DEFAULT_NAME;
 
     @Option(
             names = "--on-calendar",
@@ -494,6 +497,9 @@ final class ScheduleOptions {
         if (!planned.needs().inputs().of(ScanInputs.Role.NAMED_KEY).isEmpty() || !system) {
             lockedKey(planned)
                     .ifPresent(why -> notes.add("%s; add --credential %s=FILE".formatted(why, Credentials.PASSPHRASE)));
+        }
+        if (!scan.has("--notify") && Settings.ofProcess().get(SettingKey.NOTIFY).isPresent()) {
+            notes.add(NotifyOptions.OMITTED + "; to get alerts, add --notify to the scan arguments");
         }
         if (system && usesSendmail(scan)) {
             notes.add(

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -33,8 +34,8 @@ import picocli.CommandLine.Parameters;
         })
 final class ScheduleRemoveCommand implements Callable<Integer> {
 
-    @Parameters(arity = "0..1", paramLabel = "NAME", description = "Schedule name (default: scan)")
-    private String name = "scan";
+    @Parameters(arity = "0..1", paramLabel = "NAME", description = "Schedule name (default: this project's, or scan)")
+    private @Nullable String given;
 
     @Option(names = "--user-unit", description = "Remove a systemd user unit instead of a system unit")
     @NotRepeated
@@ -55,6 +56,8 @@ final class ScheduleRemoveCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         Systemd systemd = Systemd.of(userUnit);
+        String name =
+                given != null ? given : ProjectTimers.here(systemd, environment).nameToRemove();
         ScheduleStatusCommand.checked(systemd, name);
         String timer = Schedule.timer(name);
         String service = Schedule.service(name);

@@ -107,7 +107,7 @@ final class ScheduleStatusCommand implements Callable<Integer> {
         out.line("  last run    %s", state.lastRun());
         state.reason().ifPresent(why -> out.line("  reason      %s", why));
         InstalledService installed = InstalledService.read(systemd.file(serviceUnit));
-        describe(systemd, installed, InstalledTimer.read(systemd, one).installCommand())
+        describe(systemd, one, installed, InstalledTimer.read(systemd, one).installCommand())
                 .forEach(line -> out.line("  %s", SafeText.uncut(line)));
         for (String unit : List.of(serviceUnit, timerUnit)) {
             Path file = systemd.file(unit);
@@ -136,17 +136,12 @@ final class ScheduleStatusCommand implements Callable<Integer> {
     }
 
     /** An error in the settings must not hide the state of the timers. */
-    private List<String> describe(Systemd systemd, InstalledService installed, String install) throws IOException {
+    private List<String> describe(Systemd systemd, String schedule, InstalledService installed, String install)
+            throws IOException {
         try {
-            Settings settings = Settings.ofProcess();
-            // If this project has its own timer, one with another inventory belongs to another project.
-            boolean hasTimer = false;
-            for (String other : systemd.schedules()) {
-                hasTimer |= InstalledService.read(systemd.file(Schedule.service(other)))
-                        .hasInventoryOf(settings);
-            }
             return installed.describe(
-                    hasTimer && !installed.hasInventoryOf(settings) ? Settings.NONE : settings, install);
+                    ProjectTimers.here(systemd, environment).isForeign(schedule) ? Settings.NONE : Settings.ofProcess(),
+                    install);
         } catch (ProblemsException e) {
             terminal.err()
                     .line(

@@ -6,6 +6,7 @@ import holdfast.base.problem.ProblemsException;
 import holdfast.base.text.Plural;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.ProgramName;
+import holdfast.cli.history.ProjectRuns;
 import holdfast.cli.scan.LoggedProblems;
 import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
@@ -28,6 +29,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * The state of one schedule.
@@ -58,19 +60,28 @@ public record TimerState(
             .withZone(ZoneOffset.UTC);
     private static final int NAMES = 4;
 
-    /** Reads the system's schedules and this user's. */
-    public static List<TimerState> all(Environment environment) throws IOException {
+    /** Reads a project's schedules, among the system's and this user's. Without a project, it reads all. */
+    public static List<TimerState> of(Environment environment, Settings settings, Optional<ProjectRuns> project)
+            throws IOException {
         List<TimerState> all = new ArrayList<>();
         Set<Path> directories = new HashSet<>();
         for (Systemd systemd : List.of(Systemd.of(false), Systemd.of(true))) {
             for (String name : directories.add(systemd.units()) ? systemd.schedules() : List.<String>of()) {
-                all.add(read(systemd, name, environment));
+                InstalledService service = InstalledService.read(systemd.file(Schedule.service(name)));
+                if (project.map(service::belongsTo).orElse(true)) {
+                    all.add(read(systemd, name, environment, () -> settings));
+                }
             }
         }
         return all;
     }
 
     static TimerState read(Systemd systemd, String name, Environment environment) throws IOException {
+        return read(systemd, name, environment, Settings::ofProcess);
+    }
+
+    private static TimerState read(Systemd systemd, String name, Environment environment, Supplier<Settings> settings)
+            throws IOException {
         Map<String, String> timer =
                 systemd.properties(Schedule.timer(name), "ActiveState", "UnitFileState", "NextElapseUSecRealtime");
         Map<String, String> service = systemd.properties(
@@ -94,12 +105,13 @@ public record TimerState(
                         ? reason(installed.history(systemd, environment), service, environment)
                                 .or(() -> logged(systemd, service))
                         : Optional.empty(),
-                oldLimit(installed, InstalledTimer.read(systemd, name)));
+                oldLimit(installed, InstalledTimer.read(systemd, name), settings));
     }
 
-    private static Optional<OldLimit> oldLimit(InstalledService service, InstalledTimer timer) {
+    private static Optional<OldLimit> oldLimit(
+            InstalledService service, InstalledTimer timer, Supplier<Settings> settings) {
         try {
-            return service.hasOldLimit(Settings.ofProcess())
+            return service.hasOldLimit(settings.get())
                     ? Optional.of(new OldLimit(
                             service.values(SettingKey.LIMIT).stream()
                                     .findFirst()
@@ -110,6 +122,12 @@ public record TimerState(
             // The commands report an error in the settings, which must not hide the timer.
             return Optional.empty();
         }
+    }
+
+    /** Returns the arguments of the command that shows this timer. */
+    public String statusArguments() {
+        return "schedule status" + (name.equals(ProjectTimers.DEFAULT_NAME) ? "" : " " + name)
+                + (isUserUnit ? " --user-unit" : "");
     }
 
     private static String last(Map<String, String> service) {

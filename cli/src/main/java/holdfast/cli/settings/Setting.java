@@ -62,6 +62,7 @@ public record Setting(SettingKey key, List<String> values, Level level, String s
                         .toList();
             case SERIES,
                     LIMIT,
+                    PROJECT_NAME,
                     USER,
                     BECOME,
                     FORKS,

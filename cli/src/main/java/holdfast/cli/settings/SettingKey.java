@@ -2,6 +2,7 @@ package holdfast.cli.settings;
 
 import holdfast.remote.session.TimeFactor;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -19,6 +20,8 @@ public enum SettingKey {
     LIMIT("--project-limit", Form.PATTERN, true),
     /** The file with the approved state of that inventory. Without it, the history has that state. */
     BASELINE("--baseline", Form.FILE, true),
+    /** The name of that inventory's site in notifications, reports and the status. It is only a label. */
+    PROJECT_NAME("--project-name", Form.TEXT, true),
     USER("--user", Form.USER, true),
     /** Ansible does not read it, so the playbooks that share the inventory do not start to use sudo. */
     BECOME("--become", Form.SWITCH, true),
@@ -120,7 +123,12 @@ public enum SettingKey {
 
     /** Whether the setting applies only to the inventory that is set with it. It has no environment variable. */
     boolean belongsToInventory() {
-        return this == SERIES || this == LIMIT || this == BASELINE;
+        return this == SERIES || this == PROJECT_NAME || this == LIMIT || this == BASELINE;
+    }
+
+    /** Whether the setting says where or how notifications are sent. */
+    boolean isForNotifications() {
+        return EnumSet.range(NOTIFY, NOTIFY_CA).contains(this);
     }
 
     Form form() {

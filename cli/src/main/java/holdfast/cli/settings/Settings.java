@@ -3,10 +3,12 @@ package holdfast.cli.settings;
 import holdfast.base.problem.Problems;
 import holdfast.remote.node.ProjectKeyFile;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -89,6 +91,59 @@ public final class Settings {
         return System.getProperty(PROPERTY, "").equals("none")
                 ? NONE
                 : new SettingsReader(SettingsLocations.ofProcess()).readForValidation(errors);
+    }
+
+    /** Whether this directory itself has a project's settings, valid or not. */
+    public static boolean isProject(Path directory) {
+        Path file = directory.resolve(PROJECT);
+        return Files.isRegularFile(file) && SettingsReader.holdsSettings(file);
+    }
+
+    /**
+     * Reads this process's settings for a run on these inventory sources. A project's channels are only for its own
+     * hosts, so for any others, the notification settings are those of the user.
+     *
+     * @param sources empty if the command line names none
+     */
+    public static Settings notifyingAbout(List<String> sources) {
+        Settings here = ofProcess();
+        if (here.project.isEmpty() || sources.stream().allMatch(here::isOwnSource)) {
+            return here;
+        }
+        Map<SettingKey, Setting> effective = new HashMap<>(here.effective);
+        effective.keySet().removeIf(SettingKey::isForNotifications);
+        new SettingsReader(SettingsLocations.ofProcess()).readWithoutProject().forEach(effective::putIfAbsent);
+        return new Settings(
+                effective,
+                here.userFile,
+                here.project,
+                here.ignored,
+                here.ignoredFiles,
+                here.errors,
+                here.trusted,
+                here.untrustedHostKeys);
+    }
+
+    /** A project whose inventory is set elsewhere, as in ansible.cfg, has every file that no other project has. */
+    private boolean isOwnSource(String source) {
+        boolean namesInventory = Stream.ofNullable(effective.get(SettingKey.INVENTORY))
+                .anyMatch(inventory -> inventory.level() == Setting.Level.PROJECT);
+        if (source.contains(",") || (namesInventory && hasInventoryFile(source))) {
+            return hasInventoryFile(source);
+        }
+        Optional<Path> owner = projectAround(Path.of(source));
+        return owner.isEmpty() ? !namesInventory : owner.equals(project.map(Path::getParent));
+    }
+
+    /** Returns the directory of the nearest project at or above a path. */
+    public static Optional<Path> projectAround(Path path) {
+        return in(path).project.map(Path::getParent);
+    }
+
+    /** Returns a setting that belongs to an inventory, unless another source has replaced that inventory. */
+    public Optional<Setting> ofOwnInventory(SettingKey key) {
+        Optional<Setting.Level> level = get(SettingKey.INVENTORY).map(Setting::level);
+        return get(key).filter(setting -> level.equals(Optional.of(setting.level())));
     }
 
     /** Reads the settings that a command in this directory has. */

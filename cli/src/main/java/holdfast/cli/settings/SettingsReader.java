@@ -96,6 +96,18 @@ final class SettingsReader {
                 untrustedHostKeys);
     }
 
+    /** Reads the settings that apply outside any project. */
+    Map<SettingKey, Setting> readWithoutProject() {
+        Map<SettingKey, Setting> effective = variables();
+        locations
+                .userFile()
+                .filter(Files::exists)
+                .map(this::userSettings)
+                .orElse(Map.of())
+                .forEach(effective::putIfAbsent);
+        return effective;
+    }
+
     /** Reads every setting, trusted or not, and adds the errors to {@code errors}. */
     Settings readForValidation(Problems errors) {
         isValidating = true;
@@ -252,7 +264,7 @@ final class SettingsReader {
     }
 
     /** An inventory or policy may have the same file name. */
-    private static boolean holdsSettings(Path file) {
+    static boolean holdsSettings(Path file) {
         return topKeys(file)
                 .map(keys -> keys.stream()
                         .anyMatch(key -> SettingKey.of(key).isPresent()

@@ -1,5 +1,7 @@
 package holdfast.cli.status;
 
+import holdfast.audit.result.NodeResult;
+import holdfast.audit.result.Run;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
 import holdfast.cli.console.Environment;
@@ -22,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -37,14 +40,30 @@ record OpenWork(List<Unfinished> unfinished, List<RecordedGrant> grants, List<Re
      *
      * @param next the arguments of the command that continues it, or shows it while it is running
      */
-    record Unfinished(String run, String command, List<String> nodes, State state, String next) {}
+    record Unfinished(String run, String command, List<String> nodes, State state, String next) {
+        boolean isRunning() {
+            return state == State.RUNNING;
+        }
+    }
 
-    static OpenWork read(Environment environment, Predicate<String> isInFleet, Consumer<String> notices)
+    /**
+     * Reads the work of one fleet.
+     *
+     * @param isOwn selects its journals
+     * @param last its last scan, whose nodes are the only ones that still count
+     */
+    static OpenWork read(
+            Environment environment, Predicate<Entry.Started> isOwn, Optional<Run> last, Consumer<String> notices)
             throws JournalException {
+        Set<String> nodes = last.stream()
+                .flatMap(run -> run.nodes().stream())
+                .map(NodeResult::name)
+                .collect(Collectors.toSet());
+        Predicate<String> isInFleet = node -> last.isEmpty() || nodes.contains(node);
         JournalDirectory runs = environment.runs();
         Instant now = environment.now();
         List<RecordedRun.Summary> changes = runs.all(broken -> notices.accept(broken.why())).stream()
-                .filter(run -> !run.started().check())
+                .filter(run -> !run.started().check() && isOwn.test(run.started()))
                 .toList();
         List<Unfinished> unfinished = new ArrayList<>();
         RunLock.maintenances(environment, changes, broken -> notices.accept(broken.why())).reversed().stream()

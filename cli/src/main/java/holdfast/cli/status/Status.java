@@ -13,7 +13,6 @@ import holdfast.cli.schedule.TimerState;
 import holdfast.model.policy.Waiver;
 import holdfast.model.proxmox.PinnedKernel;
 import holdfast.operation.journal.RecordedRun;
-import holdfast.output.store.StoredRun;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -29,16 +28,18 @@ import java.util.stream.Stream;
 /**
  * The state of a fleet as this machine knows it.
  *
+ * @param project its name
  * @param run the latest run with results for the entire fleet
- * @param newer the latest scan of another series, if it is later
+ * @param newer the fleet's latest scan in another series, if it is later
  * @param trend oldest first
  * @param policyErrors why the configured policy cannot be loaded
  */
 record Status(
         Instant now,
+        Optional<String> project,
         Series series,
         Optional<Run> run,
-        Optional<StoredRun> newer,
+        Optional<Run> newer,
         List<TrendPoint> trend,
         OpenWork work,
         List<TimerState> timers,
@@ -47,8 +48,6 @@ record Status(
 
     /** A nightly scan that is older than this has missed a night. */
     private static final Duration STALE = Duration.ofHours(50);
-
-    private static final int SOON_DAYS = 30;
 
     /**
      * The open results of a cluster with its members, or of a node in no known cluster.
@@ -166,7 +165,7 @@ record Status(
                 .flatMap(last -> last.waivers().stream())
                 .filter(review -> review.state() != WaiverReview.State.UNNEEDED)
                 .map(WaiverReview::waiver)
-                .filter(waiver -> !waiver.expires().isAfter(today().plusDays(SOON_DAYS)))
+                .filter(waiver -> waiver.endsSoon(today()))
                 .sorted(Comparator.comparing(Waiver::expires))
                 .toList();
     }
@@ -183,7 +182,7 @@ record Status(
         }
         Optional<String> timer = timers.stream()
                 .filter(one -> !one.isActive() || one.hasFailed() || isStale())
-                .map(one -> "schedule status" + (one.isUserUnit() ? " --user-unit" : ""))
+                .map(TimerState::statusArguments)
                 .findFirst();
         if (run.isEmpty() || isStale()) {
             return timer.or(() -> Optional.of("scan"));

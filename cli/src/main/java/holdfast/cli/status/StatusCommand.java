@@ -1,40 +1,26 @@
 package holdfast.cli.status;
 
-import holdfast.audit.result.NodeResult;
-import holdfast.audit.result.Run;
 import holdfast.audit.result.Series;
-import holdfast.audit.result.TrendPoint;
 import holdfast.base.problem.ExitCode;
-import holdfast.base.problem.Problem;
-import holdfast.base.problem.Problems;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
 import holdfast.base.text.TextSize;
 import holdfast.cli.console.Environment;
-import holdfast.cli.console.Notices;
 import holdfast.cli.console.ProgramName;
 import holdfast.cli.console.UsageError;
+import holdfast.cli.history.ProjectRuns;
 import holdfast.cli.options.FormatOption;
 import holdfast.cli.options.SeriesOptions;
 import holdfast.cli.options.StoreOptions;
-import holdfast.cli.schedule.TimerState;
 import holdfast.cli.settings.Setting;
 import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
-import holdfast.model.policy.Policies;
-import holdfast.operation.journal.JournalException;
-import holdfast.output.store.RunFilter;
-import holdfast.output.store.Store;
-import holdfast.output.store.StoreException;
-import holdfast.output.store.StoredRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -48,6 +34,7 @@ import picocli.CommandLine.Mixin;
         exitCodeList = {"0:the status was shown, whatever it is", "2:usage error, or the history cannot be read"},
         footer = {
             "",
+            "In a directory above several projects, it prints one line for each, worst first.",
             "Grants and unfinished runs come from this machine's journals. For those of other machines, use 'access grants' and 'history --from-nodes'.",
             "",
             "Examples:",
@@ -55,8 +42,6 @@ import picocli.CommandLine.Mixin;
             "  holdfast status --format json | jq .lastScan.ageSeconds"
         })
 public final class StatusCommand implements Callable<Integer> {
-
-    private static final int TREND = 14;
 
     @Mixin
     private SeriesOptions fleet = new SeriesOptions();
@@ -76,31 +61,20 @@ public final class StatusCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
 
-        Status status;
-        try {
-
-            List<TimerState> timers = TimerState.all(environment);
-            if (store.address().exists()) {
-                try (Store history = store.open()) {
-                    status = read(history, timers);
-                }
-            } else {
-                status = new Status(
-                        environment.now(),
-                        fleet.wanted().orElse(Series.NONE),
-                        Optional.empty(),
-                        Optional.empty(),
-                        List.of(),
-                        work(Optional.empty()),
-                        timers,
-                        policyErrors(),
-                        limit());
-            }
-        } catch (JournalException e) {
-            throw new UsageError(e.why());
-        } catch (StoreException e) {
-            throw new UsageError(e.why());
+        Settings settings = Settings.ofProcess();
+        boolean hasVariable = settings.get(SettingKey.INVENTORY)
+                .filter(inventory -> inventory.level() == Setting.Level.VARIABLE)
+                .isPresent();
+        boolean isAboveProjects =
+                !fleet.isGiven() && !hasVariable && settings.project().isEmpty();
+        List<Path> directories = isAboveProjects ? ProjectDirectories.below(Path.of(".")) : List.of();
+        if (directories.size() > 1) {
+            showProjects(directories);
+            return ExitCode.OK;
         }
+        Optional<Series> wanted =
+                fleet.wanted().or(() -> ProjectRuns.here(environment).map(ProjectRuns::series));
+        Status status = new StatusReader(environment, settings, store, fleet.sources).read(wanted);
         for (String source : fleet.sources) {
             if (status.run().isEmpty() && !source.matches(".*[,@].*") && !Files.exists(Path.of(source))) {
                 throw new UsageError(
@@ -117,70 +91,17 @@ public final class StatusCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    /** A fix ends with a scan, so its results replace those of an earlier one. */
-    private Status read(Store history, List<TimerState> timers) throws StoreException, JournalException {
-        Series name = fleet.wanted().orElse(Series.NONE);
-        if (name.equals(Series.NONE)) {
-            name = history.list(RunFilter.ALL.ofCommand("scan").newest(1)).stream()
-                    .map(StoredRun::series)
-                    .findFirst()
-                    .orElse(Series.NONE);
+    private void showProjects(List<Path> directories) throws IOException {
+        List<ProjectStatus> projects = new ArrayList<>();
+        for (Path directory : directories) {
+            projects.add(ProjectStatus.read(environment, directory.normalize(), store));
         }
-        List<StoredRun> scans = new ArrayList<>();
-        for (String command : List.of("scan", "fix")) {
-            scans.addAll(
-                    history.list(RunFilter.ALL.ofSeries(name).ofCommand(command).newest(TREND)));
+        projects.sort(ProjectStatus.WORST_FIRST);
+        if (format.json()) {
+            environment.terminal().out().document(StatusJson.of(projects));
+        } else {
+            new ProjectsView(environment.terminal(), projects).show();
         }
-        List<TrendPoint> trend = scans.stream()
-                .sorted(Comparator.comparingLong(StoredRun::sequence))
-                .flatMap(run -> run
-                        .counts()
-                        .map(counts -> new TrendPoint(
-                                run.id(), run.startedAt(), counts, run.command().equals("fix")))
-                        .stream())
-                .toList();
-        Optional<Run> last = trend.isEmpty()
-                ? Optional.empty()
-                : Optional.of(history.read(trend.getLast().run()));
-        return new Status(
-                environment.now(),
-                name,
-                last,
-                history.list(RunFilter.ALL.ofCommand("scan").newest(1)).stream()
-                        .filter(other -> scans.stream().allMatch(own -> own.sequence() < other.sequence()))
-                        .findFirst(),
-                trend.subList(Math.max(0, trend.size() - TREND), trend.size()),
-                work(last),
-                timers,
-                policyErrors(),
-                limit());
-    }
-
-    private Optional<String> limit() {
-        return Settings.limitOf(
-                        fleet.sources.isEmpty()
-                                ? Settings.ofProcess()
-                                        .get(SettingKey.INVENTORY)
-                                        .map(Setting::values)
-                                        .orElse(List.of())
-                                : fleet.sources)
-                .map(Setting::value);
-    }
-
-    /** The inventory is not loaded, because it may run a program or prompt for a password. */
-    private static List<String> policyErrors() {
-        Problems problems = new Problems();
-        Settings.ofProcess().get(SettingKey.POLICY).ifPresent(policy -> Policies.read(policy.files(), problems));
-        return problems.list().stream().map(Problem::toString).toList();
-    }
-
-    private OpenWork work(Optional<Run> last) throws JournalException {
-        Set<String> nodes = last.stream()
-                .flatMap(run -> run.nodes().stream())
-                .map(NodeResult::name)
-                .collect(Collectors.toSet());
-        return OpenWork.read(
-                environment, node -> last.isEmpty() || nodes.contains(node), new Notices(environment, false));
     }
 
     /** Completes the suggested command with the options that select the same fleet. */

@@ -20,6 +20,7 @@ final class StatusJson {
 
     private record Document(
             String schema,
+            @JsonInclude(NON_ABSENT) Optional<String> project,
             String series,
             Optional<LastScan> lastScan,
             List<ChangingRunJson> changedSince,
@@ -75,8 +76,34 @@ final class StatusJson {
             Optional<String> reason) {}
 
     static String of(Status status, Optional<String> next) {
-        return JsonOutput.render(new Document(
+        return JsonOutput.render(document(status, next));
+    }
+
+    private record ProjectsDocument(String schema, List<ProjectJson> projects) {}
+
+    private record ProjectJson(
+            String name, String directory, String condition, Optional<String> error, Optional<Document> status) {}
+
+    /** Returns several projects as {@code holdfast.projects/1}. */
+    static String of(List<ProjectStatus> projects) {
+        return JsonOutput.render(new ProjectsDocument("holdfast.projects/1", each(projects, StatusJson::project)));
+    }
+
+    private static ProjectJson project(ProjectStatus project) {
+        Optional<Document> document = project.status()
+                .map(status -> document(status, status.next().map(command -> ProgramName.asTyped() + " " + command)));
+        return new ProjectJson(
+                project.name(),
+                project.directory().toString(),
+                project.condition().label(),
+                project.error(),
+                document);
+    }
+
+    private static Document document(Status status, Optional<String> next) {
+        return new Document(
                 "holdfast.status/1",
+                status.project(),
                 status.series().text(),
                 status.run()
                         .map(run -> new LastScan(
@@ -88,7 +115,9 @@ final class StatusJson {
                 each(
                         status.changedSince(),
                         run -> new ChangingRunJson(run.id(), run.started().command(), run.changedNodes())),
-                status.newer().map(run -> new NewerScan(run.id(), run.series().text())),
+                status.newer()
+                        .map(run ->
+                                new NewerScan(run.id(), run.context().series().text())),
                 each(
                         status.groups(),
                         group -> new GroupJson(
@@ -149,7 +178,7 @@ final class StatusJson {
                                 timer.reason())),
                 status.limit(),
                 status.policyErrors(),
-                next));
+                next);
     }
 
     private static <T, R> List<R> each(Collection<T> items, Function<T, R> mapper) {

@@ -31,6 +31,7 @@ record StatusView(Terminal terminal, Status status) {
     private static final int NAMES = 3;
 
     void show(Optional<String> next) {
+        rows("project", status.project().stream().toList());
         rows(
                 "last scan",
                 List.of(status.run()
@@ -55,7 +56,8 @@ record StatusView(Terminal terminal, Status status) {
                                 .formatted(
                                         run.id(),
                                         Plural.duration(Duration.between(run.finishedAt(), status.now())),
-                                        Shell.word(Clean.line(run.series().text()))))
+                                        Shell.word(Clean.line(
+                                                run.context().series().text()))))
                         .toList());
         rows(
                 "policy",
@@ -115,7 +117,7 @@ record StatusView(Terminal terminal, Status status) {
         rows(
                 "timer",
                 status.timers().isEmpty()
-                        ? List.of("none on this machine")
+                        ? List.of("none for this fleet on this machine")
                         : status.timers().stream().map(StatusView::timer).toList());
         scope();
         terminal.out()
@@ -149,7 +151,7 @@ record StatusView(Terminal terminal, Status status) {
     private void work() {
         Map<Boolean, List<String>> running = status.work().unfinished().stream()
                 .collect(Collectors.partitioningBy(
-                        run -> run.state() == State.RUNNING, Collectors.mapping(StatusView::run, Collectors.toList())));
+                        OpenWork.Unfinished::isRunning, Collectors.mapping(StatusView::run, Collectors.toList())));
         rows("running", running.getOrDefault(true, List.of()));
         rows("unfinished", running.getOrDefault(false, List.of()));
     }

@@ -40,7 +40,7 @@ record TokenContext(FleetContext fleet, int forks, LiveProgress progress, List<A
     /** Opens the connections, runs the work, and turns failures into messages and exit codes. */
     static int run(TokenOptions options, Work work) throws InterruptedException {
         AccessOptions access = options.access;
-        Terminal screen = access.screen.on(options.environment.terminal());
+        Terminal screen = options.environment.terminal();
         List<Host> hosts = access.hosts();
         Notices notices = new Notices(options.environment, access.screen.quiet);
         EarlierAuthorities earlier = new EarlierAuthorities(options.store, access.inventory.options.sources, notices);

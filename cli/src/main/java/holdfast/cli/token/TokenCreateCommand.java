@@ -183,7 +183,7 @@ final class TokenCreateCommand implements Callable<Integer> {
             }
         }
         if (!plan.confirmation().isDryRun()) {
-            sink.validate(options.access.screen.on(terminal));
+            sink.validate(terminal);
         }
         return TokenContext.run(options, context -> {
             AccessPoll.OfCluster cluster = context.singleCluster(context.query(List.of()));

@@ -156,12 +156,11 @@ final class TokenDiagnoseCommand implements Callable<Integer> {
         if (path != null) {
             throw new UsageError("--path cannot be combined with --url, because permissions are read over SSH");
         }
-        Terminal screen = options.access.screen.on(terminal);
         List<Diagnosis.Step> steps = client.diagnose(List.of(endpoint), environment.clock(), token, secret);
         if (format.json()) {
-            screen.out().document(TokenReport.diagnosis(token, endpoint.host(), steps));
+            terminal.out().document(TokenReport.diagnosis(token, endpoint.host(), steps));
         } else {
-            new TokenView(screen).diagnosis(token, endpoint.host(), steps);
+            new TokenView(terminal).diagnosis(token, endpoint.host(), steps);
         }
         return exitCode(steps);
     }

@@ -106,7 +106,7 @@ public final class VulnerabilitiesCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        Terminal screen = view.on(environment.terminal());
+        Terminal screen = environment.terminal();
         ids.stream().filter(id -> !id.matches(AdvisoryFile.ID)).findFirst().ifPresent(id -> {
             throw new UsageError(
                     "'%s' is not an id such as CVE-2024-6387; to select nodes, use -i or -l".formatted(id));

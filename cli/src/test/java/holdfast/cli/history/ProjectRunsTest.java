@@ -9,6 +9,7 @@ import holdfast.output.store.StoreAddress;
 import holdfast.output.store.StoreException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,7 +17,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class ProjectRunsTest {
 
-    private static final ProjectRuns ACME = new ProjectRuns(Series.parse("acme"), List.of("/acme/fleet.yml"));
+    private static final ProjectRuns ACME =
+            new ProjectRuns(Series.parse("acme"), List.of("/acme/fleet.yml"), Optional.empty());
 
     @ParameterizedTest
     @ValueSource(strings = {"acme", "acme -l pve1", "acme --checks sshd.*", "acme -l a --framework cis -t sshd"})
@@ -30,10 +32,10 @@ final class ProjectRunsTest {
                 .isTrue();
         assertThat(ACME.includes(Series.parse("acme-2"), List.of("/other/fleet.yml")))
                 .isFalse();
-        assertThat(new ProjectRuns(Series.parse("acme"), List.of("fleet.yml"))
+        assertThat(new ProjectRuns(Series.parse("acme"), List.of("fleet.yml"), Optional.empty())
                         .includes(Series.parse("other"), List.of("fleet.yml")))
                 .isFalse();
-        assertThat(new ProjectRuns(Series.parse("acme"), List.of())
+        assertThat(new ProjectRuns(Series.parse("acme"), List.of(), Optional.empty())
                         .includes(Series.parse("other"), List.of("/shared/hosts")))
                 .isFalse();
     }
@@ -50,7 +52,7 @@ final class ProjectRunsTest {
         assertThat(replay.program().run("history", "--store", store).out()).contains("  acme  ", "  other  ");
         try (Store history = Store.open(StoreAddress.of(store), directory)) {
             assertThat(ACME.lastScan(history).orElseThrow().context().limit()).isEqualTo("pve1");
-            assertThat(new ProjectRuns(Series.parse("new"), List.of()).lastScan(history))
+            assertThat(new ProjectRuns(Series.parse("new"), List.of(), Optional.empty()).lastScan(history))
                     .isEmpty();
         }
     }

@@ -42,6 +42,7 @@ import tools.jackson.databind.node.ObjectNode;
  * @param undelivered for a summary, the events that the channel did not accept
  * @param routine for a summary, the changes that needed no approval
  * @param by who started the run; empty in a test
+ * @param project the name of the site
  */
 public record Notice(
         String id,
@@ -57,7 +58,8 @@ public record Notice(
         List<String> renewals,
         List<Notification.Event> undelivered,
         List<String> routine,
-        Optional<Attribution> by) {
+        Optional<Attribution> by,
+        Optional<String> project) {
 
     /** Receivers identify an event by its subject, so this limit must not change. */
     private static final int JSON_SUBJECT_LENGTH = 400;
@@ -125,6 +127,7 @@ public record Notice(
                 List.of(),
                 List.of(),
                 List.of(),
+                Optional.empty(),
                 Optional.empty());
     }
 
@@ -144,7 +147,28 @@ public record Notice(
                 renewals,
                 undelivered,
                 routine,
-                by);
+                by,
+                project);
+    }
+
+    /** Returns a copy that names its site. */
+    public Notice about(Optional<String> site) {
+        return new Notice(
+                id,
+                at,
+                series,
+                run,
+                controller,
+                counts,
+                events,
+                options,
+                causes,
+                advice,
+                renewals,
+                undelivered,
+                routine,
+                by,
+                site);
     }
 
     /** Returns a copy that names who started the run, with short local paths. Call it before {@link #explainedBy}. */
@@ -163,7 +187,8 @@ public record Notice(
                 renewals,
                 undelivered,
                 routine,
-                Optional.of(starter));
+                Optional.of(starter),
+                project);
     }
 
     /** Returns a copy whose text lists each event that this run explains under its cause. */
@@ -183,7 +208,8 @@ public record Notice(
                 WaiverReminders.renewals(events, scanned),
                 undelivered,
                 routine,
-                by);
+                by,
+                project);
     }
 
     /** Creates a notice without events, which shows that scans are still running. It omits the messages of undelivered events, which may be what was rejected. */
@@ -205,6 +231,7 @@ public record Notice(
                         .flatMap(notes -> notes.getValue().accepted().stream()
                                 .map(change -> Clean.line(notes.getKey() + ": " + change, TextSize.VALUE)))
                         .toList(),
+                Optional.empty(),
                 Optional.empty());
     }
 
@@ -224,20 +251,28 @@ public record Notice(
                 List.of(),
                 List.of(),
                 List.of(),
+                Optional.empty(),
                 Optional.empty());
     }
 
-    /** Returns the worst event, and the numbers of the others. Failures of several checks are counted first. */
+    /** Returns the subject of a mail. */
     public String headline() {
+        String site = project.map(name -> "[%s] ".formatted(Clean.line(name, TextSize.NAME)))
+                .orElse("");
+        return "holdfast: " + site + news();
+    }
+
+    /** Returns the worst event, and the numbers of the others. Failures of several checks are counted first. */
+    private String news() {
         if (events.isEmpty()) {
-            return counts.map(known -> "holdfast: summary: %s, %s"
+            return counts.map(known -> "summary: %s, %s"
                             .formatted(
                                     Plural.count(known.of(Finding.Status.FAIL), "open failure"),
                                     Plural.count(known.of(Finding.Status.UNKNOWN), "unknown result")))
                     .map(line -> undelivered.isEmpty()
                             ? line
                             : line + ", " + Plural.count(undelivered.size(), "undelivered event"))
-                    .orElse("holdfast: test notification");
+                    .orElse("test notification");
         }
         Notification.Event worst = new EventLines(events, causes, TextFormat.PLAIN).root(events.getFirst());
         List<Notification.Event> ofCheck = events.stream()
@@ -253,8 +288,7 @@ public record Notice(
         events.stream()
                 .filter(event -> !named.contains(event))
                 .forEach(event -> others.merge(event.description(), 1, Integer::sum));
-        return "holdfast: "
-                + (countsFailures ? countedFailures(alike, ofCheck) : namedEvent(worst, ofCheck))
+        return (countsFailures ? countedFailures(alike, ofCheck) : namedEvent(worst, ofCheck))
                 + worst.news().subjectSuffix()
                 + (others.isEmpty()
                         ? ""
@@ -303,7 +337,7 @@ public record Notice(
     private String text(int limit, TextFormat format) {
         if (events.isEmpty() && counts.isEmpty()) {
             return "%s\n\nNotifications about changes will be delivered here. Sent from %s.\n"
-                    .formatted(headline(), Clean.line(controller, TextSize.NAME));
+                    .formatted(format.quote(headline()), Clean.line(controller, TextSize.NAME));
         }
         String head = format.quote(headline()) + "\n\n";
         if (events.isEmpty()) {
@@ -455,6 +489,7 @@ public record Notice(
         root.put("text", text(textLimit, format));
         root.put("chatText", text(WebhookChannel.MAX_TEXT, TextFormat.CHAT));
         root.put("headline", headline());
+        project.ifPresent(name -> root.put("project", Clean.line(name, TextSize.NAME)));
         root.put("series", Clean.line(series.text(), TextSize.MESSAGE));
         root.put("run", run.orElse(null));
         root.put("controller", Clean.line(controller, TextSize.VALUE));

@@ -88,6 +88,7 @@ final class NoticeTest {
                     List.of(),
                     List.of(),
                     List.of(),
+                    Optional.empty(),
                     Optional.empty());
             JsonNode json = JsonMapper.shared().readTree(notice.json(2000, TextFormat.CHAT));
             assertThat(json.get("text").asString())
