@@ -108,8 +108,8 @@ final class CommandsPage {
                 Group.of(helpOf(helps, "token create"), "Token secret", "secret-file secret-dir secret-command"),
                 Group.of(helpOf(helps, "status"), "Format", "format"),
                 Group.of(helpOf(helps, "report show"), "Output file", "output force"),
-                Group.of(scan, "Terminal", "no-color quiet"),
-                Group.of(scan, "Help", "help version"));
+                Group.of(scan, "Terminal", "quiet"),
+                Group.of(scan, "All commands", "no-color help version"));
     }
 
     /** A command takes a group only if it has all of its options, with the same descriptions. */

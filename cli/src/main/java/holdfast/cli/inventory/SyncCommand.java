@@ -355,7 +355,7 @@ final class SyncCommand implements Callable<Integer> {
                 List.of(host),
                 notices,
                 (sessions, nodes, _) ->
-                        RootLogin.obstacle(sessions, nodes.getFirst().target()));
+                        RootFallback.obstacle(sessions, nodes.getFirst().target()));
         if (obstacle.isPresent()) {
             view.withoutLogin(host, obstacle.get(), new MemberEditor(inventory::load).place(host));
             return false;

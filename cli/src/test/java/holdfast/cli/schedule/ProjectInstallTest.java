@@ -106,7 +106,8 @@ final class ProjectInstallTest {
         twoProjects(home);
         assertThat(Launched.in(home, BEFORE + "cd a; ", install("a")).output()).contains("holdfast-a.timer");
         String[] status = {"schedule", "status", "--user-unit"};
-        assertThat(Launched.in(home, BEFORE + "cd b; ", status).output()).contains("the timer does not read");
+        assertThat(Launched.in(home, BEFORE + "cd b; ", status).output()).doesNotContain("differs", "schedule install");
+        assertThat(Launched.in(home, BEFORE + "cd b; ", install("a")).output()).contains("belongs to another project");
 
         Launched.in(home, BEFORE + "cd b; ", install("b"));
 

@@ -8,9 +8,9 @@ import holdfast.remote.session.Sessions;
 import java.util.Optional;
 
 /** Tests whether root's login can replace an administrator's account that a node lacks. */
-final class RootLogin {
+final class RootFallback {
 
-    private RootLogin() {}
+    private RootFallback() {}
 
     /** Returns why root cannot log in. A node that accepts passwords counts as usable, because {@code fix -k} prompts for one. */
     static Optional<String> obstacle(Sessions sessions, Target target) {
