@@ -100,7 +100,7 @@ record MemberLoginFix(List<Member<MemberLogins>> members, LoginCauses settings) 
             return Advice.onNode(
                     "on %s, test the configuration and start sshd; correct any line that the test names, and repeat. If sshd was already running, a firewall rejects the connection"
                             .formatted(target),
-                    "mkdir -p /run/sshd && sshd -t && systemctl start ssh");
+                    "mkdir -p /run/sshd && sshd -t && systemctl reset-failed ssh && systemctl start ssh");
         }
         if (settings.limitsUsers(login.from(), login.to())) {
             return Advice.holdfast(

@@ -196,7 +196,7 @@ final class MemberLoginTest {
         bench(new MemberLogin(), member("pve1", Map.of("pve2", refused)))
                 .fails("Connection refused")
                 .advising("on pve2, test the configuration and start sshd")
-                .advising("sshd -t && systemctl start ssh");
+                .advising("sshd -t && systemctl reset-failed ssh && systemctl start ssh");
     }
 
     @Test

@@ -58,7 +58,7 @@ final class MemberLoginRepairs extends RepairTable {
 
     @RepairRow(check = CHECK, fault = "connection-refused")
     void sshdWasRestartedWithATypo() {
-        cleanUp.run(node, "systemctl start ssh");
+        cleanUp.run(node, "systemctl reset-failed ssh; systemctl start ssh");
         cleanUp.restore(node, "", "/etc/ssh/sshd_config");
         node.sh("echo 'PasswordAuthentification no' >>/etc/ssh/sshd_config; ! systemctl restart ssh");
 

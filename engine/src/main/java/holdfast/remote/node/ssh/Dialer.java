@@ -7,7 +7,6 @@ import holdfast.remote.node.ssh.config.LocalEnd;
 import holdfast.remote.node.ssh.config.Timeouts;
 import java.io.IOException;
 import java.net.BindException;
-import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketException;
@@ -23,14 +22,13 @@ import java.util.function.Supplier;
 import org.apache.sshd.client.session.ClientSession;
 import org.apache.sshd.common.SshConstants;
 import org.apache.sshd.common.channel.exception.SshChannelOpenException;
-import org.jspecify.annotations.Nullable;
 
 /** Opens the transport to a host: resolves its name and tries its addresses, or uses a jump host or a command. */
 final class Dialer {
 
     private static final String AFTER_REFUSAL = "; if the port is right and no firewall rejects you, sshd is stopped."
-            + " On the host's console, run 'systemctl start ssh'. If that fails, correct the error that"
-            + " 'journalctl -u ssh -n 20' shows, and start it again";
+            + " On the host's console, run 'systemctl reset-failed ssh; systemctl start ssh'. If that fails, correct the error that"
+            + " 'journalctl -u ssh -n 20' shows, and repeat that";
 
     private final Resolver resolver;
     private final Duration limit;
@@ -140,12 +138,7 @@ final class Dialer {
                 "cannot connect to %s: %s%s",
                 host.alias(),
                 String.join("; ", tried),
-                isRefusal(last) ? AFTER_REFUSAL : "");
-    }
-
-    /** The JDK has one exception for a refusal and for the kernel's own timeout. */
-    private static boolean isRefusal(@Nullable Throwable failure) {
-        return failure instanceof ConnectException && Failures.reason(failure).contains("refused");
+                last != null && Failures.isRefusal(last) ? AFTER_REFUSAL : "");
     }
 
     /** Opens a session through the host's {@code ProxyCommand}, which resolves the name itself. */

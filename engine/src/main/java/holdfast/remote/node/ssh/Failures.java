@@ -13,6 +13,11 @@ final class Failures {
 
     private Failures() {}
 
+    /** MINA wraps the JDK's exception, and keeps its message. */
+    static boolean isRefusal(Throwable problem) {
+        return String.valueOf(problem.getMessage()).contains("Connection refused");
+    }
+
     static String reason(Throwable problem) {
         Throwable cause = problem;
         while ((cause instanceof ExecutionException || cause instanceof CompletionException)

@@ -348,7 +348,7 @@ class EmbeddedServerTest {
     void closedPortAndUnknownHostNameAreReported() throws Exception {
         NodeException refused = failure(options("x"), OpenSsh.freePort());
         assertThat(refused.phase()).isEqualTo(Phase.CONNECT);
-        assertThat(refused.why()).contains("connection refused");
+        assertThat(refused.why()).contains("connection refused", "systemctl start ssh");
         // Longer than a valid DNS label, so no name server is queried.
         String unknownName = "no-such-host-" + "x".repeat(60);
         try (SshConnector connector = SshConnector.of(options("x"))) {
