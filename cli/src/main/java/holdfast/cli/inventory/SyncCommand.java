@@ -443,8 +443,9 @@ final class SyncCommand implements Callable<Integer> {
 
     private boolean confirmsKeeping(Host host) {
         Prompts prompts = Prompts.of(terminal, !confirm.confirmation().needsPrompt());
-        String question = "Keep %s as a standalone node, instead of removing it from the inventory?";
-        return !prompts.enabled() || prompts.confirm(question.formatted(Clean.line(host.name(), TextSize.NAME)), true);
+        String question = "Keep %s as a standalone node, instead of removing it from the inventory?"
+                .formatted(Clean.line(host.name(), TextSize.NAME));
+        return !prompts.enabled() || prompts.confirm(question, true);
     }
 
     private boolean keepAsStandalone(Host host, SyncView view) {
