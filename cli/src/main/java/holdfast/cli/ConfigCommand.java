@@ -170,6 +170,7 @@ final class ConfigCommand implements Callable<Integer> {
             case USER -> "the SSH configuration, or your local name";
             case PRIVATE_KEY -> "the SSH agent and the SSH configuration";
             case SSH_CONFIG -> "~/.ssh/config, /etc/ssh/ssh_config";
+            case PROXY_JUMP -> "the inventory and the SSH configuration";
             case FORKS -> "automatic";
             case TIME_FACTOR -> "1";
             case STORE -> environment.state().resolve("history.db").toString();

@@ -12,7 +12,7 @@ final class OptionHints {
             "set SSH options in ~/.ssh/config, or with ansible_ssh_common_args in the inventory";
 
     private static final Map<String, String> OPTIONS = Map.ofEntries(
-            Map.entry("-J", "for a jump host, set ProxyJump in ~/.ssh/config; for Ansible's -J, use --ask-vault-pass"),
+            Map.entry("-J", "for a jump host, use --proxy-jump; for Ansible's -J, use --ask-vault-pass"),
             Map.entry("-o", "to write a report, use --report FORMAT=FILE; " + SSH_ARGUMENTS),
             Map.entry("--ssh-common-args", SSH_ARGUMENTS),
             Map.entry("--ssh-extra-args", SSH_ARGUMENTS),

@@ -1,5 +1,6 @@
 package holdfast.cli.init;
 
+import holdfast.base.text.Plural;
 import holdfast.cli.console.OutputFile;
 import holdfast.cli.console.Printer;
 import holdfast.cli.console.SafeText;
@@ -10,6 +11,8 @@ import holdfast.cli.inventory.MemberAddress;
 import holdfast.cli.inventory.MemberDiscovery;
 import holdfast.inventory.Inventory;
 import holdfast.inventory.discovery.Discovered;
+import holdfast.inventory.discovery.KeyCheck;
+import holdfast.remote.node.JumpRoute;
 import holdfast.remote.node.LoginFailure;
 import holdfast.remote.node.NodeException;
 import java.io.IOException;
@@ -62,20 +65,46 @@ record ClusterDiscovery(
         reader.ssh().confirmHostKeys(confirmsHostKeys);
         Optional<Discovered> found = fingerprints.isGiven()
                 ? reader.readConfirmed(member, resolves, fingerprints, projectKeys)
-                : reader.read(member, resolves);
+                : reader.readWithRoute(member, resolves);
         reader.ssh().confirmHostKeys(false);
         if (found.isPresent()) {
             Discovered cluster = found.get();
             Printer out = reader.screen().out();
             reader.show(cluster, out);
-            own.ifPresent(file -> out.line(
-                    reader.saveKeys(cluster, file, /* replaces= */ false).summary()));
+            own.map(file -> cluster.route().isPresent()
+                            ? reader.saveFreeKeys(cluster, file)
+                            : reader.saveKeys(cluster, file, /* replaces= */ false))
+                    .ifPresent(saved -> out.line(saved.summary()));
             out.line(reader.saveKeys(cluster, projectKeys, startsFile).summary());
+            cluster.route().ifPresent(route -> useRoute(route, startsFile));
+            warnOfUnreachable(cluster, out);
         } else if (!fingerprints.isGiven()
                 && errors.getLast().loginFailure().equals(Optional.of(LoginFailure.HOST_KEY_CHANGED))) {
             reader.screen().err().line(SafeText.block(OTHER_SITE));
         }
         return found;
+    }
+
+    private void useRoute(JumpRoute route, boolean hasWrittenAllKeys) {
+        reader.ssh().options.usePersonal(route);
+        if (hasWrittenAllKeys && Files.notExists(project.settings())) {
+            // This run has verified each of these keys, and the user's own can be those of another site.
+            reader.ssh().options.useHostKeys(() -> project.hostKeys(/* grantsTrust= */ true));
+        }
+    }
+
+    private static void warnOfUnreachable(Discovered cluster, Printer out) {
+        List<String> unreachable = cluster.members().stream()
+                .filter(member -> member.check().state() == KeyCheck.State.UNANSWERED && !member.isOffline())
+                .map(Discovered.Member::name)
+                .toList();
+        if (!unreachable.isEmpty()) {
+            out.line(
+                    "warning: %s cannot be reached from here, and init needs every member for a baseline.",
+                    Plural.list(unreachable, 6));
+            out.line(
+                    "  Correct the route and run init again. For another address, add: --force --address NODE=ADDRESS");
+        }
     }
 
     /** Returns the inventory of a project's first cluster. */

@@ -5,6 +5,7 @@ import holdfast.cli.settings.PersonalFile;
 import holdfast.cli.settings.Setting;
 import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
+import holdfast.remote.node.ssh.config.RouteOverrides;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -118,12 +119,21 @@ record SettingsWriter(InitContext init, Surveyed surveyed, Decided decided) {
                 && Settings.in(project.directory()).get(SettingKey.BECOME).isEmpty()) {
             personal.put(SettingKey.BECOME, "true");
         }
+        changedRoutes().ifPresent(routes -> personal.put(SettingKey.PROXY_JUMP, routes.text()));
         if (!personal.isEmpty()) {
             PersonalFile file = PersonalFile.of(project.settings());
             file.set(personal);
             init.out().line("wrote %s", file.file());
         }
         project.ignorePersonalFiles().ifPresent(file -> init.out().line("wrote %s", file));
+    }
+
+    private Optional<RouteOverrides> changedRoutes() {
+        RouteOverrides stored = surveyed.files().stored(SettingKey.PROXY_JUMP).stream()
+                .flatMap(text -> RouteOverrides.parse(text).stream())
+                .findFirst()
+                .orElse(RouteOverrides.NONE);
+        return Optional.of(init.ssh().options.routesToStore(stored)).filter(routes -> !routes.equals(stored));
     }
 
     /** Returns the user that this run has logged in as, unless the settings already have it. */

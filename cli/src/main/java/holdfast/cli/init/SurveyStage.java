@@ -116,6 +116,10 @@ final class SurveyStage {
         if (first.isEmpty()) {
             return Optional.empty();
         }
+        // One key for all logins would replace the keys of further clusters.
+        if (seeds.size() == 1) {
+            first.get().privateKey().ifPresent(file -> ssh.options.privateKey = file);
+        }
         List<YamlEditor.Leaf> before = init.writer().replaced(project.inventory());
         init.writer().write(project.inventory(), discovery().inventory(first.get()));
         project.recordSeed(seed.host());
@@ -192,6 +196,7 @@ final class SurveyStage {
                 .toList();
         String limit = InventoryChoice.limitFor(loaded, selection.pattern(), proxmox);
         announceLimit(limit, loaded, nodes);
+        new RouteAdvice(ssh, init.notices(), init.out()).print(proxmox);
         Surveyed.Task task = new Surveyed.SetUp(Map.of(SettingKey.LIMIT, limit), /* hasOnlyAddedClusters= */ false);
         return Optional.of(new Surveyed(
                 task,

@@ -27,6 +27,7 @@ final class DiscoveryView {
                 "%s, as reported by %s",
                 found.roster().cluster().map(name -> "  cluster " + name).orElse("  standalone node"),
                 found.roster().self());
+        found.route().ifPresent(route -> out.line("  through the jump host %s", route.shared()));
         int names = found.members().stream()
                 .mapToInt(member -> member.name().length())
                 .max()

@@ -20,6 +20,7 @@ import holdfast.remote.session.Sessions;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -30,13 +31,13 @@ public record MemberDiscovery(Connections ssh, AddressOption addresses, Notices 
 
     /** Returns the cluster, or reports why the member could not be read. */
     public Optional<Discovered> read(MemberAddress member) throws InterruptedException {
-        return read(member, error -> false);
+        return read(member, _ -> false, first -> discover(first, _ -> {}));
     }
 
-    /** Like {@link #read(MemberAddress)}, but tries again while {@code resolves} changes the login options. */
-    public Optional<Discovered> read(MemberAddress member, Predicate<NodeException> resolves)
+    /** Reads a cluster with its route, and tries again while {@code resolves} changes the login options. */
+    public Optional<Discovered> readWithRoute(MemberAddress member, Predicate<NodeException> resolves)
             throws InterruptedException {
-        return read(member, resolves, first -> discover(first, /* isConfirmed= */ false));
+        return read(member, resolves, first -> discover(first, Discovery::recordRoute));
     }
 
     /**
@@ -53,7 +54,10 @@ public record MemberDiscovery(Connections ssh, AddressOption addresses, Notices 
             throws InterruptedException {
         return read(member, resolves, first -> {
             pin(first, fingerprints, new HostKeyFile(projectKeys));
-            return discover(first, /* isConfirmed= */ true);
+            return discover(first, discovery -> {
+                discovery.recordRoute();
+                discovery.ignoreUsersKeys();
+            });
         });
     }
 
@@ -101,14 +105,12 @@ public record MemberDiscovery(Connections ssh, AddressOption addresses, Notices 
         }
     }
 
-    private Discovered discover(Target first, boolean isConfirmed) throws NodeException, InterruptedException {
+    private Discovered discover(Target first, Consumer<Discovery> setUp) throws NodeException, InterruptedException {
         try (Sessions sessions = ssh.sessions(List.of(), notices);
                 LiveProgress live = notices.progress().start(1)) {
             Discovery discovery = new Discovery(
                     sessions, sessions.connector().scanner().orElseThrow(), FORKS, live, addresses.byNode());
-            if (isConfirmed) {
-                discovery.ignoreUsersKeys();
-            }
+            setUp.accept(discovery);
             Discovered found = discovery.run(first);
             addresses.reportUnused(found, notices);
             return found;
@@ -125,6 +127,13 @@ public record MemberDiscovery(Connections ssh, AddressOption addresses, Notices 
 
     /** What was written to a file of host keys, and whether it has a different key for a member. */
     public record SavedKeys(String summary, boolean hasConflicts) {}
+
+    /** Adds those keys to the user's file for which it has no other. Behind jump hosts, two sites can share an address. */
+    public SavedKeys saveFreeKeys(Discovered found, OutputFile file) {
+        int added = new HostKeyFile(file).add(found.keyLines());
+        return new SavedKeys(
+                "added to %s: %s".formatted(file.file(), Plural.count(added, "key")), /* hasConflicts= */ false);
+    }
 
     /** Adds the keys to a file or replaces it, and reports conflicts. */
     public SavedKeys saveKeys(Discovered found, OutputFile file, boolean replaces) {

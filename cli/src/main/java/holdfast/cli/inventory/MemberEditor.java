@@ -1,6 +1,7 @@
 package holdfast.cli.inventory;
 
 import holdfast.base.problem.ProblemsException;
+import holdfast.base.yaml.Value;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.HostEntryFile;
 import holdfast.inventory.Host;
@@ -22,6 +23,8 @@ import java.util.function.Supplier;
 
 /** Adds and removes hosts in inventory files. An edit that has any other effect on the inventory is reverted. */
 record MemberEditor(Supplier<Inventory> reload) {
+
+    private static final String ROUTE = "ansible_ssh_common_args";
 
     /** Adds a host after the last of its siblings, in the groups that they all have. */
     void add(String name, Map<String, String> variables, List<Host> siblings) throws EditException {
@@ -56,6 +59,10 @@ record MemberEditor(Supplier<Inventory> reload) {
         host.access().user().ifPresent(user -> variables.put("ansible_user", Discovered.scalar(user)));
         host.access().port().ifPresent(port -> variables.put("ansible_port", Integer.toString(port)));
         host.access().become().ifPresent(become -> variables.put("ansible_become", become.toString()));
+        if (host.vars().get(ROUTE) instanceof Value.Scalar route
+                && !host.access().isSecret(ROUTE)) {
+            variables.put(ROUTE, Discovered.scalar(route.text()));
+        }
         variables.keySet().removeIf(name -> !own.entry().get(name).equals(Optional.of("")));
         host.vars().keySet().stream()
                 .filter(name -> name.matches("ring\\d_addr"))

@@ -205,6 +205,7 @@ public final class Connections {
                 .withTimeouts(timeouts)
                 .withAskPassword(options.askPassword)
                 .withHostKeys(options.hostKeys())
+                .withRoutes(options.routes())
                 .withProjectKeys(new ProjectKeys(options.projectHostKeys(), addresses, syncCommand()))
                 .withPrompter(prompter);
         Optional<Path> configuration = options.configuration();

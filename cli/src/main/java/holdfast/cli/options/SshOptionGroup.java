@@ -11,12 +11,15 @@ import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
 import holdfast.inventory.Host;
 import holdfast.inventory.Login;
+import holdfast.remote.node.JumpRoute;
 import holdfast.remote.node.ProjectKeyFile;
 import holdfast.remote.node.ssh.config.HostKeys;
+import holdfast.remote.node.ssh.config.RouteOverrides;
 import holdfast.remote.session.TimeFactor;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -102,6 +105,17 @@ public final class SshOptionGroup implements SettingsAware {
             description = "SSH configuration file to use instead of ~/.ssh/config")
     @Repeated(value = ValueKind.FILE, journal = Journal.UNDO, timer = true, hint = Hint.TARGET)
     private @Nullable Path sshConfig;
+
+    @Option(
+            names = "--proxy-jump",
+            paramLabel = "ROUTE",
+            description =
+                    "Connect through [USER@]HOST[:PORT], or directly with none, in place of the inventory's jump hosts")
+    @Repeated(journal = Journal.UNDO, timer = true, hint = Hint.TARGET)
+    private @Nullable String proxyJump;
+
+    /** The user's own form of each route that this run has written to an inventory. */
+    private final Map<String, String> personalRoutes = new LinkedHashMap<>();
 
     /** The user setting of the project that the inventory belongs to, once the hosts are known. */
     private Optional<String> inventoryUser = Optional.empty();
@@ -230,6 +244,39 @@ public final class SshOptionGroup implements SettingsAware {
                 .or(() -> recorded ? Optional.empty() : Settings.ofProcess().file(SettingKey.SSH_CONFIG));
     }
 
+    /** Returns the routes that replace those of the inventory. */
+    public RouteOverrides routes() {
+        return routesText()
+                .flatMap(RouteOverrides::parse)
+                .orElse(RouteOverrides.NONE)
+                .with(personalRoutes);
+    }
+
+    /** One project's route must not apply to the hosts of another. */
+    private Optional<String> routesText() {
+        return Optional.ofNullable(proxyJump)
+                .or(() -> recorded
+                        ? Optional.empty()
+                        : Settings.ofOwner(inventoryFiles)
+                                .get(SettingKey.PROXY_JUMP)
+                                .map(Setting::value));
+    }
+
+    /** Keeps the user's aliases and login names in effect for a route that is now in the inventory. */
+    public void usePersonal(JumpRoute route) {
+        personalRoutes.put(route.shared(), route.personal());
+    }
+
+    /** Returns the setting with which later runs take the routes of this one, given its present value. */
+    public RouteOverrides routesToStore(RouteOverrides stored) {
+        if (personalRoutes.isEmpty()) {
+            return Optional.ofNullable(proxyJump).flatMap(RouteOverrides::parse).orElse(stored);
+        }
+        Map<String, String> differing = new LinkedHashMap<>(personalRoutes);
+        differing.entrySet().removeIf(route -> route.getKey().equals(route.getValue()));
+        return stored.with(differing);
+    }
+
     /** Validates the options before any node is contacted. */
     public void validate() {
         if (timeout != null && (timeout < 1 || timeout > 600)) {
@@ -241,6 +288,9 @@ public final class SshOptionGroup implements SettingsAware {
         }
         requireReadable("--private-key", key().orElse(null));
         requireReadable("--ssh-config", configuration().orElse(null));
+        if (proxyJump != null && !SettingKey.PROXY_JUMP.accepts(proxyJump)) {
+            throw new UsageError("--proxy-jump: expected %s, not '%s'".formatted(RouteOverrides.FORMAT, proxyJump));
+        }
         if (user != null && !SettingKey.USER.accepts(user)) {
             throw new UsageError("--user: '" + user + "' is not a valid user name");
         }
@@ -270,6 +320,8 @@ public final class SshOptionGroup implements SettingsAware {
                 key(),
                 "--ssh-config",
                 configuration(),
+                "--proxy-jump",
+                routesText(),
                 "--project-known-hosts",
                 Optional.of(paths(projectHostKeys(), true)));
     }

@@ -250,6 +250,7 @@ record ScanArguments(List<ScanArguments.Word> words) {
                 SettingKey.USER,
                 SettingKey.KNOWN_HOSTS,
                 SettingKey.SSH_CONFIG,
+                SettingKey.PROXY_JUMP,
                 SettingKey.FORKS,
                 SettingKey.TIME_FACTOR,
                 SettingKey.VULNERABILITY_DATA,

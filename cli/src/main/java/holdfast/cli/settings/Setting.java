@@ -65,6 +65,7 @@ public record Setting(SettingKey key, List<String> values, Level level, String s
                     PROJECT_NAME,
                     USER,
                     BECOME,
+                    PROXY_JUMP,
                     FORKS,
                     TIME_FACTOR,
                     STORE,

@@ -1,5 +1,6 @@
 package holdfast.cli.settings;
 
+import holdfast.remote.node.ssh.config.RouteOverrides;
 import holdfast.remote.session.TimeFactor;
 import java.util.Arrays;
 import java.util.EnumSet;
@@ -27,6 +28,7 @@ public enum SettingKey {
     BECOME("--become", Form.SWITCH, true),
     KNOWN_HOSTS("--project-known-hosts", Form.FILE, false),
     SSH_CONFIG("--ssh-config", Form.FILE, false),
+    PROXY_JUMP("--proxy-jump", Form.ROUTES, true),
     PRIVATE_KEY("--private-key", Form.FILE, true),
     TEMPLATES("--templates", Form.FILE, false),
     CHECKS_DIR("--checks-dir", Form.FILES, false),
@@ -60,6 +62,7 @@ public enum SettingKey {
         SERIES("a name with letters, digits, dots, hyphens and slashes", false),
         PATTERN("a host pattern such as proxmox or \"pve:pbs\"", false),
         USER("a user name", false),
+        ROUTES(RouteOverrides.FORMAT, false),
         SWITCH("true or false", false),
         TEXT("a string", false),
         TEXTS("a string or a list of strings", true);
@@ -149,6 +152,7 @@ public enum SettingKey {
             // Without @FILE, whose path would depend on the working directory.
             case PATTERN -> !text.isBlank() && text.matches("[^@\\p{Cntrl}]+");
             case USER -> text.matches("[A-Za-z0-9_][A-Za-z0-9_.@\\\\-]{0,63}");
+            case ROUTES -> RouteOverrides.parse(text).isPresent();
             case SWITCH -> text.matches("(?i)true|false|yes|no");
             default -> true;
         };

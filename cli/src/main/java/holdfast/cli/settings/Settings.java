@@ -196,6 +196,13 @@ public final class Settings {
                 .toList();
     }
 
+    /** Returns the settings of the project that the first of these files belongs to, or else those of this process. */
+    public static Settings ofOwner(List<String> inventoryFiles) {
+        boolean hasNoProject =
+                inventoryFiles.isEmpty() || System.getProperty(PROPERTY, "").equals("none");
+        return hasNoProject ? ofProcess() : ofProcess().ownerOf(inventoryFiles.getFirst());
+    }
+
     private Settings ownerOf(String inventoryFile) {
         if (inventoryFile.contains(",") || hasInventoryFile(inventoryFile)) {
             return this;

@@ -404,7 +404,7 @@ final class SettingsReader {
                         case SOURCES -> text.contains(",") ? text : path(text, file);
                         case STORE -> text.startsWith("jdbc:") || text.equals("none") ? text : path(text, file);
                         case CHANNELS -> channel(text, file);
-                        case FORKS, FACTOR, SERIES, PATTERN, USER, SWITCH, TEXT, TEXTS -> text;
+                        case FORKS, FACTOR, SERIES, PATTERN, USER, ROUTES, SWITCH, TEXT, TEXTS -> text;
                     });
         } catch (InvalidPathException e) {
             problems.add(scalar.where(), "\"%s\" is not a valid path".formatted(Clean.line(text, TextSize.NAME)));

@@ -10,10 +10,12 @@ import holdfast.model.proxmox.ClusterKeys;
 import holdfast.model.proxmox.Membership;
 import holdfast.model.proxmox.NodeFacts;
 import holdfast.remote.node.HostKeyScanner;
+import holdfast.remote.node.JumpRoute;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Phase;
 import holdfast.remote.node.ScannedHostKeys;
 import holdfast.remote.node.Target;
+import holdfast.remote.probe.LoginUsed;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.ProbeCommand;
 import holdfast.remote.probe.Reading;
@@ -21,6 +23,8 @@ import holdfast.remote.probe.Source;
 import holdfast.remote.session.Parallel;
 import holdfast.remote.session.RootSession;
 import holdfast.remote.session.Sessions;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,12 +37,15 @@ import java.util.stream.Stream;
  */
 public final class Discovery {
 
+    private static final String NO_ADDRESS = "the node's address is unknown: the cluster has never seen it online";
+
     private final Sessions sessions;
     private final HostKeyScanner scanner;
     private final int forks;
     private final Progress progress;
     private final Map<String, String> addresses;
     private boolean ignoresUsersKeys;
+    private boolean recordsRoute;
 
     /**
      * Creates a discovery.
@@ -65,8 +72,13 @@ public final class Discovery {
         ignoresUsersKeys = true;
     }
 
+    /** Reaches all members through the jump hosts of the first, and records that route with them. */
+    public void recordRoute() {
+        recordsRoute = true;
+    }
+
     /** The first member's response, and how it was reached. */
-    private record FirstMember(Roster roster, String address, String user) {}
+    private record FirstMember(Roster roster, String address, LoginUsed login) {}
 
     /**
      * Reads the cluster from its member {@code first} and verifies every member's host keys.
@@ -79,9 +91,29 @@ public final class Discovery {
         OptionalInt port =
                 OptionalInt.of(scanner.endpoint(first, OptionalInt.empty()).port());
         List<Roster.Entry> entries = firstMember.roster().entries();
+        String self = firstMember.roster().self();
+        String user = firstMember.login().user();
+        Optional<JumpRoute> route = recordsRoute ? scanner.route(first) : Optional.empty();
         List<Discovered.Member> members = Parallel.map(
-                forks, entries, entry -> member(entry, firstMember.roster().self(), first, firstMember.user(), port));
-        return new Discovered(firstMember.roster(), firstMember.address(), firstMember.user(), members);
+                forks,
+                entries,
+                entry -> route.isPresent()
+                        ? behind(route.get(), entry, self, first, user, port)
+                        : member(entry, self, first, user, port));
+        return new Discovered(
+                firstMember.roster(), firstMember.address(), user, members, keyOfAlias(first, firstMember, members));
+    }
+
+    /** An {@code IdentityFile} for the alias that the user gave does not apply to the addresses in the inventory. */
+    private Optional<Path> keyOfAlias(Target first, FirstMember firstMember, List<Discovered.Member> members)
+            throws NodeException {
+        Optional<String> fingerprint = firstMember.login().key();
+        Optional<Discovered.Member> self = members.stream()
+                .filter(member -> member.name().equals(firstMember.roster().self()))
+                .findFirst();
+        return fingerprint.isEmpty() || self.isEmpty() || first.privateKey().isPresent()
+                ? Optional.empty()
+                : scanner.keyOnlyFor(first, first.at(self.get().host()), fingerprint.get());
     }
 
     /** Returns what one member has on record, without contacting the others. */
@@ -119,8 +151,7 @@ public final class Discovery {
                             Certificates.PROBE.read(source).then(Certificates::authority)));
             progress.reached(first.name(), Phase.DONE);
             return switch (roster) {
-                case Reading.Known<Roster>(var known) ->
-                    new FirstMember(known, session.address(), session.login().user());
+                case Reading.Known<Roster>(var known) -> new FirstMember(known, session.address(), session.login());
                 case Reading.Unknown<Roster>(var why) ->
                     throw new NodeException(
                             Phase.PROBE,
@@ -141,15 +172,67 @@ public final class Discovery {
             }
             return entry.address().isEmpty() && !self && !addresses.containsKey(entry.name())
                     ? new Discovered.Member(
-                            entry,
-                            entry.name(),
-                            Optional.empty(),
-                            KeyCheck.unreachable(
-                                    entry, "the node's address is unknown: the cluster has never seen it online"))
+                            entry, entry.name(), Optional.empty(), KeyCheck.unreachable(entry, NO_ADDRESS))
                     : compared(entry, self, first, user, port);
         } finally {
             progress.reached(entry.name(), Phase.DONE);
         }
+    }
+
+    /** Verifies a member at the first of its addresses that responds behind the jump hosts. */
+    private Discovered.Member behind(
+            JumpRoute route, Roster.Entry entry, String firstName, Target first, String user, OptionalInt port) {
+        List<Discovered.Member> attempts = new ArrayList<>();
+        for (String host : hostsBehindJump(entry, firstName, first)) {
+            attempts.add(through(route, entry, target(entry.name(), host, first, user), port));
+            if (attempts.getLast().check().state() != KeyCheck.State.UNANSWERED) {
+                break;
+            }
+        }
+        progress.reached(entry.name(), Phase.DONE);
+        if (attempts.isEmpty()) {
+            return new Discovered.Member(
+                    entry, entry.name(), Optional.empty(), KeyCheck.unreachable(entry, NO_ADDRESS), Optional.of(route));
+        }
+        KeyCheck.State last = attempts.getLast().check().state();
+        if (last != KeyCheck.State.VERIFIED && addresses.containsKey(entry.name())) {
+            // The address that the user has named can have another route, or none.
+            Discovered.Member asConfigured = member(entry, firstName, first, user, port);
+            if (asConfigured.check().state() == KeyCheck.State.VERIFIED) {
+                return asConfigured;
+            }
+        }
+        return last == KeyCheck.State.UNANSWERED ? attempts.getFirst() : attempts.getLast();
+    }
+
+    /** A jump host may reach the members only by their names, or the first one only at the address that the user gave. */
+    private List<String> hostsBehindJump(Roster.Entry entry, String firstName, Target first) {
+        String given = addresses.get(entry.name());
+        if (given != null) {
+            return List.of(given);
+        }
+        String name = first.host().replace(firstName, entry.name());
+        boolean hasName = entry.name().equals(firstName) || (first.host().contains(firstName) && jumps(first.at(name)));
+        return Stream.concat(entry.address().stream(), hasName ? Stream.of(name) : Stream.empty())
+                .distinct()
+                .toList();
+    }
+
+    private Discovered.Member through(JumpRoute route, Roster.Entry entry, Target named, OptionalInt port) {
+        String host = named.host();
+        Optional<HostKeyScanner.Endpoint> endpoint = Optional.empty();
+        KeyCheck check;
+        try {
+            // The inventory gets no alias, because other users do not have it.
+            endpoint = Optional.of(scanner.endpoint(named, port).withoutAlias());
+            host = endpoint.get().host();
+            Target routed = named.at(host).onPort(endpoint.get().port()).via(route.personal());
+            // Behind a jump host, the user's key for an address can belong to another site.
+            check = KeyCheck.of(entry, ignoringUsersKeys(routed, scanKeys(entry, routed, port)));
+        } catch (NodeException e) {
+            check = KeyCheck.unreachable(entry, e.why());
+        }
+        return new Discovered.Member(entry, host, endpoint, check, Optional.of(route));
     }
 
     /** Tunnels are often configured by name: if pve1.example.com has one and the addresses have none, try pve2.example.com. */
@@ -223,7 +306,11 @@ public final class Discovery {
     private ScannedHostKeys scanKeys(Roster.Entry entry, Target target, OptionalInt port) throws NodeException {
         ScannedHostKeys scanned =
                 scanner.scanKeys(target, port, KeyCheck.types(entry), phase -> progress.reached(entry.name(), phase));
-        return ignoresUsersKeys && scanner.pinnedKeys(target).isEmpty() ? scanned.withChangedAsUnknown() : scanned;
+        return ignoresUsersKeys ? ignoringUsersKeys(target, scanned) : scanned;
+    }
+
+    private ScannedHostKeys ignoringUsersKeys(Target target, ScannedHostKeys scanned) throws NodeException {
+        return scanner.pinnedKeys(target).isEmpty() ? scanned.withChangedAsUnknown() : scanned;
     }
 
     private boolean jumps(Target target) {

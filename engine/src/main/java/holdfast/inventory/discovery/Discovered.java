@@ -6,6 +6,8 @@ import holdfast.base.text.Plural;
 import holdfast.base.text.TextSize;
 import holdfast.remote.node.HostKey;
 import holdfast.remote.node.HostKeyScanner;
+import holdfast.remote.node.JumpRoute;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
@@ -26,8 +28,13 @@ import java.util.stream.Stream;
  * @param address the address of the member that was queried, such as {@code 192.0.2.1:22}
  * @param user the login user on that member
  * @param members in roster order
+ * @param privateKey the key of that login, if the SSH configuration names it only for the alias that the user gave
  */
-public record Discovered(Roster roster, String address, String user, List<Member> members) {
+public record Discovered(Roster roster, String address, String user, List<Member> members, Optional<Path> privateKey) {
+
+    public Discovered(Roster roster, String address, String user, List<Member> members) {
+        this(roster, address, user, members, Optional.empty());
+    }
 
     public Discovered {
         members = List.copyOf(members);
@@ -40,8 +47,19 @@ public record Discovered(Roster roster, String address, String user, List<Member
      * @param host the name or address to pass to ssh
      * @param endpoint the resolved endpoint; empty if its address is unknown
      * @param check the result of the verification
+     * @param route the jump hosts that the inventory is to name for it
      */
-    public record Member(Roster.Entry entry, String host, Optional<HostKeyScanner.Endpoint> endpoint, KeyCheck check) {
+    public record Member(
+            Roster.Entry entry,
+            String host,
+            Optional<HostKeyScanner.Endpoint> endpoint,
+            KeyCheck check,
+            Optional<JumpRoute> route) {
+
+        /** Creates a member that is reached as the user's SSH configuration says. */
+        public Member(Roster.Entry entry, String host, Optional<HostKeyScanner.Endpoint> endpoint, KeyCheck check) {
+            this(entry, host, endpoint, check, Optional.empty());
+        }
 
         /** The name of the node. */
         public String name() {
@@ -112,12 +130,16 @@ public record Discovered(Roster roster, String address, String user, List<Member
                 .count();
     }
 
-    /** The verified keys as lines of {@code known_hosts}. */
+    /** The route of the members that are behind a jump host. */
+    public Optional<JumpRoute> route() {
+        return members.stream().flatMap(member -> member.route().stream()).findFirst();
+    }
+
+    /** The verified keys of the members and their jump hosts, as lines of {@code known_hosts}. */
     public List<String> keyLines() {
-        return members.stream()
-                .flatMap(member -> member.keyLines().stream())
-                .distinct()
-                .toList();
+        Stream<String> ofMembers = members.stream().flatMap(member -> member.keyLines().stream());
+        Stream<String> ofJumpHosts = route().stream().flatMap(route -> route.keyLines().stream());
+        return Stream.concat(ofMembers, ofJumpHosts).distinct().toList();
     }
 
     /** Returns a complete {@code known_hosts} file: the verified keys, with comments on what was omitted and why. */
@@ -152,6 +174,8 @@ public record Discovered(Roster roster, String address, String user, List<Member
                             .formatted(member.name()));
             }
         }
+        route().ifPresent(route ->
+                route.keyLines().forEach(line -> text.append(line).append(" jump-host\n")));
         return text.toString();
     }
 
@@ -281,11 +305,23 @@ public record Discovered(Roster roster, String address, String user, List<Member
                         .map(name -> "    ansible_user: %s\n".formatted(scalar(name)))
                         .orElse("")
                 + (port == 22 ? "" : "    ansible_port: %d\n".formatted(port))
-                + (become ? "    ansible_become: true\n" : "");
+                + (become ? "    ansible_become: true\n" : "")
+                + commonRoute().map(route -> "    " + variable(route)).orElse("");
         text.append(scalar(renamed.apply(group()))).append(":\n");
         text.append(variables.isEmpty() ? "" : "  vars:\n" + variables).append("  hosts:\n");
         members.forEach(member -> host(text, member, renamed.apply(member.name()), port, hostUser, false));
         return text.toString();
+    }
+
+    /** Returns the route that is set once in the group's variables, so that it also applies to later members. */
+    private Optional<JumpRoute> commonRoute() {
+        boolean isCommon = roster.cluster().isPresent()
+                && members.stream().allMatch(member -> member.route().isPresent());
+        return route().filter(_ -> isCommon);
+    }
+
+    private static String variable(JumpRoute route) {
+        return "ansible_ssh_common_args: %s\n".formatted(scalar(route.sshArguments()));
     }
 
     /** Returns the port of most members, which is set once in the group's variables. */
@@ -342,6 +378,9 @@ public record Discovered(Roster roster, String address, String user, List<Member
         }
         if (become) {
             text.append(deeper).append("ansible_become: true\n");
+        }
+        if (commonRoute().isEmpty()) {
+            member.route().ifPresent(route -> text.append(deeper).append(variable(route)));
         }
         for (int ring = 0; ring < member.entry().rings().size(); ring++) {
             String address = member.entry().rings().get(ring);

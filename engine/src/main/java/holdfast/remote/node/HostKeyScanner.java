@@ -3,6 +3,7 @@ package holdfast.remote.node;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
@@ -49,7 +50,28 @@ public interface HostKeyScanner {
      * @param knownAs the name that ssh looks up in {@code known_hosts}, including the port unless it is 22
      * @param jumps whether the connection uses jump hosts or a {@code ProxyCommand}
      */
-    record Endpoint(String host, int port, String knownAs, boolean jumps) {}
+    record Endpoint(String host, int port, String knownAs, boolean jumps) {
+
+        /** Returns a host's name in known_hosts: in lower case, with the port unless it is 22. */
+        public static String nameOf(String host, int port) {
+            String lower = host.toLowerCase(Locale.ROOT);
+            return port == 22 ? lower : "[%s]:%d".formatted(lower, port);
+        }
+
+        /** Returns the endpoint without the user's {@code HostKeyAlias}, which other users do not have. */
+        public Endpoint withoutAlias() {
+            return new Endpoint(host, port, nameOf(host, port), jumps);
+        }
+    }
+
+    /**
+     * Logs in to the jump hosts of a target, and returns them. The result is empty if there are none, or if a
+     * {@code ProxyCommand} does more than name one.
+     */
+    Optional<JumpRoute> route(Target target) throws NodeException;
+
+    /** Returns the file of a key that the SSH configuration names for one target, if a login to another would not offer it. */
+    Optional<Path> keyOnlyFor(Target target, Target other, String fingerprint) throws NodeException;
 
     /**
      * Runs one key exchange per type and disconnects once the server has demonstrated possession of the key. No key is

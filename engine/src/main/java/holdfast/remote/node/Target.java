@@ -1,6 +1,7 @@
 package holdfast.remote.node;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -131,6 +132,26 @@ public record Target(
                 become,
                 local,
                 sshArguments,
+                secretArguments,
+                unusable,
+                sudoPassword,
+                keysOnly,
+                keys);
+    }
+
+    /** Returns the same login through jump hosts, given as a value of {@code ProxyJump}. */
+    public Target via(String route) {
+        List<String> arguments = new ArrayList<>(List.of("-o", "ProxyJump=" + route));
+        arguments.addAll(sshArguments);
+        return new Target(
+                name,
+                host,
+                port,
+                user,
+                privateKey,
+                become,
+                local,
+                arguments,
                 secretArguments,
                 unusable,
                 sudoPassword,

@@ -5,6 +5,7 @@ import holdfast.base.text.Glob;
 import holdfast.base.text.Reasons;
 import holdfast.base.text.Shell;
 import holdfast.base.text.TextSize;
+import holdfast.remote.node.HostKeyScanner;
 import holdfast.remote.node.ProjectKeyFile;
 import holdfast.remote.node.ScannedHostKeys;
 import holdfast.remote.node.ssh.config.HostKeys;
@@ -459,7 +460,7 @@ final class HostKeyVerifier {
     private List<KnownHosts.Entry> withoutPort(HostSettings host) throws UntrustedKeyException {
         return host.port() == 22 || host.hostKeyAlias().isPresent()
                 ? List.of()
-                : entries(host, HostSettings.knownHostsName(host.host(), 22));
+                : entries(host, HostKeyScanner.Endpoint.nameOf(host.host(), 22));
     }
 
     Optional<Pins> pins(HostSettings host) throws UntrustedKeyException {

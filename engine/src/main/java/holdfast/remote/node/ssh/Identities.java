@@ -262,6 +262,19 @@ final class Identities {
                 .toList();
     }
 
+    /** Returns the configured file of a key, if a login to the other host would not offer that key. */
+    Optional<Path> onlyFor(HostSettings host, HostSettings other, String fingerprint) {
+        boolean isOffered = usualKeys(other, other.identityFiles(), agent(other)).stream()
+                .limit(OFFER_LIMIT)
+                .anyMatch(identity -> identity.isAmong(Set.of(fingerprint)));
+        return isOffered
+                ? Optional.empty()
+                : candidates(host.identityFiles()).stream()
+                        .filter(candidate -> Blobs.fingerprint(candidate.key()).equals(fingerprint))
+                        .map(candidate -> candidate.file().path())
+                        .findFirst();
+    }
+
     private record Candidate(KeyFile file, PublicKey key) {}
 
     private List<Candidate> candidates(List<Path> keyFiles) {

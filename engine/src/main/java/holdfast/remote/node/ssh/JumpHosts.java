@@ -1,6 +1,9 @@
 package holdfast.remote.node.ssh;
 
 import holdfast.base.text.Shell;
+import holdfast.remote.node.HostKey;
+import holdfast.remote.node.HostKeyScanner;
+import holdfast.remote.node.JumpRoute;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Phase;
 import holdfast.remote.node.ssh.config.HostSettings;
@@ -11,6 +14,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.apache.sshd.client.session.ClientSession;
@@ -54,6 +59,40 @@ public final class JumpHosts {
         return last;
     }
 
+    /** Connects to the jump hosts of a host, and describes them; see {@link HostKeyScanner#route}. */
+    Optional<JumpRoute> routeTo(HostSettings target, SshConfigs configs)
+            throws NodeException, SshConfigException, InterruptedException {
+        List<HostSettings> chain = chain(target, configs);
+        if (chain.isEmpty() || !target.jumps().stream().allMatch(SshDestination::hasOnlyUserAndPort)) {
+            return Optional.empty();
+        }
+        List<JumpRoute.Hop> hops = new ArrayList<>();
+        for (int length = 1; length <= chain.size(); length++) {
+            Jump jump = through(chain.subList(0, length));
+            byte[] blob = Blobs.of(Blobs.plain(jump.session().getServerKey()));
+            Optional<HostKey> key = HostKey.of(Blobs.typeOf(blob), blob);
+            if (key.isEmpty()) {
+                return Optional.empty();
+            }
+            hops.add(new JumpRoute.Hop(jump.host().host(), jump.host().port(), key.get()));
+        }
+        List<String> personal = new ArrayList<>();
+        for (SshDestination hop : target.jumps()) {
+            personal.add(asProxyJump(hop, configs));
+        }
+        return Optional.of(new JumpRoute(hops, String.join(",", personal)));
+    }
+
+    /** A {@code ProxyCommand} can give the user and the port as options. */
+    private static String asProxyJump(SshDestination hop, SshConfigs configs)
+            throws SshConfigException, InterruptedException {
+        HostSettings actual = configs.resolve(hop);
+        HostSettings byName = configs.resolve(hop.bare());
+        Optional<String> user = actual.user().equals(byName.user()) ? hop.user() : Optional.of(actual.user());
+        OptionalInt port = actual.port() == byName.port() ? hop.port() : OptionalInt.of(actual.port());
+        return new SshDestination(hop.host(), user, port, hop.arguments(), hop.configFiles()).text();
+    }
+
     private Jump connected(List<HostSettings> route, @Nullable Jump via) throws NodeException, InterruptedException {
         HostSettings hop = route.getLast();
         CompletableFuture<Jump> mine = new CompletableFuture<>();
@@ -89,16 +128,27 @@ public final class JumpHosts {
         } catch (ExecutionException e) {
             if (e.getCause() instanceof NodeException problem) {
                 throw new NodeException(
-                        problem,
-                        Phase.CONNECT,
-                        "jump host %s: %s",
-                        hop.alias(),
-                        problem.getCause() instanceof LoginRefused refused && refused.needsSecondFactor
-                                ? secondFactor(hop)
-                                : problem.why());
+                        problem, Phase.CONNECT, "jump host %s: %s", hop.alias(), explained(problem, route));
             }
             throw new NodeException(e, Phase.CONNECT, "jump host %s: %s", hop.alias(), Failures.reason(e));
         }
+    }
+
+    private static String explained(NodeException problem, List<HostSettings> route) {
+        HostSettings hop = route.getLast();
+        if (!(problem.getCause() instanceof LoginRefused refused)) {
+            return problem.why();
+        }
+        if (refused.needsSecondFactor) {
+            return secondFactor(hop);
+        }
+        // The advice for a node's login names options that do not apply to a jump host.
+        String otherUser =
+                "to log in there as another user, set proxy_jump in holdfast.local.yml or HOLDFAST_PROXY_JUMP to USER@%s:%d"
+                        .formatted(hop.alias().contains(":") ? "[" + hop.alias() + "]" : hop.alias(), hop.port());
+        return hop.userConfigured() || route.size() > 1
+                ? problem.why()
+                : "%s; %s; to offer another key, add it to ssh-agent".formatted(refused.problem(), otherUser);
     }
 
     /** With {@code env}, the command is not replaced with the built-in client. */

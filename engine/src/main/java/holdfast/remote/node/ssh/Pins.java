@@ -38,10 +38,10 @@ record Pins(ProjectKeyFile file, String name, List<KnownHosts.Entry> entries) {
     static List<String> names(HostSettings host) {
         return Stream.of(
                         host.knownHostsName(),
-                        HostSettings.knownHostsName(host.host(), host.port()),
-                        HostSettings.knownHostsName(host.alias(), host.port()),
-                        HostSettings.knownHostsName(host.alias(), 22),
-                        HostSettings.knownHostsName(host.host(), 22))
+                        HostKeyScanner.Endpoint.nameOf(host.host(), host.port()),
+                        HostKeyScanner.Endpoint.nameOf(host.alias(), host.port()),
+                        HostKeyScanner.Endpoint.nameOf(host.alias(), 22),
+                        HostKeyScanner.Endpoint.nameOf(host.host(), 22))
                 .distinct()
                 .toList();
     }

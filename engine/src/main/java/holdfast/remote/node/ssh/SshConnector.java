@@ -7,6 +7,7 @@ import holdfast.remote.node.Connection;
 import holdfast.remote.node.Connector;
 import holdfast.remote.node.HostKey;
 import holdfast.remote.node.HostKeyScanner;
+import holdfast.remote.node.JumpRoute;
 import holdfast.remote.node.KeyChoice;
 import holdfast.remote.node.LoginFailure;
 import holdfast.remote.node.NodeException;
@@ -114,7 +115,7 @@ public final class SshConnector implements Connector, HostKeyScanner {
                         resolves(name, family, resolver, options.timeouts().resolve()),
                 new MatchCommands(options.environment(), options.timeouts().connect()),
                 once);
-        SshConfigs configs = new SshConfigs(options.configFiles(), context);
+        SshConfigs configs = new SshConfigs(options.configFiles(), context, options.routes());
         configs.readDefaults();
         return new SshConnector(options, resolver, configs, once);
     }
@@ -240,6 +241,17 @@ public final class SshConnector implements Connector, HostKeyScanner {
             HostSettings host = settings(target, defaultPort);
             return new Endpoint(host.host(), host.port(), host.knownHostsName(), host.isProxied());
         });
+    }
+
+    @Override
+    public Optional<JumpRoute> route(Target target) throws NodeException {
+        return configured(target, () -> jumps.routeTo(configs.resolve(target), configs));
+    }
+
+    @Override
+    public Optional<Path> keyOnlyFor(Target target, Target other, String fingerprint) throws NodeException {
+        return configured(
+                target, () -> identities.onlyFor(configs.resolve(target), configs.resolve(other), fingerprint));
     }
 
     @Override

@@ -7,6 +7,7 @@ import holdfast.remote.node.ssh.config.HostKeys;
 import holdfast.remote.node.ssh.config.HostSettings;
 import holdfast.remote.node.ssh.config.MatchCommands;
 import holdfast.remote.node.ssh.config.ProjectKeys;
+import holdfast.remote.node.ssh.config.RouteOverrides;
 import holdfast.remote.node.ssh.config.SshConfigContext;
 import holdfast.remote.node.ssh.config.SshConfigs;
 import holdfast.remote.node.ssh.config.SshEnvironment;
@@ -43,7 +44,7 @@ final class DialerTest {
         SshConfigContext around = new SshConfigContext(
                 environment, (name, family) -> false, new MatchCommands(environment, LIMIT), notice -> {});
         OptionalInt port = OptionalInt.of(server.getLocalPort());
-        return new SshConfigs(List.of(), around)
+        return new SshConfigs(List.of(), around, RouteOverrides.NONE)
                 .resolve(new Target("pve1", "127.0.0.1", port, Optional.empty(), Optional.empty(), false, false));
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import holdfast.remote.node.KeyChoice;
 import holdfast.remote.node.ssh.config.MatchCommands;
 import holdfast.remote.node.ssh.config.Prompter;
+import holdfast.remote.node.ssh.config.RouteOverrides;
 import holdfast.remote.node.ssh.config.SshConfigContext;
 import holdfast.remote.node.ssh.config.SshConfigs;
 import holdfast.remote.node.ssh.config.SshEnvironment;
@@ -77,7 +78,8 @@ final class IdentitiesTest {
         SshConfigs configs = new SshConfigs(
                 List.of(config),
                 new SshConfigContext(
-                        environment, (name, family) -> false, new MatchCommands(environment, Duration.ZERO), x -> {}));
+                        environment, (name, family) -> false, new MatchCommands(environment, Duration.ZERO), x -> {}),
+                RouteOverrides.NONE);
         List<String> notices = Collections.synchronizedList(new ArrayList<>());
         Identities identities =
                 new Identities(new CachingPrompter(Prompter.none()), notices::add, Duration.ofSeconds(hangs ? 1 : 30));

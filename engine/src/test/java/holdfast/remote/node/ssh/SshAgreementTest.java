@@ -6,6 +6,7 @@ import holdfast.base.text.Shell;
 import holdfast.remote.node.Target;
 import holdfast.remote.node.ssh.config.HostSettings;
 import holdfast.remote.node.ssh.config.MatchCommands;
+import holdfast.remote.node.ssh.config.RouteOverrides;
 import holdfast.remote.node.ssh.config.SshConfigContext;
 import holdfast.remote.node.ssh.config.SshConfigException;
 import holdfast.remote.node.ssh.config.SshConfigs;
@@ -72,7 +73,7 @@ class SshAgreementTest {
                 (name, family) -> false,
                 new MatchCommands(environment, Duration.ofSeconds(30)),
                 notice -> {});
-        SshConfigs configs = new SshConfigs(List.of(), around);
+        SshConfigs configs = new SshConfigs(List.of(), around, RouteOverrides.NONE);
         for (int i = 0; i < CASES; i++) {
             Case one = cases.get(i);
             Map<String, List<String>> expected = results.get(i);

@@ -1,9 +1,9 @@
 package holdfast.remote.node.ssh.config;
 
+import holdfast.remote.node.HostKeyScanner;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -117,16 +117,10 @@ public record HostSettings(
 
     /** The host's name in known_hosts. */
     public String knownHostsName() {
-        return hostKeyAlias.orElseGet(() -> knownHostsName(host, port));
+        return hostKeyAlias.orElseGet(() -> HostKeyScanner.Endpoint.nameOf(host, port));
     }
 
     public String login() {
         return user + "@" + alias;
-    }
-
-    /** Returns a host's name in known_hosts: in lower case, with the port unless it is 22. */
-    public static String knownHostsName(String host, int port) {
-        String lower = host.toLowerCase(Locale.ROOT);
-        return port == 22 ? lower : "[%s]:%d".formatted(lower, port);
     }
 }

@@ -68,6 +68,12 @@ record SshArguments(
                 notes);
     }
 
+    SshArguments startingWith(SshConfigLine first) {
+        List<SshConfigLine> all = new ArrayList<>(settings);
+        all.addFirst(first);
+        return new SshArguments(all, configFiles, operands, forward, notes);
+    }
+
     SshArguments withNotes(List<String> others) {
         return new SshArguments(settings, configFiles, operands, forward, others);
     }

@@ -23,6 +23,7 @@ public final class SshConfigs {
 
     private final List<Path> defaultFiles;
     private final SshConfigContext context;
+    private final RouteOverrides routes;
     private final Map<List<Path>, Outcome<SshConfig>> configs = new ConcurrentHashMap<>();
     private final Map<List<String>, Outcome<SshArguments>> arguments = new ConcurrentHashMap<>();
 
@@ -31,7 +32,8 @@ public final class SshConfigs {
      *
      * @param defaultFiles the files for targets whose arguments have no {@code -F}
      */
-    public SshConfigs(List<Path> defaultFiles, SshConfigContext context) {
+    public SshConfigs(List<Path> defaultFiles, SshConfigContext context, RouteOverrides routes) {
+        this.routes = routes;
         this.defaultFiles = defaultFiles;
         this.context = context;
     }
@@ -80,7 +82,7 @@ public final class SshConfigs {
                 target.host(),
                 target.user(),
                 target.port(),
-                target.secretArguments() ? given.withProxyCommandAt(SECRET_PLACE) : given,
+                routes.applyTo(target.secretArguments() ? given.withProxyCommandAt(SECRET_PLACE) : given),
                 given.configFiles().orElse(defaultFiles)));
     }
 

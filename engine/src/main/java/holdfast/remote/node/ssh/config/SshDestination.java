@@ -49,6 +49,17 @@ public record SshDestination(
                 configFiles));
     }
 
+    /** Whether {@code ProxyJump} can express the destination. One from a {@code ProxyCommand} can have any option. */
+    public boolean hasOnlyUserAndPort() {
+        return arguments.configFiles().isEmpty()
+                && arguments.settings().stream().allMatch(line -> line.keyword().matches("user|port"));
+    }
+
+    /** Returns the destination with nothing but its name. */
+    public SshDestination bare() {
+        return new SshDestination(host, Optional.empty(), OptionalInt.empty(), SshArguments.NONE, configFiles);
+    }
+
     /** The destination in {@code ProxyJump} syntax. */
     public String text() {
         String name = port.isPresent() && host.indexOf(':') >= 0 ? "[" + host + "]" : host;

@@ -15,6 +15,7 @@ import java.util.function.Consumer;
  * @param prompter prompts the user
  * @param environment the process environment
  * @param notices receives each distinct warning about ignored or skipped items once, on any thread
+ * @param routes the routes that replace those of the inventory
  */
 public record SshOptions(
         List<Path> configFiles,
@@ -24,7 +25,8 @@ public record SshOptions(
         boolean askPassword,
         Prompter prompter,
         SshEnvironment environment,
-        Consumer<String> notices) {
+        Consumer<String> notices,
+        RouteOverrides routes) {
 
     public SshOptions {
         configFiles = List.copyOf(configFiles);
@@ -40,7 +42,8 @@ public record SshOptions(
                 false,
                 Prompter.none(),
                 environment,
-                notices);
+                notices,
+                RouteOverrides.NONE);
     }
 
     /** The files that ssh reads without {@code -F}. */
@@ -49,26 +52,37 @@ public record SshOptions(
     }
 
     public SshOptions withConfigFiles(List<Path> files) {
-        return new SshOptions(files, hostKeys, projectKeys, timeouts, askPassword, prompter, environment, notices);
+        return new SshOptions(
+                files, hostKeys, projectKeys, timeouts, askPassword, prompter, environment, notices, routes);
     }
 
     public SshOptions withHostKeys(HostKeys mode) {
-        return new SshOptions(configFiles, mode, projectKeys, timeouts, askPassword, prompter, environment, notices);
+        return new SshOptions(
+                configFiles, mode, projectKeys, timeouts, askPassword, prompter, environment, notices, routes);
     }
 
     public SshOptions withTimeouts(Timeouts limits) {
-        return new SshOptions(configFiles, hostKeys, projectKeys, limits, askPassword, prompter, environment, notices);
+        return new SshOptions(
+                configFiles, hostKeys, projectKeys, limits, askPassword, prompter, environment, notices, routes);
     }
 
     public SshOptions withAskPassword(boolean enabled) {
-        return new SshOptions(configFiles, hostKeys, projectKeys, timeouts, enabled, prompter, environment, notices);
+        return new SshOptions(
+                configFiles, hostKeys, projectKeys, timeouts, enabled, prompter, environment, notices, routes);
     }
 
     public SshOptions withPrompter(Prompter other) {
-        return new SshOptions(configFiles, hostKeys, projectKeys, timeouts, askPassword, other, environment, notices);
+        return new SshOptions(
+                configFiles, hostKeys, projectKeys, timeouts, askPassword, other, environment, notices, routes);
     }
 
     public SshOptions withProjectKeys(ProjectKeys keys) {
-        return new SshOptions(configFiles, hostKeys, keys, timeouts, askPassword, prompter, environment, notices);
+        return new SshOptions(
+                configFiles, hostKeys, keys, timeouts, askPassword, prompter, environment, notices, routes);
+    }
+
+    public SshOptions withRoutes(RouteOverrides own) {
+        return new SshOptions(
+                configFiles, hostKeys, projectKeys, timeouts, askPassword, prompter, environment, notices, own);
     }
 }

@@ -132,7 +132,7 @@ class SshArgumentsTest {
                 environment, (name, family) -> false, new MatchCommands(environment, Duration.ZERO), x -> {});
         Files.createDirectories(home.resolve(".ssh"));
         Path file = Files.writeString(home.resolve(".ssh/config"), "Host pve1\nProxyCommand " + command);
-        SshConfigs configs = new SshConfigs(List.of(file), around);
+        SshConfigs configs = new SshConfigs(List.of(file), around, RouteOverrides.NONE);
         HostSettings host = configs.resolve(OpenSsh.target("pve1", 0));
         if (jump == null) {
             assertThat(host.jumps()).isEmpty();

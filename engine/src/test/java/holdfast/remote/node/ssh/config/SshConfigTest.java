@@ -436,7 +436,7 @@ class SshConfigTest {
                 },
                 new MatchCommands(environment, limit),
                 notices::add);
-        SshConfigs configs = new SshConfigs(List.of(home.resolve(".ssh/config")), around);
+        SshConfigs configs = new SshConfigs(List.of(home.resolve(".ssh/config")), around, RouteOverrides.NONE);
         configs.readDefaults();
         return configs;
     }
