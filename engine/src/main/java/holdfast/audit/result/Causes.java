@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -46,6 +47,10 @@ public final class Causes {
             "cluster.links",
             "cluster.partition",
             "network.mtu");
+
+    /** The checks that fail while a member reaches no other. */
+    private static final Set<String> OF_ISOLATION =
+            Set.of("cluster.links", "cluster.margin", "cluster.partition", QUORUM, "cluster.votes");
 
     /** The keys that repeat a policy value instead of naming a fault. */
     private static final Set<String> POLICY_KEYS = Set.of("allowed", "max-days", "warn-days");
@@ -133,12 +138,42 @@ public final class Causes {
                             .findFirst()
                     : Optional.empty();
         }
+        Optional<Finding> wrongKey = OF_ISOLATION.contains(finding.check()) ? wrongKey(others) : Optional.empty();
+        if (wrongKey.isPresent()) {
+            return wrongKey;
+        }
         return finding.causes().isEmpty()
                 ? Optional.empty()
                 : others.stream()
                         .filter(other -> isCausedBy(finding.check(), other.check())
                                 && other.causes().containsAll(finding.causes()))
                         .findFirst();
+    }
+
+    /**
+     * Returns the failure that reports another corosync key for exactly the members that are cut off. No repair of the
+     * network could then help.
+     */
+    public static Optional<Finding> wrongKey(List<Finding> ofCluster) {
+        Set<String> isolated = openValues(ofCluster, "cluster.links", "isolated");
+        Set<String> absent = openValues(ofCluster, "cluster.votes", "missing-member");
+        Set<String> withOtherKey = openValues(ofCluster, "cluster.config", "no-rejoin").stream()
+                .filter(fault -> fault.endsWith(" KEY"))
+                .map(fault -> fault.split(" ", 2)[0])
+                .collect(Collectors.toSet());
+        boolean explainsAll = !isolated.isEmpty() && isolated.equals(withOtherKey) && isolated.containsAll(absent);
+        return ofCluster.stream()
+                .filter(finding -> explainsAll && finding.check().equals("cluster.config"))
+                .findFirst();
+    }
+
+    private static Set<String> openValues(List<Finding> findings, String check, String key) {
+        List<FaultEntry> faults = findings.stream()
+                .filter(finding -> finding.check().equals(check) && finding.status() == Finding.Status.FAIL)
+                .flatMap(finding -> finding.basis().open().stream())
+                .map(FaultEntry::ofSubject)
+                .toList();
+        return Set.copyOf(values(faults, key));
     }
 
     /**

@@ -3,7 +3,9 @@ package holdfast.audit.result;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.audit.check.FaultEntry;
+import holdfast.audit.check.Severity;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class CausesTest {
@@ -52,6 +54,38 @@ final class CausesTest {
         assertThat(causes("host.boots", List.of("hostname-differs=pve9", "sshd-config-invalid=")))
                 .isEmpty();
         assertThat(causes("sshd.break-glass", List.of("no-key=ops"))).isEmpty();
+    }
+
+    @Test
+    void otherCorosyncKeyExplainsOnlyTheIsolationOfItsMember() {
+        Finding config = failure("cluster.config", "no-rejoin pve3 KEY");
+        Finding quorum = failure("cluster.quorum", "no-quorum pve3");
+        Finding votes = failure("cluster.votes", "missing-member pve3");
+        Finding links = failure("cluster.links", "isolated pve3");
+
+        assertThat(Causes.causeOf(quorum, List.of(config, quorum, votes, links)))
+                .contains(config);
+        assertThat(Causes.causeOf(quorum, List.of(config, quorum, failure("cluster.links", "isolated pve2"))))
+                .isEmpty();
+        assertThat(Causes.causeOf(
+                        quorum, List.of(config, quorum, links, failure("cluster.votes", "missing-member pve4"))))
+                .isEmpty();
+        assertThat(Causes.causeOf(quorum, List.of(failure("cluster.config", "no-rejoin pve3 VERSION"), quorum, links)))
+                .isEmpty();
+    }
+
+    private static Finding failure(String check, String fault) {
+        return new Finding(
+                check,
+                "",
+                Severity.HIGH,
+                Finding.Status.FAIL,
+                "",
+                Finding.Observation.NONE,
+                Finding.Repair.NONE,
+                Optional.empty(),
+                "",
+                Basis.of(List.of(fault), List.of(), List.of()));
     }
 
     private static List<String> causes(String check, List<String> entries) {
