@@ -12,13 +12,14 @@ final class RootFallback {
 
     private RootFallback() {}
 
-    /** Returns why root cannot log in. A node that accepts passwords counts as usable, because {@code fix -k} prompts for one. */
+    /** Returns why root cannot log in. Without {@code -k}, a node that accepts passwords counts as usable, because {@code fix -k} prompts for one. */
     static Optional<String> obstacle(Sessions sessions, Target target) {
         try (RootSession _ = sessions.open(target.asRoot())) {
             return Optional.empty();
         } catch (NodeException e) {
             Optional<LoginRefused> refusal = LoginRefused.of(e);
-            return refusal.filter(LoginRefused::acceptsPassword).isPresent()
+            return refusal.filter(refused -> refused.acceptsPassword() && !refused.triedPassword())
+                            .isPresent()
                     ? Optional.empty()
                     : Optional.of(refusal.map(LoginRefused::problem).orElse(e.why()));
         }
