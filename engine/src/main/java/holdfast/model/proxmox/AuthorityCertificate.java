@@ -43,16 +43,17 @@ public record AuthorityCertificate(CaIdentity identity, String item) {
     private static final Set<String> UNLISTED_EXTENSIONS = Set.of("2.5.29.14", "2.5.29.35", "2.5.29.15", "2.5.29.19");
 
     /** Only the identity, which a scan needs before it evaluates the node. */
-    public static final Probe<Optional<CaIdentity>> IDENTITY =
-            Probe.command(Certificates.NAME, Certificates.COMMAND, Certificates.LIMIT, output -> {
-                Sections sections = Sections.parse(output.stdout());
-                // The last section shows that the output is complete.
-                return sections.section("pveproxy-ssl.key")
-                        .flatMap(_ -> sections.text("pve-root-ca.pem")
-                                .then(AuthorityCertificate::parse)
-                                .toOptional())
-                        .map(AuthorityCertificate::identity);
-            });
+    public static final Probe<Optional<CaIdentity>> IDENTITY = Probe.command(
+                    Certificates.NAME, Certificates.COMMAND, Certificates.LIMIT, output -> {
+                        Sections sections = Sections.parse(output.stdout());
+                        // The last section shows that the output is complete.
+                        return sections.section("pveproxy-ssl.key")
+                                .flatMap(_ -> sections.text("pve-root-ca.pem")
+                                        .then(AuthorityCertificate::parse)
+                                        .toOptional())
+                                .map(AuthorityCertificate::identity);
+                    })
+            .withSources("The cluster's CA: `/etc/pve/pve-root-ca.pem`");
 
     /** Whether the node is known to have the private key of this certificate. */
     public static final Probe<Boolean> HAS_PRIVATE_KEY = Probe.attempt(CertificateKeys.PROBE)
