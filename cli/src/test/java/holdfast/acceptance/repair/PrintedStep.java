@@ -21,10 +21,16 @@ record PrintedStep(List<String> places, String instruction, String command) {
     private static final Pattern MESSAGE_OF_PLACES =
             Pattern.compile(" {4}(?:([\\w.-]+(?:, [\\w.-]+)*): .*|and \\d+ other messages? on (.*);.*)");
 
+    /** Unless holdfast is in the PATH, its commands start with the launcher's path. */
+    private static final Pattern LAUNCHER =
+            Pattern.compile("(?<= )\\S*/holdfast (?=(?:fix|inventory|policy|quorum|scan)\\b)");
+
     /** Reads the steps of all failures in their order. */
     static List<PrintedStep> parse(String console, List<String> nodeNames) {
         List<PrintedStep> steps = new ArrayList<>();
-        List<String> lines = console.lines().toList();
+        List<String> lines = console.lines()
+                .map(line -> LAUNCHER.matcher(line).replaceFirst("holdfast "))
+                .toList();
         List<String> places = List.of();
         // The names before an entry's messages replace those of its heading, and of the steps above.
         List<String> ofMessages = new ArrayList<>();
