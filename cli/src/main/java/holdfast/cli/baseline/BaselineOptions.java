@@ -23,8 +23,7 @@ public final class BaselineOptions {
     @Option(
             names = "--propose-baseline",
             paramLabel = "FILE",
-            description =
-                    "Write a baseline to FILE that accepts what this scan finds, or only what this fix or undo changes")
+            description = "Write a baseline to FILE that accepts what this scan finds, or only what this run changes")
     @NotRepeated
     private @Nullable Path proposal;
 

@@ -71,7 +71,7 @@ public final class ProjectBaseline {
         return write(proposal.get(), old -> approval.with(changed, ConfigFindings.returnedAccess(run)), notices);
     }
 
-    /** Like {@link #afterUndo}, and also records the results that have improved between the two scans. */
+    /** Like {@link #afterChanges}, and also records the results that have improved between the two scans. */
     @CheckReturnValue
     public boolean afterFix(
             Scan.Result before,
@@ -92,7 +92,7 @@ public final class ProjectBaseline {
      * @return false if it could not be written
      */
     @CheckReturnValue
-    public boolean afterUndo(List<ConfigChange> changes, List<Assignment> nodes, Notices notices) {
+    public boolean afterChanges(List<ConfigChange> changes, List<Assignment> nodes, Notices notices) {
         return afterChange(new ChangeApproval(changes, nodes, Map.of())::addTo, notices);
     }
 

@@ -280,7 +280,7 @@ public final class UndoCommand implements Callable<Integer> {
                         ? ExitCode.INCOMPLETE
                         : plan.refusals().isEmpty() && !isRootClosed ? ExitCode.OK : ExitCode.NEGATIVE));
         boolean isSaved = fixing.confirmation().isDryRun()
-                || baseline.afterUndo(done.configChanges(), in.nodes(), fleet.notices());
+                || baseline.afterChanges(done.configChanges(), in.nodes(), fleet.notices());
         return report.finish(
                 done,
                 result,

@@ -6,6 +6,8 @@ import holdfast.base.text.Shell;
 import holdfast.base.yaml.TextFile;
 import holdfast.cli.arguments.Arguments;
 import holdfast.cli.arguments.NotRepeated;
+import holdfast.cli.baseline.BaselineOptions;
+import holdfast.cli.console.PipelineJob;
 import holdfast.cli.console.ProgramName;
 import holdfast.cli.console.SafeText;
 import holdfast.cli.console.UsageError;
@@ -84,6 +86,9 @@ public final class AccessOffboardCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // injected by picocli
     private AccessChangeOptions options;
 
+    @Mixin
+    private BaselineOptions baseline = new BaselineOptions();
+
     @Spec
     @SuppressWarnings("NullAway.Init") // injected by picocli
     private CommandSpec spec;
@@ -112,7 +117,9 @@ public final class AccessOffboardCommand implements Callable<Integer> {
         linuxUsers.forEach(name -> person.append(" --linux-user ").append(Shell.word(name)));
         sshKeys.forEach(key -> person.append(" --ssh-key ").append(Shell.word(key)));
         NextCommands next = new NextCommands(
-                Shell.word(ProgramName.asTyped()),
+                arguments -> PipelineJob.isRunning()
+                        ? PipelineJob.command(arguments)
+                        : Shell.word(ProgramName.asTyped()) + " " + arguments,
                 person.toString(),
                 Arguments.typed(spec).targets().quoted(),
                 Arguments.typed(spec).targets().without("--limit").quoted());
@@ -123,7 +130,7 @@ public final class AccessOffboardCommand implements Callable<Integer> {
                         Share.parse("100%"),
                         /* endsAccess= */ true,
                         reviewed ? Optional.empty() : Optional.of(next.again("--reviewed")))
-                .run(spec, options);
+                .run(spec, options, Optional.of(baseline));
         List<String> outside = options.access.inventory.outside();
         if (!outside.isEmpty()) {
             options.environment

@@ -4,6 +4,8 @@ import holdfast.audit.query.AccessPoll;
 import holdfast.audit.scan.Progress;
 import holdfast.base.problem.ExitCode;
 import holdfast.cli.access.AccessOptions;
+import holdfast.cli.baseline.BaselineOptions;
+import holdfast.cli.baseline.ProjectBaseline;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Operator;
 import holdfast.cli.console.Terminal;
@@ -47,11 +49,18 @@ record AccessOperation(
         String command, AccessChange change, Share maxFail, boolean endsAccess, Optional<String> accept) {
 
     int run(CommandSpec spec, AccessChangeOptions options) throws InterruptedException {
+        return run(spec, options, Optional.empty());
+    }
+
+    /** With {@code baselineOptions}, the confirmed changes are added to the project's baseline file. */
+    int run(CommandSpec spec, AccessChangeOptions options, Optional<BaselineOptions> baselineOptions)
+            throws InterruptedException {
         AccessOptions access = options.access;
         Terminal screen = options.environment.terminal();
         options.confirmation().requireTerminal(screen, "apply the changes");
         Notices notices = new Notices(options.environment, access.screen.quiet);
         List<Host> hosts = access.hosts();
+        Optional<ProjectBaseline> baseline = baselineOptions.map(given -> given.open(access.inventory.options.sources));
         return access.ssh.on(hosts, notices, (sessions, nodes, progress) -> {
             try (JournaledRun run = new JournaledRun(
                     new FleetContext(
@@ -70,7 +79,7 @@ record AccessOperation(
                 if (!options.confirmation().isDryRun() && !plan.targets().isEmpty()) {
                     view.announce(plan, accept.isPresent());
                 }
-                return apply(run, options, plan, nodes, view);
+                return apply(run, options, plan, nodes, view, baseline);
             }
         });
     }
@@ -87,7 +96,8 @@ record AccessOperation(
             AccessChangeOptions options,
             AccessPlan plan,
             List<Assignment> nodes,
-            AccessChangeView view)
+            AccessChangeView view,
+            Optional<ProjectBaseline> baseline)
             throws InterruptedException {
         FleetContext fleet = run.fleet();
         int forks = options.access.forks.reads();
@@ -107,7 +117,10 @@ record AccessOperation(
             }
             int code = ExitCode.combine(verified, code(left, done, accept.isPresent()));
             view.remaining(left, accept);
-            return run.finish(code, archive);
+            boolean isSaved = options.confirmation().isDryRun()
+                    || baseline.isEmpty()
+                    || baseline.get().afterChanges(done.configChanges(), nodes, fleet.notices());
+            return run.finish(isSaved ? code : ExitCode.withUnsavedResult(code), archive);
         }
     }
 

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Records the results that a fix has improved, so that a later relapse is drift. It never accepts a new failure, or
+ * Records the results that a fix has improved, so that a later relapse is drift, and those that are waived. It never accepts a new failure, or
  * a further fault of the same severity, because another administrator can have caused that during the fix.
  */
 public final class FixApproval {
@@ -66,10 +66,11 @@ public final class FixApproval {
                     .isPresent();
             // The policy that the fix has applied can also have ended a check, as after a revert.
             boolean isNotRequired = finding.has(SkipReason.NOT_CONFIGURED);
-            if ((hasChanged || isNotRequired)
-                    && fleet.checks().contains(check)
-                    && ScanApproval.isRecordable(finding)
-                    && (isReduced || result.isWithin(known))) {
+            boolean hasWaiver = !finding.basis().waivers().isEmpty();
+            boolean isImproved = (hasChanged || isNotRequired || hasWaiver) && (isReduced || result.isWithin(known));
+            // The policy has approved a waived result. Otherwise it would clutter the diff of the next approval.
+            boolean isWaived = finding.status() == Finding.Status.WAIVED;
+            if ((isImproved || isWaived) && fleet.checks().contains(check) && ScanApproval.isRecordable(finding)) {
                 results.put(check, result);
             }
         }

@@ -128,6 +128,7 @@ public record Offboarding(Principal user, LinuxRemoval linux, NextCommands next,
         plan.followUps()
                 .addAll(PastChanges.of(user, polled, cluster, plan.skipped().keySet(), sessions, next));
         notes.addAll(linux.notFound(user, cluster));
+        plan.followUps().addAll(jumpHosts(cluster, sessions));
         // A pam user cannot log in once its Linux account has expired, but its tokens still work.
         List<Principal> pamUsers = linux.accounts().stream()
                 .map(name -> Principal.user(name + "@pam"))
@@ -171,6 +172,17 @@ public record Offboarding(Principal user, LinuxRemoval linux, NextCommands next,
                 found,
                 keys,
                 config.user(user.id()).map(UserConfig.User::email).orElse(""));
+    }
+
+    /** A person who can log in to a jump host still reaches the nodes' web interface and SSH port from there. */
+    private static List<FollowUp> jumpHosts(WritableCluster cluster, Sessions sessions) {
+        return sessions.connector().scanner().stream()
+                .flatMap(scanner -> cluster.members().stream()
+                        .flatMap(member -> scanner.jumpHostsOf(member.node().target()).stream()))
+                .distinct()
+                .map(host -> FollowUp.notExamined(
+                        "the jump host %s; remove the person's account and keys there too".formatted(host)))
+                .toList();
     }
 
     /** Lists the other users that may belong to the same person. */

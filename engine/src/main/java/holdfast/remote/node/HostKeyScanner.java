@@ -29,6 +29,9 @@ public interface HostKeyScanner {
         return SshFiles.NONE;
     }
 
+    /** Returns the names or addresses of a target's jump hosts, without connecting. A secret one is not named. */
+    List<String> jumpHostsOf(Target target);
+
     /** Returns those of a target and its jump hosts that have no login name, and therefore get the local user's. */
     default List<String> hostsWithoutUser(Target target) {
         return List.of();

@@ -26,8 +26,9 @@ final class FixApprovalTest {
         List<String> words = List.of(text.split(" "));
         String first = words.getFirst().toUpperCase(Locale.ROOT);
         List<String> faults = words.subList(1, words.size());
-        Finding.Status status = faults.isEmpty() ? Finding.Status.valueOf(first) : Finding.Status.FAIL;
-        Severity severity = faults.isEmpty() ? Severity.HIGH : Severity.valueOf(first);
+        boolean startsWithStatus = faults.isEmpty() || first.equals("WAIVED");
+        Finding.Status status = startsWithStatus ? Finding.Status.valueOf(first) : Finding.Status.FAIL;
+        Severity severity = startsWithStatus ? Severity.HIGH : Severity.valueOf(first);
         return new Finding(
                 CHECK,
                 "",
@@ -77,6 +78,9 @@ final class FixApprovalTest {
             pass,          skip,           skip,         skip
             pass,          pass,           low intruder, pass
             pass,          high a b,       high a,       pass
+            high a,        waived a,       waived a,     waived a
+            unknown,       waived a,       waived a,     waived a
+            waived a,      high a,         high a,       waived a
             """)
     void onlyWhatTheFixHasImprovedIsProposed(String approved, String before, String after, String proposed) {
         assertThat(FixApproval.of(baseline(approved), scan(before), scan(after)))

@@ -28,7 +28,7 @@ class RemainingKeysTest {
                         new LinuxRemoval(List.of("ann"), named),
                         List.of("ann"),
                         true,
-                        new NextCommands("holdfast", " ann@pam", "", ""))
+                        new NextCommands("holdfast "::concat, " ann@pam", "", ""))
                 .followUps().stream()
                         .filter(one -> one.kind() != FollowUp.Kind.NOT_EXAMINED)
                         .map(one -> one.kind() + " " + one.command().replace("holdfast access offboard ann@pam ", ""))

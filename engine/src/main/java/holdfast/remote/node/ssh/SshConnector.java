@@ -315,6 +315,20 @@ public final class SshConnector implements Connector, HostKeyScanner {
         }
     }
 
+    @Override
+    public List<String> jumpHostsOf(Target target) {
+        try {
+            return configured(
+                    target,
+                    () -> JumpHosts.chain(configs.resolve(target), configs).stream()
+                            .map(jump -> target.secretArguments() ? "of " + target.name() : jump.host())
+                            .toList());
+        } catch (NodeException e) {
+            // The login reports this for its host.
+            return List.of();
+        }
+    }
+
     private static List<Path> existing(List<Path> files) {
         return files.stream().filter(Files::isRegularFile).toList();
     }
