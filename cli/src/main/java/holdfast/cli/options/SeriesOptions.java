@@ -34,16 +34,21 @@ public final class SeriesOptions {
         return !sources.isEmpty() || series != null;
     }
 
-    /** Returns the series of the options or the settings; empty if neither names one. */
-    public Optional<Series> wanted() {
-        List<String> inventory = !sources.isEmpty()
+    /** Returns the inventory of the option or the settings. */
+    public List<String> inventory() {
+        return !sources.isEmpty()
                 ? sources
                 : Settings.ofProcess()
                         .get(SettingKey.INVENTORY)
                         .map(Setting::sources)
                         .orElse(List.of());
+    }
+
+    /** Returns the series of the options or the settings; empty if neither names one. */
+    public Optional<Series> wanted() {
         return Optional.ofNullable(series)
                 .map(Series::parse)
-                .or(() -> Optional.of(inventory).filter(list -> !list.isEmpty()).map(RunIdentity::seriesOf));
+                .or(() ->
+                        Optional.of(inventory()).filter(list -> !list.isEmpty()).map(RunIdentity::seriesOf));
     }
 }

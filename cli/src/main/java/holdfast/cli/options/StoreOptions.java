@@ -90,6 +90,11 @@ public final class StoreOptions {
         return chosen().equals(NONE);
     }
 
+    /** Whether the history is on a database server, which other machines can use too. */
+    public boolean isShared() {
+        return chosen().startsWith("jdbc:");
+    }
+
     /** Whether the database was specified explicitly. */
     public boolean named() {
         return !chosen().isEmpty();

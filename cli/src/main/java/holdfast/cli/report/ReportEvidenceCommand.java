@@ -1,11 +1,13 @@
 package holdfast.cli.report;
 
 import holdfast.audit.framework.Framework;
+import holdfast.audit.query.RecordsPoll;
 import holdfast.audit.result.Series;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Plural;
 import holdfast.cli.arguments.Arguments;
 import holdfast.cli.arguments.NotRepeated;
+import holdfast.cli.baseline.BaselineFile;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Operator;
@@ -14,9 +16,12 @@ import holdfast.cli.console.ProgramName;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
 import holdfast.cli.options.CheckSources;
+import holdfast.cli.options.Connections;
 import holdfast.cli.options.DateOrDuration;
+import holdfast.cli.options.ForksOption;
 import holdfast.cli.options.FrameworkOption;
 import holdfast.cli.options.HeadingOptions;
+import holdfast.cli.options.InventoryLoader;
 import holdfast.cli.options.RunIdentity;
 import holdfast.cli.options.SeriesOptions;
 import holdfast.cli.options.StoreOptions;
@@ -47,8 +52,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "evidence",
         sortOptions = false,
-        description =
-                "Export the scans, failures, waivers and changes of a period for an audit, without contacting a node.",
+        description = "Export the scans, failures, waivers and changes of a period for an audit.",
         exitCodeList = {
             "0:the archive was written",
             "1:the archive was written unsigned, because the history failed its verification",
@@ -56,7 +60,7 @@ import picocli.CommandLine.Option;
         },
         footer = {
             "",
-            "The archive has a page, CSV tables and a manifest. It contains host and account names. See docs/guides/audit.md.",
+            "The archive has a page, CSV tables and a manifest. It contains host and account names. Only --from-nodes contacts the nodes. See docs/guides/audit.md.",
             "",
             "Examples:",
             "  holdfast report evidence --from 2026-01-01 -o evidence.zip",
@@ -97,6 +101,12 @@ final class ReportEvidenceCommand implements Callable<Integer> {
     @NotRepeated
     private @Nullable Path key;
 
+    @Option(
+            names = "--from-nodes",
+            description = "List the runs that the nodes have a record of, and that the history lacks")
+    @NotRepeated
+    private boolean readsNodes;
+
     @Mixin
     private FrameworkOption frameworks = new FrameworkOption();
 
@@ -112,6 +122,9 @@ final class ReportEvidenceCommand implements Callable<Integer> {
     @Mixin
     private StoreOptions options;
 
+    @Mixin
+    private Connections ssh;
+
     private final Environment environment;
 
     ReportEvidenceCommand(Environment environment) {
@@ -119,7 +132,7 @@ final class ReportEvidenceCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() {
+    public Integer call() throws InterruptedException {
         Period period = period();
         OutputFile file = new OutputFile("--output", output).check(force);
         Optional<EvidenceArchive.Signer> signer = Optional.ofNullable(key).map(ManifestSigner::new);
@@ -147,6 +160,14 @@ final class ReportEvidenceCommand implements Callable<Integer> {
         } catch (JournalException e) {
             throw new UsageError(e.why());
         }
+        Notices notices = new Notices(environment, false);
+        if (readsNodes) {
+            evidence.compareWith(nodeRecords(notices));
+        } else if (!options.isShared()
+                && BaselineFile.ofInventory(fleet.inventory()).isPresent()) {
+            // A project with a baseline file is usually changed by a pipeline or a team.
+            evidence.noteUncompared();
+        }
         Export export = new Export(
                 environment.now(),
                 RunIdentity.attribution(environment, List.of()).operator() + " on " + Operator.machine(),
@@ -160,7 +181,6 @@ final class ReportEvidenceCommand implements Callable<Integer> {
                 .terminal()
                 .out()
                 .line("wrote %s (%s): %s", output, signs ? "signed" : "not signed", evidence.summary());
-        Notices notices = new Notices(environment, false);
         evidence.omissions().forEach(notices);
         if (!verification.intact()) {
             notices.error(
@@ -171,6 +191,17 @@ final class ReportEvidenceCommand implements Callable<Integer> {
                                     options.typed()));
         }
         return verification.intact() ? ExitCode.OK : ExitCode.NEGATIVE;
+    }
+
+    private RecordsPoll nodeRecords(Notices notices) throws InterruptedException {
+        ssh.options.validate();
+        InventoryLoader inventory = new InventoryLoader(environment);
+        inventory.options.sources = fleet.sources;
+        int forks = new ForksOption().reads();
+        return ssh.on(
+                inventory.selectMembers(notices),
+                notices,
+                (sessions, nodes, progress) -> RecordsPoll.query(sessions, nodes, forks, progress));
     }
 
     /** Days after today are cut off, because they would count as gaps. */

@@ -1,5 +1,6 @@
 package holdfast.output.evidence;
 
+import holdfast.audit.query.RecordsPoll;
 import holdfast.audit.result.Run;
 import holdfast.audit.result.Series;
 import holdfast.audit.result.TrendPoint;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** What the history and the journals hold about one fleet during a period. */
@@ -63,6 +65,8 @@ public final class Evidence {
 
     private static final DateTimeFormatter RUN_TIME =
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
+
+    private static final int MAX_NAMED_RUNS = 200;
 
     final Selection selection;
     final Period period;
@@ -196,7 +200,7 @@ public final class Evidence {
                 Optional.of(ChangingRun.of(journals.read(summary.id()), run != null, changes))
                         .filter(change -> !change.targets().isEmpty())
                         .ifPresent(changes::add);
-            } else {
+            } else if (run == null || !isOfAnotherProject(run)) {
                 others.add(summary.id());
             }
         }
@@ -205,7 +209,7 @@ public final class Evidence {
         for (StoredRun run : stored.values()) {
             if (selection.includes(run.series()) || isInventory(run.series().fleet())) {
                 foreign.add(ChangingRun.of(run));
-            } else {
+            } else if (!isOfAnotherProject(run)) {
                 others.add(run.id());
             }
         }
@@ -220,6 +224,11 @@ public final class Evidence {
                     "The content, reason and outcome of %s are missing. Their journals are on another machine, deleted or corrupt."
                             .formatted(Plural.count(foreign.size(), "change")));
         }
+    }
+
+    /** A project's series has a name. One that is a path can be this fleet's in another checkout. */
+    private boolean isOfAnotherProject(StoredRun run) {
+        return Stream.of(run.series().fleet(), selection.fleet()).allMatch(name -> name.matches("\\w[^,]*"));
     }
 
     /** A scan stores its inventory as it was typed, and a journal has the absolute path. */
@@ -278,6 +287,37 @@ public final class Evidence {
 
     long count(Day day) {
         return Stream.of(days).filter(day::equals).count();
+    }
+
+    /** Notes the runs of the period that the nodes have a record of, and that the archive lacks. */
+    public void compareWith(RecordsPoll recorded) {
+        Set<String> included = new HashSet<>();
+        changes.forEach(change -> included.add(change.run()));
+        fleet.scans.forEach(scan -> included.add(scan.id()));
+        Map<String, String> lacking = new TreeMap<>();
+        recorded.nodes().stream()
+                .flatMap(node -> node.records().stream())
+                .filter(run -> !included.contains(run.run()))
+                .filter(run -> started(run.run()).filter(period::contains).isPresent())
+                .forEach(run ->
+                        lacking.put(run.run(), "%s (%s by %s)".formatted(run.run(), run.command(), run.operator())));
+        if (!lacking.isEmpty()) {
+            omissions.add(
+                    "The nodes have records of %s that this history lacks, so the results here can be outdated: %s."
+                            .formatted(
+                                    Plural.count(lacking.size(), "run"),
+                                    Plural.list(lacking.values(), MAX_NAMED_RUNS)));
+        }
+        if (!recorded.unread().isEmpty()) {
+            omissions.add("The records of %s could not be read, so further runs may be missing."
+                    .formatted(Plural.list(recorded.unread().keySet(), 10)));
+        }
+    }
+
+    /** Notes that other machines may have changed the fleet. */
+    public void noteUncompared() {
+        omissions.add(
+                "This history has only the runs of one machine, and was not compared with the nodes' records (--from-nodes).");
     }
 
     /** A line for the operator. */
