@@ -15,9 +15,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
+import org.yaml.snakeyaml.representer.Representer;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -29,10 +31,11 @@ final class PipelineFilesTest {
 
     private static final String RECORDER = """
             #!/bin/sh
-            [ "$1" != config ] || exit 0
+            [ "$1" != config ] || exec echo "${HOLDFAST_STORE:-}"
             { echo "$*"; cat marker "${ANSIBLE_VAULT_PASSWORD_FILE:-/dev/null}"; ssh-add -l; env; } >"$HOME/call" 2>&1
             while [ $# -gt 0 ]; do
                 [ "$1" != --out ] || [ "$CODE" = 2 ] || echo plan >"$2"
+                [ "$1" != --warnings-out ] || printf %s "${WARNING:-}" >"$2"
                 shift
             done
             exit "$CODE"
@@ -71,8 +74,24 @@ final class PipelineFilesTest {
     }
 
     private static JsonNode read(String file) throws IOException {
-        String text = Files.readString(DEPLOY.resolve(file)).replace("!reference ", "");
-        return JsonMapper.shared().valueToTree(new Yaml(new SafeConstructor(new LoaderOptions())).load(text));
+        return read(file, "");
+    }
+
+    /** Reads a pipeline as GitLab includes it for a project. */
+    private static JsonNode read(String file, String project) throws IOException {
+        String text = Files.readString(DEPLOY.resolve(file))
+                .replaceFirst("(?s).*\\n---\\n", "")
+                .replace("$[[ inputs.project ]]", project)
+                .replace("$[[ inputs.runner ]]", "fleet");
+        LoaderOptions options = new LoaderOptions();
+        options.setMaxAliasesForCollections(100);
+        return JsonMapper.shared()
+                .valueToTree(new Yaml(
+                                new SafeConstructor(options),
+                                new Representer(new DumperOptions()),
+                                new DumperOptions(),
+                                options)
+                        .load(text));
     }
 
     @ParameterizedTest
@@ -126,7 +145,10 @@ final class PipelineFilesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"gitlab/.gitlab-ci.yml, plan canary apply undo-plan undo scan", "sharded/gitlab.yml, scan"})
+    @CsvSource({
+        "gitlab/.gitlab-ci.yml, plan canary apply undo-plan undo offboard-plan offboard scan evidence",
+        "sharded/gitlab.yml, scan"
+    })
     void gitlabRunsProtectedJobsOnlyOnTheFleetsRunner(String file, String withSecrets) throws IOException {
         JsonNode pipeline = read(file);
         List<String> inEnvironment = new ArrayList<>();
@@ -159,7 +181,8 @@ final class PipelineFilesTest {
         JsonNode workflow = read(file);
         JsonNode job = workflow.path("jobs").path(name);
         assertThat(job.toString()).contains("secrets.SSH_KEY");
-        assertThat(job.path("environment").asString("")).isEqualTo("fleet");
+        assertThat(job.path("environment").asString(""))
+                .matches("fleet|.*format\\('\\{0}/fleet', matrix.project\\) \\|\\| 'fleet' }}");
         assertThat(job.at("/runs-on/group").asString("")).isEqualTo("fleet");
         assertThat(workflow.toString().replace(job.toString(), "")).doesNotContain("secrets.");
     }
@@ -174,25 +197,77 @@ final class PipelineFilesTest {
     @Test
     void gitlabChangesNodesOnlyInManualJobsThatNeverOverlap() throws IOException {
         JsonNode pipeline = read("gitlab/.gitlab-ci.yml");
-        for (String job : List.of("canary", "apply", "undo")) {
-            assertThat(pipeline.get(job).get("rules").findValuesAsString("when"))
-                    .containsExactly("manual");
-            assertThat(pipeline.get(job).get("extends").asString()).isEqualTo(".change");
+        for (String job : List.of("canary", "apply", "undo", "offboard")) {
+            JsonNode change = pipeline.get(job);
+            assertThat(change.get("rules")
+                            .valueStream()
+                            .map(rule -> rule.path("when").asString("")))
+                    .containsOnly("never", "manual");
+            assertThat(change.at("/environment/action").asString()).isEqualTo("start");
+            assertThat(change.at("/resource_group").asString()).isEqualTo("fleet");
+            assertThat(change.at("/artifacts/access").asString()).isEqualTo("developer");
         }
-        assertThat(pipeline.at("/.change/extends").asString()).isEqualTo(".fleet");
-        assertThat(pipeline.at("/.fleet/resource_group").asString()).isNotEmpty();
-        assertThat(pipeline.at("/.fleet/artifacts/access").asString()).isEqualTo("developer");
+    }
+
+    @Test
+    void gitlabJobsOfAProjectUseOnlyItsEnvironmentAndItsOtherJobs() throws IOException {
+        JsonNode pipeline = read("gitlab/.gitlab-ci.yml", "acme/");
+        List<String> jobs = pipeline.propertyNames().stream()
+                .filter(name -> pipeline.get(name).has("script"))
+                .toList();
+
+        assertThat(jobs).hasSize(11).allSatisfy(name -> {
+            JsonNode job = pipeline.get(name);
+            assertThat(name).startsWith("acme/");
+            assertThat(job.at("/variables/FLEET_PROJECT").asString()).isEqualTo("acme/");
+            assertThat(job.at("/environment/name").asString("acme/fleet")).isEqualTo("acme/fleet");
+            assertThat(job.get("needs").valueStream().map(need -> need.isString() ? need : need.get("job")))
+                    .allMatch(need -> jobs.contains(need.asString()));
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"plan, 6, 10", "apply, 0, 10", "apply, 4, 4", "canary, 0, 0"})
+    void warningEndsTheLogAndKeepsTheNextJobPossible(String job, String ofHoldfast, String ofJob) throws Exception {
+        Files.writeString(checkout.resolve("plan.json"), "plan");
+
+        assertThat(run(
+                        Map.of("CODE", ofHoldfast, "CANARY", "pve1", "WARNING", "ben has access\n"),
+                        "holdfast-job " + job))
+                .startsWith(ofJob + " ")
+                .endsWith("holdfast-job: warning: ben has access\n");
+    }
+
+    @Test
+    void channelOfAPipelineForSeveralProjectsIsAnAdditionalOne() throws Exception {
+        run(Map.of("HOLDFAST_NOTIFY", "mail=ops"), "holdfast-job scan");
+        assertThat(home.resolve("call")).content().contains("HOLDFAST_NOTIFY=mail=ops\n");
+
+        Map<String, String> several = Map.of("HOLDFAST_NOTIFY", "mail=ops", "FLEET_PROJECT", "site/");
+        assertThat(run(several, "holdfast-job scan")).startsWith("2").contains("site/ has no holdfast.yml");
+        run(several, "touch site/holdfast.yml && holdfast-job scan");
+        assertThat(home.resolve("call")).content().contains("HOLDFAST_NOTIFY=+mail=ops\n");
+    }
+
+    @Test
+    void evidenceCoversOneMonthOfASharedHistory() throws Exception {
+        assertThat(run(Map.of("EVIDENCE", "2028-02"), "holdfast-job evidence"))
+                .startsWith("2")
+                .contains("HOLDFAST_STORE");
+
+        run(Map.of("EVIDENCE", "2028-02", "HOLDFAST_STORE", "jdbc:postgresql://db/holdfast"), "holdfast-job evidence");
+        assertThat(home.resolve("call")).content().contains("--from 2028-02-01 --to 2028-02-29 --from-nodes");
     }
 
     @Test
     void githubTakesNoFileOfTheProjectFromAnArtifact() throws Exception {
         JsonNode steps = read("github/holdfast.yml").at("/jobs/fleet/steps");
         Path download =
-                Files.createDirectory(checkout.resolve(steps.at("/2/with/path").asString()));
+                Files.createDirectory(checkout.resolve(steps.at("/5/with/path").asString()));
         Files.writeString(download.resolve("plan.json"), "plan");
         Files.writeString(download.resolve("ansible.cfg"), "[ssh_connection]");
 
-        assertThat(run(Map.of(), steps.at("/3/run").asString())).startsWith("0");
+        assertThat(run(Map.of(), steps.at("/6/run").asString())).startsWith("0");
         assertThat(checkout.toFile().list()).containsExactlyInAnyOrder(".git", "site", "plan.json");
     }
 

@@ -77,6 +77,9 @@ public record TypedCommand(
         if (arguments.isEmpty()) {
             return command.text();
         }
+        if (PipelineJob.isRunning()) {
+            return PipelineJob.inPlaceOf(command.arguments());
+        }
         if (command.equals(Advice.INIT)) {
             return program + " init" + initOptions().quoted();
         }

@@ -6,6 +6,7 @@ import holdfast.audit.result.Run;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Plural;
 import holdfast.cli.arguments.Arguments;
+import holdfast.cli.console.PipelineJob;
 import holdfast.cli.console.PolicyAdvice;
 import holdfast.cli.console.SafeText;
 import holdfast.cli.console.Terminal;
@@ -217,7 +218,8 @@ final class ChangeReport {
                 screen.out()
                         .line(
                                 "  to try again after you have resolved the cause: %s",
-                                SafeText.uncut(typed.line(typed.arguments())));
+                                SafeText.uncut(
+                                        PipelineJob.isRunning() ? "retry this job" : typed.line(typed.arguments())));
             }
         }
     }

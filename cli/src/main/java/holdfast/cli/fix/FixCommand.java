@@ -13,6 +13,7 @@ import holdfast.cli.baseline.BaselineOptions;
 import holdfast.cli.baseline.ProjectBaseline;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
+import holdfast.cli.console.PipelineJob;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.history.Archive;
@@ -36,6 +37,7 @@ import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
 import holdfast.inventory.Login;
 import holdfast.inventory.ansible.AnsibleConfig;
+import holdfast.model.policy.Policy;
 import holdfast.operation.fix.FixRequest;
 import holdfast.operation.fix.FixWorkflow;
 import holdfast.operation.fix.apply.InterruptedRun;
@@ -50,6 +52,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -201,13 +204,14 @@ public final class FixCommand implements Callable<Integer> {
         sources.ignored(inventory.options.sources).forEach(notes);
         sources.validate(hosts, notices);
 
+        UnaryOperator<Policy> adjusted = policyAdjustment();
+
         // Run the workflow.
         try (Sessions sessions = ssh.sessions(hosts, notices);
                 JournaledRun run = new JournaledRun(
                         new FleetContext(spec, screen, notices, inventory, ssh, store, hosts, sessions), "fix")) {
             List<Assignment> nodes = recorded.resolveKeys(ssh.assignments(read, notices, notes)).stream()
-                    .map(node ->
-                            revoke ? new Assignment(node.target(), node.policy().revokingInUse()) : node)
+                    .map(node -> new Assignment(node.target(), adjusted.apply(node.policy())))
                     .toList();
             FixRequest request = new FixRequest(
                     loaded,
@@ -234,6 +238,15 @@ public final class FixCommand implements Callable<Integer> {
                 return fix(run, archive, request, registry, saved, settled, files);
             }
         }
+    }
+
+    /** A job without a shared history plans with the results that the scheduled scan will have on such a runner. */
+    private UnaryOperator<Policy> policyAdjustment() {
+        boolean lacksHistory = PipelineJob.isRunning() && !store.isShared();
+        return policy -> {
+            Policy revoking = revoke ? policy.revokingInUse() : policy;
+            return lacksHistory ? revoking.withoutHistory() : revoking;
+        };
     }
 
     /** Keeps the order of the inventory, in which the dry run has read these hosts. */
@@ -318,7 +331,7 @@ public final class FixCommand implements Callable<Integer> {
         }
         List<Outcome> earlier =
                 settled.stream().map(InterruptedRun.Settled::outcome).toList();
-        int code = console.finish(result, earlier, selection, reconcile, files);
+        int code = console.finish(result, earlier, selection, reconcile, files, baseline.file());
         List<ConfigChange> configChanges = new ArrayList<>();
         settled.forEach(change -> configChanges.addAll(change.configChanges()));
         configChanges.addAll(result.applied().done().configChanges());

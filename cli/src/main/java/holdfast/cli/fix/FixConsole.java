@@ -11,6 +11,8 @@ import holdfast.audit.scan.Scan;
 import holdfast.base.problem.ExitCode;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
+import holdfast.cli.baseline.BaselineFile;
+import holdfast.cli.console.PipelineJob;
 import holdfast.cli.console.PolicyAdvice;
 import holdfast.cli.console.ProgramName;
 import holdfast.cli.history.Archive;
@@ -107,7 +109,7 @@ record FixConsole(
     public String retryCommand(Scan.Result scan) {
         // Nothing can be resumed if --limit left out the member that is down, or if a saved plan lacks it.
         if (unreachable(scan).isEmpty() || review.hasSavedPlan()) {
-            return ProgramName.asTyped() + " fix";
+            return PipelineJob.command("fix");
         }
         return ProgramName.asTyped() + " fix --resume " + (fixing.confirmation().isDryRun() ? "RUN" : run.id());
     }
@@ -206,7 +208,8 @@ record FixConsole(
             List<Outcome> resumed,
             CheckSelection selection,
             ReconcileOptions reconcile,
-            List<ReportFile> files)
+            List<ReportFile> files,
+            Optional<BaselineFile> baseline)
             throws InterruptedException {
         FleetContext fleet = run.fleet();
         Shown shown = fixed.applied();
@@ -248,6 +251,10 @@ record FixConsole(
         shown.saved().ifPresent(fleet.notices());
         savedPlan.filter(plan -> !shown.differs()).ifPresent(plan -> plan.rest().forEach(fleet.notices()));
         shown.ansible().apply(shown.confirmed()).notices().forEach(fleet.notices());
+        if (review.hasSavedPlan()) {
+            ClosingWarnings warnings = new ClosingWarnings(result, done.plan(), baseline);
+            review.report(review.out != null ? warnings.ofPlan() : warnings.ofApply(), fleet.notices());
+        }
         return code;
     }
 

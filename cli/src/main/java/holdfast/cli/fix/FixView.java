@@ -4,6 +4,7 @@ import holdfast.audit.scan.Alias;
 import holdfast.base.text.AdviceLayout;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
+import holdfast.cli.console.PipelineJob;
 import holdfast.cli.console.Printer;
 import holdfast.cli.console.ProgramName;
 import holdfast.cli.console.SafeText;
@@ -84,7 +85,8 @@ public final class FixView {
         String unknown = unconfirmed(outcomes, false);
         if (!unknown.isEmpty()) {
             out.line("unknown:     %s", SafeText.uncut(unknown));
-            out.line("to find out: %s undo %s --check", ProgramName.asTyped(), run);
+            String query = PipelineJob.preventsUndo() ? "history " + run : "undo %s --check".formatted(run);
+            out.line("to find out: %s", SafeText.uncut(PipelineJob.command(query)));
         }
         boolean isAllKnown = lost.isEmpty() && unknown.isEmpty();
         if (isAllKnown || outcomes.stream().anyMatch(outcome -> outcome.state() == State.APPLIED)) {
@@ -95,7 +97,9 @@ public final class FixView {
         if (!unchanged.isEmpty()) {
             out.line("%s%s", undoing ? "not undone:  " : "not changed: ", SafeText.uncut(unchanged));
         }
-        out.line("%s%s", undoing ? "to redo:     " : "to undo:     ", undo(run, outcomes));
+        if (!PipelineJob.preventsUndo()) {
+            out.line("%s%s", undoing ? "to redo:     " : "to undo:     ", undo(run, outcomes));
+        }
         List<TargetPlan> applied = outcomes.stream()
                 .filter(outcome -> outcome.state() == State.APPLIED)
                 .map(Outcome::plan)
@@ -105,8 +109,8 @@ public final class FixView {
                         .flatMap(plan -> plan.access().nodes().stream())
                         .anyMatch(node -> !node.grants().isEmpty())) {
             out.line(
-                    "to check:    %s %s   (the restored access may contradict the policy)",
-                    ProgramName.asTyped(), SafeText.uncut(scanAfterUndo.orElseThrow()));
+                    "to check:    %s   (the restored access may contradict the policy)",
+                    SafeText.uncut(PipelineJob.command(scanAfterUndo.orElseThrow())));
         }
         editedFiles(outcomes).forEach(file -> out.line("to commit:   %s", file));
         PlanView.remains(applied).forEach(text -> out.line("remains:     %s", text));
@@ -251,7 +255,9 @@ public final class FixView {
     }
 
     private String undo(String run, List<Outcome> outcomes) {
-        String command = "%s undo %s".formatted(ProgramName.asTyped(), run);
+        String command = PipelineJob.command("undo " + run);
+        String details =
+                PipelineJob.isRunning() ? "" : " (for details: %s history %s)".formatted(ProgramName.asTyped(), run);
         if (outcomes.stream()
                 .anyMatch(outcome -> outcome.state() == State.UNCONFIRMED
                         && outcome.lostAccess().isEmpty())) {
@@ -262,12 +268,9 @@ public final class FixView {
                 .toList();
         if (!applied.isEmpty()
                 && applied.stream().allMatch(outcome -> outcome.plan().isIrreversible())) {
-            return "not possible (for details: %s history %s)".formatted(ProgramName.asTyped(), run);
+            return "not possible" + details;
         }
-        return !applied.isEmpty()
-                ? command
-                : "nothing to %s (for details: %s history %s)"
-                        .formatted(undoing ? "redo" : "undo", ProgramName.asTyped(), run);
+        return !applied.isEmpty() ? command : "nothing to " + (undoing ? "redo" : "undo") + details;
     }
 
     private static String describe(Outcome outcome) {

@@ -3,6 +3,7 @@ package holdfast.cli.fix;
 import holdfast.audit.check.CheckRegistry;
 import holdfast.audit.result.PlanDocument.Remark;
 import holdfast.audit.result.PlanDocument.Topic;
+import holdfast.cli.console.PipelineJob;
 import holdfast.operation.fix.plan.Plan;
 import holdfast.operation.fix.plan.PlannedCheck;
 import holdfast.operation.fix.plan.Refusal;
@@ -60,7 +61,11 @@ final class PlanRemarks {
                 remarks.add(new Remark(
                         Topic.UNCHANGED,
                         "to resolve " + refusal.check(),
-                        String.join("\n", Advice.recommended(refusal.instead())),
+                        String.join(
+                                "\n",
+                                Advice.recommended(refusal.instead().stream()
+                                        .map(PipelineJob::adapted)
+                                        .toList())),
                         refusal.target(),
                         /* isBlock= */ true));
             }

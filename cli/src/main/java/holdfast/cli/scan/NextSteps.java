@@ -9,6 +9,7 @@ import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
 import holdfast.cli.arguments.Arguments;
 import holdfast.cli.arguments.Repeated.Hint;
+import holdfast.cli.console.PipelineJob;
 import holdfast.cli.console.TypedCommand;
 import holdfast.remote.remedy.Advice;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Suggests the next commands after a result.
@@ -51,6 +53,10 @@ record NextSteps(TypedCommand typed, boolean verbose) {
             // A fix, a waiver and an approval would all be refused.
             return List.of("next: when that change is confirmed or rolled back, run this command again");
         }
+        if (PipelineJob.isRunning()) {
+            // The job knows which jobs follow it.
+            return List.of();
+        }
         if (crowded) {
             return forManyFailures(run, fixable, isShard);
         }
@@ -75,8 +81,7 @@ record NextSteps(TypedCommand typed, boolean verbose) {
             }
             lines.add(waive());
         } else if (!isShard && canApprove(run)) {
-            lines.add("next: if the changes are intended: %s approve %s --why 'changes reviewed'"
-                    .formatted(typed.program(), Shell.word(run.id())));
+            lines.add(approve(run));
         } else if (worst(run).isEmpty()
                 && !typed.lacksProject()
                 && !isShard
@@ -102,15 +107,23 @@ record NextSteps(TypedCommand typed, boolean verbose) {
 
     /** Returns the failed check of a service whose outage also makes other results fail or unknown. */
     private static Optional<String> outage(Run run) {
-        return run.findings()
-                .filter(finding -> finding.status() == Finding.Status.FAIL)
-                .map(Finding::check)
-                .filter(OUTAGES::contains)
-                .findFirst();
+        Stream<Finding> wrongKeys =
+                run.clusters().stream().flatMap(cluster -> Causes.wrongKey(cluster.findings()).stream());
+        Stream<Finding> outages = run.findings()
+                .filter(finding -> finding.status() == Finding.Status.FAIL && OUTAGES.contains(finding.check()));
+        return Stream.concat(wrongKeys, outages).map(Finding::check).findFirst();
     }
 
     private String restore(String check) {
         return "next: resolve this failure first: %s checks %s".formatted(typed.program(), check);
+    }
+
+    /** A scan that proposes a baseline often runs where its history does not last. */
+    private String approve(Run run) {
+        return typed.arguments().has("--propose-baseline")
+                ? "next: if the changes are intended, commit the proposed baseline as the project's baseline file"
+                : "next: if the changes are intended: %s approve %s --why 'changes reviewed'"
+                        .formatted(typed.program(), Shell.word(run.id()));
     }
 
     /** Whether only changes are open, in a scan that can become the baseline of all later ones. */

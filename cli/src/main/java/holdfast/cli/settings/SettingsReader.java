@@ -85,6 +85,7 @@ final class SettingsReader {
                 .filter(Files::isRegularFile)
                 .forEach(file -> project(file, trusted).forEach(effective::putIfAbsent));
         userSettings.forEach(effective::putIfAbsent);
+        addFurtherChannel(effective);
         return new Settings(
                 effective,
                 locations.userFile(),
@@ -105,7 +106,28 @@ final class SettingsReader {
                 .map(this::userSettings)
                 .orElse(Map.of())
                 .forEach(effective::putIfAbsent);
+        addFurtherChannel(effective);
         return effective;
+    }
+
+    /** Returns the channel of a variable that starts with a plus sign, and so does not replace those of the files. */
+    private Optional<String> furtherChannel() {
+        return Optional.ofNullable(locations.environment().get(SettingKey.NOTIFY.variable()))
+                .filter(text -> text.startsWith("+"))
+                .map(text -> text.substring(1));
+    }
+
+    private void addFurtherChannel(Map<SettingKey, Setting> effective) {
+        SettingKey key = SettingKey.NOTIFY;
+        furtherChannel().ifPresent(channel -> {
+            Optional<Setting> ofFile = Optional.ofNullable(effective.get(key));
+            List<String> all = Stream.concat(
+                            ofFile.stream().flatMap(setting -> setting.values().stream()), Stream.of(channel))
+                    .distinct()
+                    .toList();
+            String source = ofFile.map(setting -> setting.source() + " and ").orElse("") + key.variable();
+            effective.put(key, new Setting(key, all, Level.VARIABLE, source, true));
+        });
     }
 
     /** Reads every setting, trusted or not, and adds the errors to {@code errors}. */
@@ -157,6 +179,9 @@ final class SettingsReader {
             String text = locations.environment().getOrDefault(key.variable(), "");
             // Trust can be granted only in a file: a variable may come from the directory itself (direnv).
             if (text.isBlank() || key == SettingKey.TRUST || key.belongsToInventory()) {
+                continue;
+            }
+            if (key == SettingKey.NOTIFY && furtherChannel().isPresent()) {
                 continue;
             }
             if (!key.accepts(text)) {

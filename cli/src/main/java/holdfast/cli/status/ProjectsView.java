@@ -1,5 +1,6 @@
 package holdfast.cli.status;
 
+import holdfast.audit.result.Finding;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
@@ -87,6 +88,10 @@ record ProjectsView(Terminal terminal, List<ProjectStatus> projects) {
         }
         if (unknown > 0) {
             parts.add(unknown + " unknown");
+        }
+        int waived = status.run().orElseThrow().counts().of(Finding.Status.WAIVED);
+        if (waived > 0) {
+            parts.add(waived + " waived");
         }
         return parts.isEmpty() ? "clean" : String.join(", ", parts);
     }

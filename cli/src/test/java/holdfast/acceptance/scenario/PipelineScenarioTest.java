@@ -26,8 +26,10 @@ final class PipelineScenarioTest extends Scenario {
     private static final String CHECKS = "--checks=sshd.*,host.admin-account,config.drift";
 
     private static final String CRON_JOB = "/etc/cron.d/acceptance";
+    private static final String COLLEAGUE = "acceptance-leaver";
+    private static final int WARNING = 10;
     private static final String LOGIN = "group_vars/all.yml";
-    private static final Pattern UNDO = Pattern.compile("holdfast undo (\\d{8}T\\d{6}Z-\\w+)");
+    private static final Pattern UNDO = Pattern.compile("UNDO_RUN set to (\\d{8}T\\d{6}Z-\\w+)");
 
     private Pipeline pipeline;
     private String policy;
@@ -37,6 +39,8 @@ final class PipelineScenarioTest extends Scenario {
     @TestFactory
     List<DynamicTest> fleetIsRunFromGitOnRunnersThatKeepNothing() {
         cleanUp.removeAdministrator(cluster.nodes());
+        cleanUp.restore(cluster.nodes(), "", "/etc/sudoers.d/holdfast-" + COLLEAGUE);
+        cleanUp.removeAccount(cluster.nodes(), COLLEAGUE);
         cleanUp.restore(cluster.last(), "", CRON_JOB);
         cleanUp.restoreAccess();
         createProject();
@@ -50,6 +54,7 @@ final class PipelineScenarioTest extends Scenario {
                 dynamicTest("… a change of the policy and its revert are applied", this::changeAndRevert),
                 dynamicTest("… the night after an undo is quiet", this::undoRevert),
                 dynamicTest("… a cron job causes an alert until a commit approves it", this::addCronJob),
+                dynamicTest("… a removed person causes a warning until a job offboards them", this::removePerson),
                 dynamicTest("… an account without a recorded use is no quiet night", this::addIdleUser),
                 dynamicTest("… an undo reopens root's login", this::reopenRoot));
     }
@@ -102,13 +107,60 @@ final class PipelineScenarioTest extends Scenario {
 
     private void addCronJob() {
         cluster.last().write(CRON_JOB, "0 3 1 1 * root true\n");
+        assertThat(pipeline.run(WARNING, Map.of(), "plan", CHECKS)).contains("config.drift (newly failing)");
         assertThat(night(1)).contains(CRON_JOB, Pipeline.PROPOSAL);
         pipeline.commitProposal();
         assertQuietNight();
     }
 
+    private void removePerson() {
+        apply(
+                "policy.yml",
+                policy.replace("}] }", "}, { name: %s, keys: ['%s'] }] }".formatted(COLLEAGUE, colleagueKey())));
+        pipeline.commit("policy.yml", policy);
+
+        String warning = "warning: %s is no longer in host.admins".formatted(COLLEAGUE);
+        assertThat(pipeline.run(WARNING, Map.of(), "plan", CHECKS + ",host.former-admins"))
+                .contains(warning);
+        assertThat(pipeline.run(WARNING, Map.of(), "apply")).contains(warning, "OFFBOARD set to " + COLLEAGUE + "@pam");
+
+        Map<String, String> person = Map.of("OFFBOARD", COLLEAGUE + "@pam");
+        pipeline.run(0, person, "offboard", "--check");
+        assertColleagueLogsIn(true);
+        pipeline.run(0, person, "offboard");
+        assertColleagueLogsIn(false);
+        pipeline.commitProposal();
+        assertThat(night(0)).isEmpty();
+    }
+
+    private String colleagueKey() {
+        cluster.workspace()
+                .run(
+                        "ssh-keygen",
+                        "-q",
+                        "-t",
+                        "ed25519",
+                        "-N",
+                        "",
+                        "-f",
+                        colleagueKeyFile().toString());
+        return holdfast.files().read("colleague.pub").strip();
+    }
+
+    private Path colleagueKeyFile() {
+        return holdfast.files().directory().resolve("colleague");
+    }
+
+    private void assertColleagueLogsIn(boolean expected) {
+        cluster.onEveryNode(node -> assertThat(
+                        client.ssh(node, COLLEAGUE, colleagueKeyFile(), "true").exit() == 0)
+                .isEqualTo(expected));
+    }
+
     private void addIdleUser() {
         cluster.first().sh("pveum user add acceptance-idle@pve");
+        assertThat(pipeline.run(WARNING, Map.of(), "plan", "--checks=access.unused-users"))
+                .contains("access.unused-users (unknown)");
         assertThat(pipeline.run(3, Map.of(), "scan", "--checks=access.unused-users"))
                 .contains("holdfast policy set access.unused_days 0");
         pipeline.commit("policy.yml", policy + "access: { unused_days: 0 }\n");

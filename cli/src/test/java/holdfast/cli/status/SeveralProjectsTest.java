@@ -90,6 +90,18 @@ final class SeveralProjectsTest {
     }
 
     @Test
+    void channelWithAPlusSignDoesNotReplaceThatOfTheProject() throws IOException, InterruptedException {
+        Path acme = project("acme", "notify: command=cat >>%s/site\n".formatted(directory));
+        Files.createDirectories(directory.resolve(".config/holdfast"));
+        Files.writeString(directory.resolve(".config/holdfast/config.yml"), "trust: " + acme + "\n");
+
+        run("cd sites/acme; export HOLDFAST_NOTIFY=\"+command=cat >>$HOME/operator\"; ", "notify", "test");
+
+        assertThat(directory.resolve("site")).isNotEmptyFile();
+        assertThat(directory.resolve("operator")).isNotEmptyFile();
+    }
+
+    @Test
     void reportNamesItsProject() throws IOException, InterruptedException {
         assertThat(run("cd sites/acme; ", "report", "show", "last", "--format", "html")
                         .output())
