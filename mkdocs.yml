@@ -21,6 +21,7 @@ nav:
       - guides/nightly-scans.md
       - guides/team.md
       - guides/pipeline.md
+      - guides/sites.md
       - guides/nodes.md
       - guides/access-and-tokens.md
       - guides/vulnerabilities.md
