@@ -11,7 +11,7 @@
 #   CANARY            optional: the hosts of the canary job
 #   PROJECT_DIR       optional: the directory of holdfast.yml, if that is not the root
 #   PROJECTS          for several projects: their directories, as in ["acme", "birch"]
-#   EVIDENCE          optional: true writes the monthly evidence archive, which needs HOLDFAST_STORE
+#   EVIDENCE          optional: last writes the monthly evidence archive, which needs HOLDFAST_STORE
 #   UPLOAD_SARIF      optional: true sends the scan's results to code scanning
 # Secrets of the environment "fleet", or "DIRECTORY/fleet" for each of several projects. Limit its deployment branches to
 # main, so that no pull request gets them:
@@ -19,6 +19,7 @@
 #   HOLDFAST_NOTIFY   optional: where the scan sends alerts, such as webhook=https://...
 #   VAULT_PASSWORD    optional: the password of Ansible Vault
 #   HOLDFAST_STORE, PGPASS       optional: a shared history
+#   HOLDFAST_NOTIFY_PASSWORD     optional: the password of the mail server
 #   HOLDFAST_PROXY_JUMP          optional: the login to the jump host, or another route
 name: holdfast
 on:
@@ -44,6 +45,8 @@ on:
         description: For an undo, the ID that the apply job has printed
       offboard:
         description: For an offboarding, the user and any options, such as alice@pam --ssh-key keys/alice.pub
+      month:
+        description: For evidence, another month than the last, as YYYY-MM
 permissions:
   contents: read
 env:
@@ -72,7 +75,7 @@ jobs:
     name: ${{ matrix.project }} ${{ inputs.job || (github.event.schedule == '30 6 1 * *' && 'evidence') || (github.event.schedule && 'scan') || 'plan' }}
     if: >-
       github.event_name != 'pull_request' && github.ref == 'refs/heads/main'
-      && (github.event.schedule != '30 6 1 * *' || vars.EVIDENCE == 'true')
+      && (github.event.schedule != '30 6 1 * *' || vars.EVIDENCE != '')
     strategy:
       fail-fast: false
       matrix:
@@ -103,6 +106,9 @@ jobs:
       - name: Refuse to change all projects at once
         if: vars.PROJECTS && !inputs.project && contains(fromJSON('["canary", "apply", "undo", "offboard"]'), env.JOB)
         run: echo "Run the workflow again, and name the project." && exit 1
+      - name: Refuse a project that names no environment
+        if: endsWith(matrix.project, '/')
+        run: echo "Name the project's directory without a final slash." && exit 1
       - name: Name the project's artifact
         run: echo "ARTIFACT=holdfast${FLEET_PROJECT:+-}$(printf %s "$FLEET_PROJECT" | tr -c 'A-Za-z0-9_.-' +)" >>"$GITHUB_ENV"
       - uses: actions/checkout@v7
@@ -133,6 +139,7 @@ jobs:
           SSH_KEY: ${{ secrets.SSH_KEY }}
           VAULT_PASSWORD: ${{ secrets.VAULT_PASSWORD }}
           HOLDFAST_NOTIFY: ${{ secrets.HOLDFAST_NOTIFY }}
+          HOLDFAST_NOTIFY_PASSWORD: ${{ secrets.HOLDFAST_NOTIFY_PASSWORD }}
           HOLDFAST_STORE: ${{ secrets.HOLDFAST_STORE }}
           PGPASS: ${{ secrets.PGPASS }}
           HOLDFAST_PROXY_JUMP: ${{ secrets.HOLDFAST_PROXY_JUMP }}
@@ -140,6 +147,7 @@ jobs:
           FIX_OPTIONS: ${{ inputs.fix_options }}
           UNDO_RUN: ${{ inputs.undo_run }}
           OFFBOARD: ${{ inputs.offboard }}
+          EVIDENCE: ${{ inputs.month || vars.EVIDENCE }}
         run: |
           code=0
           case $JOB in

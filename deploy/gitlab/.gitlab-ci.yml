@@ -16,6 +16,7 @@
 #   SSH_KEY           the pipeline's private key, of type File
 #   VAULT_PASSWORD    optional: the password of Ansible Vault
 #   PGPASS            optional: the .pgpass line for a shared history
+#   HOLDFAST_NOTIFY_PASSWORD   optional: the password of the mail server
 #   HOLDFAST_NOTIFY   optional: where the scan sends alerts, such as webhook=https://...
 spec:
   inputs:
@@ -23,6 +24,9 @@ spec:
       description: Only for several projects. The directory with a final slash, which starts the names of its jobs and its environment.
       default: ""
       regex: ^([A-Za-z0-9_][A-Za-z0-9_.-]*/)*$
+    canary:
+      description: Only for several projects. The hosts that get each plan first.
+      default: ""
     runner:
       description: The tag of the protected runner that can reach the nodes.
       default: fleet
@@ -87,12 +91,13 @@ default:
     action: start
   timeout: 6h
 
+# Next to && and ||, GitLab takes an empty variable for true, so these rules match its text.
 .rules:
   - &only-if-selected
-    if: $CI_COMMIT_BRANCH != $CI_DEFAULT_BRANCH || ($ONLY_PROJECT && $ONLY_PROJECT != "$[[ inputs.project ]]")
+    if: $CI_COMMIT_BRANCH != $CI_DEFAULT_BRANCH || ($ONLY_PROJECT =~ /./ && $ONLY_PROJECT != "$[[ inputs.project ]]")
     when: never
   - &only-for-a-commit
-    if: $CI_PIPELINE_SOURCE == "schedule" || $UNDO_RUN || $OFFBOARD || $EVIDENCE
+    if: $CI_PIPELINE_SOURCE == "schedule" || $UNDO_RUN =~ /./ || $OFFBOARD =~ /./ || $EVIDENCE =~ /./
     when: never
 
 "$[[ inputs.project ]]validate":
@@ -131,6 +136,10 @@ default:
 "$[[ inputs.project ]]canary":
   <<: *change
   stage: canary
+  # The CI/CD variable CANARY takes precedence.
+  variables:
+    FLEET_PROJECT: "$[[ inputs.project ]]"
+    CANARY: "$[[ inputs.canary ]]"
   needs: ["$[[ inputs.project ]]plan"]
   rules:
     - *only-if-selected

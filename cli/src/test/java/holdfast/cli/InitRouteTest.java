@@ -115,9 +115,9 @@ final class InitRouteTest {
         Files.delete(home.resolve("site/holdfast.local.yml"));
         String asColleague = SCAN + " -F %s/colleague_config".formatted(home);
         assertThat(run(3, "cd site; ", asColleague).replaceAll("\\s+", " "))
-                .contains("HOLDFAST_PROXY_JUMP to USER@" + route());
+                .contains("HOLDFAST_PROXY_JUMP to %1$s=USER@%1$s".formatted(route()));
         jumpUsers.clear();
-        run(0, "cd site; export HOLDFAST_PROXY_JUMP=ben@%s; ".formatted(route()), asColleague);
+        run(0, "cd site; export HOLDFAST_PROXY_JUMP=%1$s=ben@%1$s; ".formatted(route()), asColleague);
         assertThat(jumpUsers).containsOnly("ben");
         jumpUsers.clear();
         run(0, "cd site; ", asColleague + " --proxy-jump none");

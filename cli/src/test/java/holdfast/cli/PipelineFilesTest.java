@@ -226,6 +226,16 @@ final class PipelineFilesTest {
         });
     }
 
+    /** gitlab-ci-local takes an empty variable for false there, but GitLab takes it for true. */
+    @Test
+    void gitlabRulesHaveNoBareVariableNextToAnOperator() throws IOException {
+        assertThat(read("gitlab/.gitlab-ci.yml").findValuesAsString("if"))
+                .filteredOn(condition -> condition.matches(".*(&&|\\|\\|).*"))
+                .isNotEmpty()
+                .flatMap(condition -> List.of(condition.split("&&|\\|\\|")))
+                .allMatch(operand -> operand.matches(".* (==|!=|=~) .*"));
+    }
+
     @ParameterizedTest
     @CsvSource({"plan, 6, 10", "apply, 0, 10", "apply, 4, 4", "canary, 0, 0"})
     void warningEndsTheLogAndKeepsTheNextJobPossible(String job, String ofHoldfast, String ofJob) throws Exception {
@@ -263,11 +273,11 @@ final class PipelineFilesTest {
     void githubTakesNoFileOfTheProjectFromAnArtifact() throws Exception {
         JsonNode steps = read("github/holdfast.yml").at("/jobs/fleet/steps");
         Path download =
-                Files.createDirectory(checkout.resolve(steps.at("/5/with/path").asString()));
+                Files.createDirectory(checkout.resolve(steps.at("/6/with/path").asString()));
         Files.writeString(download.resolve("plan.json"), "plan");
         Files.writeString(download.resolve("ansible.cfg"), "[ssh_connection]");
 
-        assertThat(run(Map.of(), steps.at("/6/run").asString())).startsWith("0");
+        assertThat(run(Map.of(), steps.at("/7/run").asString())).startsWith("0");
         assertThat(checkout.toFile().list()).containsExactlyInAnyOrder(".git", "site", "plan.json");
     }
 

@@ -40,14 +40,14 @@ public final class PipelineJob {
         String rest = words.length == 2 ? words[1] : "";
         return switch (words[0]) {
             case "approve" -> "commit this job's proposed-baseline.yml as the baseline file";
-            case "undo" -> newPipeline("UNDO_RUN", rest.split(" ", 2)[0]);
+            case "undo" -> newPipelineOfProject("UNDO_RUN", rest.split(" ", 2)[0]);
             case "fix" -> {
                 // Each plan has --reconcile, and a new plan takes the place of --resume.
                 String options =
                         rest.replaceAll("--reconcile|--resume \\S+", "").strip();
                 yield options.isEmpty()
                         ? "start a new pipeline, and apply its plan"
-                        : newPipeline("FIX_OPTIONS", options);
+                        : newPipelineOfProject("FIX_OPTIONS", options);
             }
             case "history" -> inClone(rest.contains("--from-nodes") ? arguments : arguments + " --from-nodes");
             default -> inClone(arguments);
@@ -57,6 +57,13 @@ public final class PipelineJob {
     /** A job splits the value at spaces, and has no shell that would remove quotes. */
     private static String newPipeline(String variable, String value) {
         return "start a new pipeline with %s set to %s".formatted(variable, value.replace("'", ""));
+    }
+
+    /** Another site can have the same hosts and files, so an option or a run must not apply to it. */
+    private static String newPipelineOfProject(String variable, String value) {
+        String project = System.getenv().getOrDefault("FLEET_PROJECT", "");
+        return newPipeline(
+                project.isEmpty() ? variable : "ONLY_PROJECT set to %s and %s".formatted(project, variable), value);
     }
 
     private static String inClone(String arguments) {

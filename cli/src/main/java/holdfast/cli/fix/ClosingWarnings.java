@@ -12,6 +12,8 @@ import holdfast.base.text.Shell;
 import holdfast.base.text.TextSize;
 import holdfast.cli.baseline.BaselineFile;
 import holdfast.cli.console.PipelineJob;
+import holdfast.cli.console.UsageError;
+import holdfast.cli.notify.NotifyOptions;
 import holdfast.operation.fix.plan.Plan;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,8 +36,20 @@ record ClosingWarnings(Run result, Plan plan, Optional<BaselineFile> baseline) {
     private static final int MAX_NAMES = 20;
 
     List<String> ofPlan() {
-        return Stream.concat(baseline.flatMap(this::nextScan).stream(), ofApply().stream())
+        Optional<String> channels = PipelineJob.isRunning() ? unusableChannel() : Optional.empty();
+        return Stream.of(channels.stream(), baseline.flatMap(this::nextScan).stream(), ofApply().stream())
+                .flatMap(warnings -> warnings)
                 .toList();
+    }
+
+    /** A runner can lack what a channel has on a workstation, such as sendmail. */
+    private static Optional<String> unusableChannel() {
+        try {
+            new NotifyOptions().channels();
+            return Optional.empty();
+        } catch (UsageError e) {
+            return Optional.of("the scheduled scan will not start, because it cannot notify: " + e.why());
+        }
     }
 
     /** Returns a warning for each person who was removed from the policy, and still has access. */

@@ -16,6 +16,7 @@ import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
 import holdfast.inventory.discovery.Discovered;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -118,7 +119,7 @@ final class SurveyStage {
         }
         // One key for all logins would replace the keys of further clusters.
         if (seeds.size() == 1) {
-            first.get().privateKey().ifPresent(file -> ssh.options.privateKey = file);
+            first.get().privateKey().ifPresent(file -> ssh.options.privateKey = Path.of(file));
         }
         List<YamlEditor.Leaf> before = init.writer().replaced(project.inventory());
         init.writer().write(project.inventory(), discovery().inventory(first.get()));

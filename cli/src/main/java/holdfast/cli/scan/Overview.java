@@ -51,6 +51,8 @@ final class Overview {
 
     private static final int CROWDED_LISTED = 12;
 
+    private static final int CROWDED_NAMED = 40;
+
     /** How many distinct messages, or distinct lists of steps, are shown per check. */
     private static final int MAX_MESSAGES = 3;
 
@@ -243,6 +245,10 @@ final class Overview {
                 .collect(Collectors.joining(", "));
         wrapped("and %s (%s); use --all to list them"
                 .formatted(Plural.count(groups.size(), "more failed check"), severities));
+        // A framework can add hundreds, whose names would fill the screen.
+        if (groups.size() <= CROWDED_NAMED) {
+            wrapped(groups.stream().map(CheckGroup::check).collect(Collectors.joining(", ")));
+        }
     }
 
     /** Prints only what a plan does not cover: failures without a fix, unknown results and unreachable nodes. */

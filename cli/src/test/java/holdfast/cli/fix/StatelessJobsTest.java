@@ -145,6 +145,46 @@ final class StatelessJobsTest {
     }
 
     @Test
+    void archiveOfAnotherMachineNamesTheRunThatItLacks() throws IOException, JournalException {
+        start(1);
+        Invocation fix = job(0, "fix", "--yes", "--checks", "host.admin-account");
+        job(0, "scan", "--checks", "host.admin-account");
+
+        Invocation export = Program.in(directory.resolve("state" + jobs))
+                .run(
+                        "report",
+                        "evidence",
+                        "--from",
+                        "1d",
+                        "--from-nodes",
+                        "-o",
+                        directory + "/evidence.zip",
+                        "-i",
+                        cluster.inventory().toString(),
+                        "-F",
+                        cluster.sshConfig().toString());
+
+        assertThat(export.err())
+                .contains("that this history lacks", FixBench.journal(fix).id());
+    }
+
+    @Test
+    void planWarnsOfAFormerAdministratorAndOfTheNextScan() throws IOException {
+        start(1);
+        job(0, "fix", "--yes", "--checks", "host.admin-account");
+        String baseline = directory.resolve("baseline.yml").toString();
+        job(0, "scan", "--checks", "host.former-admins", "--propose-baseline", baseline);
+        Path policy = directory.resolve("policy.yml");
+        Files.writeString(policy, Files.readString(policy).replace("name: ci", "name: ann"));
+
+        String warning = "warning: ci is no longer in host.admins, but still has access to pve1";
+        assertThat(plan(0, "--checks", "host.former-admins", "--baseline", baseline)
+                        .err())
+                .contains(warning, "host.former-admins (newly failing)");
+        assertThat(apply(0).err()).contains(warning, "access offboard ci@pam");
+    }
+
+    @Test
     void revertedPolicyGivesAPlanThatReverts() throws IOException {
         SimulatedNode node = start(1);
         policy("sshd: { max_auth_tries: 3, break_glass: [ops] }");

@@ -11,10 +11,15 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -65,6 +70,24 @@ final class OfflineMemberTest {
         Path program = Files.writeString(policy.resolveSibling("notify"), "#!/bin/sh\ncat >>" + sent + "\n");
         Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
         return " --notify command=" + program;
+    }
+
+    @Test
+    void reportAndArchiveCountTheSameResults() throws IOException {
+        switchOff();
+        run(WAIVE);
+        Path page = policy.resolveSibling("scan.html");
+        run(SCAN + " --report html=" + page);
+        Path archive = policy.resolveSibling("evidence.zip");
+        cluster.program().run("report", "evidence", "--from", "1d", "-o", archive.toString());
+
+        Matcher waived = Pattern.compile("(\\d+) findings? \\w+ accepted").matcher(Files.readString(page));
+        assertThat(waived.find()).isTrue();
+        try (FileSystem zip = FileSystems.newFileSystem(archive)) {
+            assertThat(zip.getPath("index.html"))
+                    .content(StandardCharsets.UTF_8)
+                    .contains("; %s waived".formatted(waived.group(1)));
+        }
     }
 
     private void changeFileOf(String node) {

@@ -105,7 +105,7 @@ public final class Discovery {
     }
 
     /** An {@code IdentityFile} for the alias that the user gave does not apply to the addresses in the inventory. */
-    private Optional<Path> keyOfAlias(Target first, FirstMember firstMember, List<Discovered.Member> members)
+    private Optional<String> keyOfAlias(Target first, FirstMember firstMember, List<Discovered.Member> members)
             throws NodeException {
         Optional<String> fingerprint = firstMember.login().key();
         Optional<Discovered.Member> self = members.stream()
@@ -113,7 +113,8 @@ public final class Discovery {
                 .findFirst();
         return fingerprint.isEmpty() || self.isEmpty() || first.privateKey().isPresent()
                 ? Optional.empty()
-                : scanner.keyOnlyFor(first, first.at(self.get().host()), fingerprint.get());
+                : scanner.keyOnlyFor(first, first.at(self.get().host()), fingerprint.get())
+                        .map(Path::toString);
     }
 
     /** Returns what one member has on record, without contacting the others. */

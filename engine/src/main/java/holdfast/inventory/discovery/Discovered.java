@@ -7,7 +7,6 @@ import holdfast.base.text.TextSize;
 import holdfast.remote.node.HostKey;
 import holdfast.remote.node.HostKeyScanner;
 import holdfast.remote.node.JumpRoute;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
@@ -28,9 +27,10 @@ import java.util.stream.Stream;
  * @param address the address of the member that was queried, such as {@code 192.0.2.1:22}
  * @param user the login user on that member
  * @param members in roster order
- * @param privateKey the key of that login, if the SSH configuration names it only for the alias that the user gave
+ * @param privateKey the key file of that login, if the SSH configuration names it only for the alias that the user gave
  */
-public record Discovered(Roster roster, String address, String user, List<Member> members, Optional<Path> privateKey) {
+public record Discovered(
+        Roster roster, String address, String user, List<Member> members, Optional<String> privateKey) {
 
     public Discovered(Roster roster, String address, String user, List<Member> members) {
         this(roster, address, user, members, Optional.empty());

@@ -85,8 +85,16 @@ public final class Conclusion {
 
     public long unknownChecks() {
         return evidence.fleet.checks.values().stream()
-                .filter(check -> check.state().kind() == EndState.Kind.UNKNOWN)
+                .filter(check -> check.state().kind() == EndState.Kind.UNKNOWN && !isAcceptedAsUnknown(check))
                 .count();
+    }
+
+    /** Such a result counts as waived, and is not counted twice. */
+    private boolean isAcceptedAsUnknown(CheckRecord check) {
+        List<Episode> unknown = check.episodes.stream()
+                .filter(episode -> episode.result == AuditResult.UNKNOWN && episode.end.isEmpty())
+                .toList();
+        return !unknown.isEmpty() && unknown.stream().allMatch(one -> one.isAcceptedOn(evidence.period.to()));
     }
 
     public long fixed() {

@@ -124,6 +124,11 @@ public final class HtmlSummary {
                 .toList());
     }
 
+    /** Counts the results that {@link #risks} lists. */
+    public int acceptedResults() {
+        return risks().stream().mapToInt(risk -> risk.places().size()).sum();
+    }
+
     private static Stream<AcceptedRisk.Occurrence> waived(Scope subject) {
         String place = subject.cluster() ? "cluster " + subject.label() : subject.label();
         return subject.findings().stream()

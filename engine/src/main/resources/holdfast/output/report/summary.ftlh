@@ -4,7 +4,7 @@
   <#local
     fails = counts.of(Status.FAIL)
     unknown = counts.of(Status.UNKNOWN)
-    waived = counts.of(Status.WAIVED)
+    waived = summary.acceptedResults
     nodes = count(run.nodes?size, "node")
     unchecked = (summary.uncheckedNodes == 0)?then("", "; ${grouped(summary.uncheckedNodes)} of ${nodes} could not be checked")>
   <#if (fails > 0)>
@@ -96,7 +96,7 @@
   <#local
     compliant = summary.compliantNodes
     unknown = counts.of(Status.UNKNOWN)
-    waived = counts.of(Status.WAIVED)
+    waived = summary.acceptedResults
     exempted = summary.exemptedChecks>
   <p><strong>State.</strong>
     ${grouped(compliant)} of ${Plural.count(run.nodes?size, "node")} ${Plural.of(compliant, "complies", "comply")} with the policy.
@@ -143,7 +143,7 @@
       <@total counts.of(severity), "failed, ${severity.label}", ResultMark.ofFailure(severity).style/>
     </#list>
     <@total unknown, "unknown", "u"/>
-    <@total counts.of(Status.WAIVED), "waived", "w"/>
+    <@total summary.acceptedResults, "waived", "w"/>
     <#list summary.skips as reason, skips><@total skips, reason/></#list>
   </ul>
   <p class="soft">${count(counts.beforeWaivers, "failure")} before waivers, ${grouped(counts.of(Status.FAIL))} after;

@@ -143,9 +143,11 @@ public final class JumpHosts {
             return secondFactor(hop);
         }
         // The advice for a node's login names options that do not apply to a jump host.
+        OptionalInt port = hop.portConfigured() ? OptionalInt.of(hop.port()) : OptionalInt.empty();
+        String address = SshDestination.text(hop.alias(), port);
         String otherUser =
-                "to log in there as another user, set proxy_jump in holdfast.local.yml or HOLDFAST_PROXY_JUMP to USER@%s:%d"
-                        .formatted(hop.alias().contains(":") ? "[" + hop.alias() + "]" : hop.alias(), hop.port());
+                "to log in there as another user, set proxy_jump in holdfast.local.yml or HOLDFAST_PROXY_JUMP to %1$s=USER@%1$s, or User in your SSH configuration if the route is there"
+                        .formatted(address);
         return hop.userConfigured() || route.size() > 1
                 ? problem.why()
                 : "%s; %s; to offer another key, add it to ssh-agent".formatted(refused.problem(), otherUser);

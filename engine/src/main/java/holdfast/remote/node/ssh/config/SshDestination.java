@@ -62,7 +62,11 @@ public record SshDestination(
 
     /** The destination in {@code ProxyJump} syntax. */
     public String text() {
+        return user.map(value -> value + "@").orElse("") + text(host, port);
+    }
+
+    public static String text(String host, OptionalInt port) {
         String name = port.isPresent() && host.indexOf(':') >= 0 ? "[" + host + "]" : host;
-        return user.map(value -> value + "@").orElse("") + name + (port.isPresent() ? ":" + port.getAsInt() : "");
+        return name + (port.isPresent() ? ":" + port.getAsInt() : "");
     }
 }
