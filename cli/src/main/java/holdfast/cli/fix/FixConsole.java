@@ -154,7 +154,11 @@ record FixConsole(
                 && savedPlan.get().differsFrom(document, before, isBlocked, registry, report.planView());
         // Recorded as a dry run, so that --resume cannot apply what was not reviewed.
         Confirmation confirmation = differs ? new Confirmation(true, false) : fixing.confirmation();
+        // Without a plan, the job fails instead of ending with a warning.
+        boolean isJobWithoutNodes = PipelineJob.isRunning()
+                && unreachable(before).size() == before.nodes().size();
         Optional<String> saved = Optional.ofNullable(review.out)
+                .filter(_ -> !isJobWithoutNodes)
                 .flatMap(file -> PlanFile.save(
                         file,
                         new AdvicePaths(inventory.options.sources).shorten(document.withTexts(entries::placed)),

@@ -30,6 +30,7 @@ import picocli.CommandLine.Mixin;
             "Examples:",
             "  holdfast init root@pve1.example.com",
             "  holdfast init root@ams1.example.com root@ber1.example.com    # two clusters",
+            "  holdfast init root@10.0.0.11 --proxy-jump anna@jump.example.com",
             "  holdfast init -i inventory/hosts.ini -l proxmox",
             "  holdfast init root@pve1.example.com -k    # a new installation with only a password",
             "  holdfast init root@pve1.example.com --approve-access --admin-user ops --trust --yes",

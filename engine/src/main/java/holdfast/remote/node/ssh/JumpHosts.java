@@ -148,9 +148,13 @@ public final class JumpHosts {
         String otherUser =
                 "to log in there as another user, set proxy_jump in holdfast.local.yml or HOLDFAST_PROXY_JUMP to %1$s=USER@%1$s, or User in your SSH configuration if the route is there"
                         .formatted(address);
-        return hop.userConfigured() || route.size() > 1
+        String install =
+                "holdfast offers the keys of your agent and SSH configuration, so install one of them: ssh-copy-id -p %d %s"
+                        .formatted(hop.port(), Shell.word(hop.login()));
+        boolean mayBeOtherUser = !hop.userConfigured() && route.size() == 1;
+        return refused.triedPassword() || hop.whyNoKeys().isPresent()
                 ? problem.why()
-                : "%s; %s; to offer another key, add it to ssh-agent".formatted(refused.problem(), otherUser);
+                : "%s; %s%s".formatted(refused.problem(), mayBeOtherUser ? otherUser + "; " : "", install);
     }
 
     /** With {@code env}, the command is not replaced with the built-in client. */
