@@ -64,12 +64,14 @@ if ($runs{ntpsec} || $runs{ntp}) {
 command_section("openntpd", "ntpctl", "-s", "status") if $runs{openntpd};
 
 # Daemons in containers are also visible, with a second PID in their own namespace. With -x or -Q, a daemon does not
-# adjust the clock. sources.pl runs "chronyd -Q" at the same time as this script.
+# adjust the clock. Other probes run "chronyd -Q" and "chronyd -p" at the same time as this script. A process that is
+# ending has no command line.
 my $strays = "";
 for my $pid (processes("chronyd|ntpd|systemd-timesyn")) {
     next unless (slurp("/proc/$pid/status") // "") =~ /^NSpid:\s+\d+$/m;
     next if (slurp("/proc/$pid/cgroup") // "") =~ m{/(?:chrony|systemd-timesyncd|ntpsec|ntp|openntpd)\.service};
-    next if (slurp("/proc/$pid/cmdline") // "") =~ /\0-[a-zA-Z]*[xQ]/;
+    my $command = slurp("/proc/$pid/cmdline") // "";
+    next if $command eq "" || $command =~ /\0-[a-zA-Z]*[xQ]|\A[^\0]*chronyd\0-p\0/;
     my $name = slurp("/proc/$pid/comm") // next;
     chomp $name;
     $strays .= "$name (process $pid)\n";

@@ -63,6 +63,20 @@ final class CoreChecksScenarioTest extends Scenario {
         assertThat(node.sh("chronyc tracking")).containsPattern("Leap status +: Normal");
     }
 
+    /** Other probes run this command during a scan. Here it lasts, because it waits for its file. */
+    @Test
+    void chronydThatPrintsItsConfigurationIsNoSecondDaemon() {
+        Node node = cluster.last();
+        assumeTrue(node.succeeds(CLOCK_IS_RIGHT), "chrony is not synchronized");
+        cleanUp.run(node, "systemctl stop acceptance-print; rm -f /run/acceptance.conf");
+        node.sh(
+                "mkfifo /run/acceptance.conf; systemd-run --collect --unit acceptance-print chronyd -p -f /run/acceptance.conf");
+
+        assertResult("pass", node, "time.synchronized");
+
+        assertThat(node.succeeds("systemctl is-active acceptance-print")).isTrue();
+    }
+
     @Test
     void stoppedApiIsFoundAndFixed() {
         Node node = cluster.last();
