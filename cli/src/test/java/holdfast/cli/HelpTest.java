@@ -166,7 +166,7 @@ final class HelpTest {
                 "scan -f | Missing required parameter for option '--forks' | -f, --forks=N",
                 "scan --list-hosts | 'holdfast inventory list' | scan --help",
                 "scan -o x.html | use --report FORMAT=FILE | scan --help",
-                "scan -J jump | ProxyJump | scan --help",
+                "scan -J jump | --proxy-jump | scan --help",
                 "fix --auto-approve | --yes | fix --help",
                 "fix --dry-run | 'holdfast fix --check' | fix --help",
                 "plan | did you mean 'holdfast fix --check --diff'? | holdfast --help",

@@ -285,15 +285,16 @@ public final class FixCommand implements Callable<Integer> {
         ProjectBaseline baseline = baselineOptions.open(inventory.options.sources);
         StoredScanCache past = archive.past(/* deep= */ true)
                 .approvedIn(RunIdentity.series(options.seriesName(), inventory, selection));
-        Scan scan = new Scan(
+        Scan ofFleet = new Scan(
                         fleet.sessions(),
                         request.checks(),
                         request.readForks(),
                         fleet.notices().progress(),
                         request.templates())
                 .remembering(baseline.before(past))
-                .against(request.inventory(), inventory.options.sources)
-                .forFix();
+                .against(request.inventory(), inventory.options.sources);
+        // The reviewer of a saved plan is warned of what the next scan will report against the baseline file.
+        Scan scan = review.out != null && baseline.file().isPresent() ? ofFleet.forDryRunWithDrift() : ofFleet.forFix();
         Inventory shared = inventory.withoutExtraVars(request.inventory());
         AnsibleConfig ansible = inventory.options.ansible.configurationOfAnsible();
         InventoryEditor editor = new InventoryEditor(

@@ -185,6 +185,18 @@ final class StatelessJobsTest {
     }
 
     @Test
+    void planWarnsOfDriftAndCanStillBeApplied() throws IOException {
+        SimulatedNode node = start(1);
+        String checks = "config.drift,host.admin-account";
+        String baseline = directory.resolve("baseline.yml").toString();
+        job(0, "scan", "--checks", "config.drift", "--propose-baseline", baseline);
+        node.file("/etc/cron.d/job", "0 3 1 1 * root true\n");
+
+        assertThat(plan(6, "--checks", checks, "--baseline", baseline).err()).contains("config.drift (newly failing)");
+        apply(0, "--baseline", baseline);
+    }
+
+    @Test
     void revertedPolicyGivesAPlanThatReverts() throws IOException {
         SimulatedNode node = start(1);
         policy("sshd: { max_auth_tries: 3, break_glass: [ops] }");

@@ -64,8 +64,15 @@ public final class Scan {
     private final Clock time;
     private final Templates templates;
     private final ScanCache past;
+    private final Purpose purpose;
     private final boolean isForFix;
     private final List<Host> inventory;
+
+    private enum Purpose {
+        REPORT,
+        FIX,
+        DRY_RUN_WITH_DRIFT
+    }
 
     /**
      * Creates a scan.
@@ -82,7 +89,7 @@ public final class Scan {
                 sessions.time(),
                 templates,
                 ScanCache.NONE,
-                false,
+                Purpose.REPORT,
                 List.of());
     }
 
@@ -92,7 +99,7 @@ public final class Scan {
             Clock time,
             Templates templates,
             ScanCache past,
-            boolean isForFix,
+            Purpose purpose,
             List<Host> inventory) {
         this.inventory = inventory;
         this.reader = reader;
@@ -100,23 +107,29 @@ public final class Scan {
         this.time = time;
         this.templates = templates;
         this.past = past;
-        this.isForFix = isForFix;
+        this.purpose = purpose;
+        this.isForFix = purpose != Purpose.REPORT;
     }
 
     /** Returns a copy that uses data stored by earlier scans. */
     public Scan remembering(ScanCache known) {
-        return new Scan(reader.withCache(known), checks, time, templates, known, isForFix, inventory);
+        return new Scan(reader.withCache(known), checks, time, templates, known, purpose, inventory);
     }
 
     /** Returns a copy whose result retains everything needed to plan a fix. */
     public Scan forFix() {
-        return new Scan(reader, checks, time, templates, past, true, inventory);
+        return new Scan(reader, checks, time, templates, past, Purpose.FIX, inventory);
+    }
+
+    /** Like {@link #forFix}, and also compares the configuration with the baseline. The run must change nothing. */
+    public Scan forDryRunWithDrift() {
+        return new Scan(reader, checks, time, templates, past, Purpose.DRY_RUN_WITH_DRIFT, inventory);
     }
 
     /** Returns a copy that compares the clusters with all hosts of an inventory, unless it includes a host list. */
     public Scan against(Inventory entire, List<String> sources) {
         boolean hasList = sources.stream().anyMatch(source -> source.contains(","));
-        return new Scan(reader, checks, time, templates, past, isForFix, hasList ? List.of() : entire.hosts());
+        return new Scan(reader, checks, time, templates, past, purpose, hasList ? List.of() : entire.hosts());
     }
 
     /**
@@ -351,7 +364,7 @@ public final class Scan {
 
         /** A fix must not fail for the differences that it makes itself. */
         private Optional<ConfigSnapshot.Approved> approvedConfig(Datacenter datacenter) {
-            return isForFix || datacenter.nodes().stream().noneMatch(ScannedNode::wasRead)
+            return purpose == Purpose.FIX || datacenter.nodes().stream().noneMatch(ScannedNode::wasRead)
                     ? Optional.empty()
                     : past.approvedConfig(identity(datacenter), datacenter.hosts());
         }
