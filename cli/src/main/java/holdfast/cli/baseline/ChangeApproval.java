@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Adds what a fix or an undo has declared and confirmed to the configuration in a baseline file.
+ * Adds what a fix, an undo or an offboarding has declared and confirmed to the configuration in a baseline file.
  *
  * @param approvedKeys the key in the file for each cluster that the run has scanned, by its present storage key
  */
@@ -44,8 +44,22 @@ record ChangeApproval(List<ConfigChange> changes, List<Assignment> nodes, Map<St
         Map<String, String> keys = new HashMap<>(approvedKeys);
         return changes.stream()
                 .filter(change -> !AccessEvent.isOnlyEvent(change))
+                .map(ChangeApproval::asDeclared)
                 .collect(Collectors.groupingBy(
                         change -> keys.computeIfAbsent(change.cluster(), cluster -> approvedKey(fleet, cluster))));
+    }
+
+    /** The commit of the file approves a change of access, so the policy need not accept it as routine work. */
+    private static ConfigChange asDeclared(ConfigChange change) {
+        return change.kind() == ConfigChange.Kind.ACCESS
+                ? new ConfigChange(
+                        change.cluster(),
+                        change.run(),
+                        ConfigChange.Kind.FIX,
+                        change.item(),
+                        change.before(),
+                        change.after())
+                : change;
     }
 
     /** The file keeps its key when the CA is renewed. Adding changes under that key approves no other CA. */

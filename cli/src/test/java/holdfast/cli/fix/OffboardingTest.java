@@ -64,6 +64,26 @@ class OffboardingTest {
         return (result.out() + result.err()).replaceAll("\\s+", " ");
     }
 
+    @Test
+    void proposalAcceptsOnlyWhatTheOffboardingHasChanged() {
+        String baseline = cluster.directory().resolve("baseline.yml").toString();
+        scanForDrift("--propose-baseline", baseline);
+        node.file("/etc/cron.d/unapproved", "0 3 1 1 * root true\n");
+
+        Program.of(cluster).run(words("ann@pam --yes --baseline " + baseline));
+
+        assertThat(node.read("/etc/pve/user.cfg")).contains("user:ann@pam:0:");
+        assertThat(scanForDrift("--baseline", baseline))
+                .contains("/etc/cron.d/unapproved")
+                .doesNotContain("ann");
+    }
+
+    private String scanForDrift(String option, String file) {
+        List<String> words = new ArrayList<>(List.of("scan", "--checks", "config.drift", option, file));
+        words.addAll(TokenNodes.with(cluster));
+        return Program.of(cluster).run(words).out();
+    }
+
     private void process(int pid, String name, int uid, String namespaces) {
         node.file("/proc/%d/comm".formatted(pid), name + "\n");
         node.file(
