@@ -125,6 +125,19 @@ final class InitRouteTest {
     }
 
     @Test
+    void unreachableMemberIsReportedBeforeThePolicyAndNotifiesNoChannel() throws Exception {
+        cluster.node(2).close();
+
+        String output = run(
+                3,
+                "export HOLDFAST_NOTIFY=\"command=cat >$HOME/notified\"; ",
+                "init root@site-first --yes --trust -F %s/ssh_config --known-hosts %1$s/known_hosts".formatted(home));
+
+        assertThat(output).containsSubsequence("warning: pve2 cannot be reached", "wrote policy.yml");
+        assertThat(home.resolve("notified")).doesNotExist();
+    }
+
+    @Test
     void existingInventoryIsLeftUnchangedAndThePrintedLinesCompleteIt() throws Exception {
         String inventory = "all:\n  hosts:\n    site-first:\n      ansible_user: root\n";
         write("hosts.yml", inventory);

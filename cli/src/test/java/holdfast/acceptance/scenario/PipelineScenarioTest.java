@@ -116,7 +116,10 @@ final class PipelineScenarioTest extends Scenario {
     private void removePerson() {
         apply(
                 "policy.yml",
-                policy.replace("}] }", "}, { name: %s, keys: ['%s'] }] }".formatted(COLLEAGUE, colleagueKey())));
+                policy.replace(
+                        "}] }",
+                        "}, { name: %s, keys: ['%s'] }] }"
+                                .formatted(COLLEAGUE, holdfast.files().createKey("colleague"))));
         pipeline.commit("policy.yml", policy);
 
         String warning = "warning: %s is no longer in host.admins".formatted(COLLEAGUE);
@@ -131,20 +134,6 @@ final class PipelineScenarioTest extends Scenario {
         assertColleagueLogsIn(false);
         pipeline.commitProposal();
         assertThat(night(0)).isEmpty();
-    }
-
-    private String colleagueKey() {
-        cluster.workspace()
-                .run(
-                        "ssh-keygen",
-                        "-q",
-                        "-t",
-                        "ed25519",
-                        "-N",
-                        "",
-                        "-f",
-                        colleagueKeyFile().toString());
-        return holdfast.files().read("colleague.pub").strip();
     }
 
     private Path colleagueKeyFile() {
