@@ -33,7 +33,7 @@ final class MemberLoginsScenarioTest extends Scenario {
 
     @Test
     void changeThatDeniesRootFromOnePeerIsRolledBack() {
-        assertRolledBackOnFirstAndLast("DenyUsers root@" + middle.clusterAddress(), "root login between");
+        assertRolledBackOnFirstAndLast("DenyUsers root@" + middle.clusterAddress(), "root login from " + middle.name());
     }
 
     @Test

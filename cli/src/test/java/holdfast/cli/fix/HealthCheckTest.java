@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.cli.Invocation;
 import holdfast.cli.OwnState;
+import holdfast.lab.embedded.Fault;
 import holdfast.lab.embedded.SimulatedCluster;
 import holdfast.lab.embedded.SimulatedNode;
 import holdfast.operation.journal.JournalException;
@@ -34,6 +35,11 @@ final class HealthCheckTest extends OwnState {
         }
     }
 
+    /** The peer's login to this address of the member fails while the member has the fix. */
+    private static void denyAfterItsChange(SimulatedNode peer, SimulatedNode member, String address) {
+        peer.file("/state/ssh-%s.while".formatted(address), "/../" + member.name() + ROOT_LOGIN);
+    }
+
     private static void assertRolledBack(SimulatedCluster cluster, String reason) {
         Invocation failed = fixRootLogin(cluster);
         assertThat(failed.code()).as(failed.out()).isEqualTo(4);
@@ -55,13 +61,13 @@ final class HealthCheckTest extends OwnState {
     void changeThatBreaksLoginsOfTheLastMemberIsRolledBack() throws IOException {
         try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
             permitRootLoginEverywhere(cluster);
-            SimulatedNode last = cluster.node(3).file("/state/ssh-192.0.2.11.while", ROOT_LOGIN);
+            SimulatedNode last = cluster.node(3);
+            denyAfterItsChange(cluster.node(1), last, "192.0.2.13");
 
             Invocation failed = fix(cluster, "--checks", "sshd.root-login");
 
             assertThat(failed.code()).as(failed.out()).isEqualTo(4);
-            assertThat(failed.out().replaceAll("\\s+", " "))
-                    .contains("root login between pve3 and pve1 no longer works");
+            assertThat(failed.out().replaceAll("\\s+", " ")).contains("root login from pve1 to pve3 no longer works");
             assertThat(cluster.node(2).has(ROOT_LOGIN)).isTrue();
             assertThat(last.has(ROOT_LOGIN)).isFalse();
         }
@@ -77,8 +83,57 @@ final class HealthCheckTest extends OwnState {
             Invocation fixed = fix(cluster, "--checks", "sshd.root-login");
 
             assertThat(fixed.code()).as(fixed.out()).isZero();
-            // Ahead: quorum, /etc/pve, three logins and two requests. Afterward, all nine items.
-            assertThat(healthTestCounts(last)).containsExactly(7L, 9L);
+            // Ahead: quorum, /etc/pve, three logins and two requests. Then its login to each of the others after their
+            // changes, and after its own the seven items that do not start on them.
+            assertThat(healthTestCounts(last)).containsExactly(7L, 1L, 1L, 7L);
+        }
+    }
+
+    @Test
+    void changeThatBreaksTheLoginFromOnePeerIsRolledBack() throws IOException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
+            permitRootLoginEverywhere(cluster);
+            denyAfterItsChange(cluster.node(3), cluster.node(1), "192.0.2.11");
+
+            Invocation failed = fix(cluster, "--checks", "sshd.root-login");
+
+            assertThat(failed.code()).as(failed.out()).isEqualTo(4);
+            assertThat(failed.out().replaceAll("\\s+", " ")).contains("from pve3 to pve1", "root@192.0.2.11");
+            assertThat(cluster.node(1).has(ROOT_LOGIN)).isFalse();
+        }
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void peerWhoseSessionIsLostIsTestedThroughTheMember() throws IOException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
+            permitRootLoginEverywhere(cluster);
+            SimulatedNode first = cluster.node(1).file("/state/ssh-192.0.2.12.while", ROOT_LOGIN);
+            cluster.node(2).fault(new Fault.When(() -> first.has(ROOT_LOGIN), new Fault.CutOff()));
+
+            Invocation failed = fix(cluster, "--checks", "sshd.root-login");
+
+            assertThat(failed.code()).as(failed.out()).isEqualTo(4);
+            assertThat(failed.out().replaceAll("\\s+", " ")).contains("from pve2 to pve1", "root@192.0.2.12");
+            assertThat(first.has(ROOT_LOGIN)).isFalse();
+        }
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void loginsFromTheMemberAreTestedIfItsChangeIsNotOnlyToSshd() throws IOException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
+            permitRootLoginEverywhere(cluster);
+            String expiring = cluster.certificate("pve1", Duration.ofDays(2));
+            cluster.node(1)
+                    .file("/etc/pve/local/pve-ssl.pem", expiring)
+                    .file("/state/served.pem", expiring)
+                    .file("/state/ssh-192.0.2.12.while", ROOT_LOGIN);
+
+            Invocation failed = fix(cluster, "--checks", "sshd.root-login,certificate.expiry");
+
+            assertThat(failed.code()).as(failed.out()).isEqualTo(4);
+            assertThat(failed.out().replaceAll("\\s+", " ")).contains("from pve1 to pve2", "root@192.0.2.12");
         }
     }
 
@@ -94,7 +149,7 @@ final class HealthCheckTest extends OwnState {
             Invocation fixed = fix(cluster, "--checks", "sshd.root-login");
 
             assertThat(fixed.err()).containsOnlyOnce("pve3 to itself was already failing");
-            assertThat(healthTestCounts(last)).containsExactly(7L, 1L, 8L);
+            assertThat(healthTestCounts(last)).containsExactly(7L, 1L, 1L, 1L, 6L);
         }
     }
 
@@ -109,7 +164,9 @@ final class HealthCheckTest extends OwnState {
             fix(cluster, "--checks", "sshd.root-login", "--max-fail", "1");
 
             assertThat(second.has(ROOT_LOGIN)).isTrue();
-            assertThat(healthTestCounts(second)).containsExactly(6L, 9L, 9L);
+            // The single items are its logins to the other members. Its own seven are tested before and after its
+            // change.
+            assertThat(healthTestCounts(second)).containsExactly(6L, 1L, 1L, 7L, 7L, 1L);
         }
     }
 
@@ -130,7 +187,7 @@ final class HealthCheckTest extends OwnState {
         try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
             permitRootLoginEverywhere(cluster);
             cluster.node(1).file("/state/ssh-192.0.2.12", "root@192.0.2.12: Permission denied (publickey).\n");
-            cluster.node(2).file("/state/ssh-192.0.2.11.while", ROOT_LOGIN);
+            denyAfterItsChange(cluster.node(3), cluster.node(2), "192.0.2.12");
 
             Invocation failed = fix(cluster, "--checks", "sshd.root-login");
 
@@ -144,16 +201,17 @@ final class HealthCheckTest extends OwnState {
     @Tag("exhaustive")
     void changeThatBreaksTheMigrationNetworkIsRolledBack() throws IOException {
         try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
+            permitRootLoginEverywhere(cluster);
             cluster.node(1)
                     .file(
                             "/etc/pve/datacenter.cfg",
-                            "migration: secure,network=192.0.2.0/24\nreplication: secure,network=10.9.0.0/24\n")
-                    .file("/state/ssh-10.9.0.12.while", ROOT_LOGIN);
+                            "migration: secure,network=192.0.2.0/24\nreplication: secure,network=10.9.0.0/24\n");
+            denyAfterItsChange(cluster.node(2), cluster.node(1), "10.9.0.11");
 
             Invocation failed = fix(cluster, "--checks", "sshd.root-login");
 
             assertThat(failed.code()).as(failed.out()).isEqualTo(4);
-            assertThat(failed.out()).contains("10.9.0.0/24", "root@10.9.0.12");
+            assertThat(failed.out()).contains("10.9.0.0/24", "root@10.9.0.11");
             assertThat(cluster.node(1).has(ROOT_LOGIN)).isFalse();
         }
     }

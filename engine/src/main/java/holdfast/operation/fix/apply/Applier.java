@@ -59,7 +59,7 @@ import java.util.stream.Stream;
  * Applies one target's plan: lock, save, arm, write, validate, activate, verify, confirm. Whatever fails, the node ends
  * up either unchanged or as planned: its rollback timer ensures this if the controller cannot.
  */
-final class Applier {
+final class Applier implements AutoCloseable {
 
     private static final Duration VALIDATION = Duration.ofSeconds(30);
 
@@ -122,6 +122,11 @@ final class Applier {
         this.settings = settings;
         this.journal = journal;
         this.watcher = watcher;
+    }
+
+    @Override
+    public void close() {
+        health.close();
     }
 
     private ConfigChange.Kind kindOf(TargetPlan plan) {

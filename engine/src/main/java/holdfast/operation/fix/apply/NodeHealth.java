@@ -35,7 +35,7 @@ import java.util.stream.Collectors;
  * <p>A recent success can stand in for a test before the change, and never for one after it. An item that breaks for
  * another reason in between therefore causes a rollback.
  */
-final class NodeHealth {
+final class NodeHealth implements AutoCloseable {
 
     static final String STEP = "health check";
 
@@ -51,6 +51,7 @@ final class NodeHealth {
 
     private final Sessions sessions;
     private final Logins logins;
+    private final PeerSessions peerSessions;
 
     private final Map<String, ReadAhead> byLane = new HashMap<>();
 
@@ -58,9 +59,19 @@ final class NodeHealth {
     NodeHealth(Sessions sessions, Logins logins, List<TargetPlan> changes) {
         this.sessions = sessions;
         this.logins = logins;
+        this.peerSessions = new PeerSessions(logins, changes);
         changes.stream()
                 .collect(Collectors.groupingBy(TargetPlan::lane))
                 .forEach((lane, ofLane) -> byLane.put(lane, new ReadAhead(sessions, logins, ofLane)));
+    }
+
+    @Override
+    public void close() {
+        peerSessions.close();
+    }
+
+    private HealthTester tester(Target node, RootSession session, TargetPlan plan) {
+        return new HealthTester(sessions, node, session, peerSessions.around(plan));
     }
 
     private ReadAhead readAhead(TargetPlan plan) {
@@ -88,7 +99,8 @@ final class NodeHealth {
             return List.of();
         }
         attempt.step(STEP);
-        readAhead(plan).run(plan, session);
+        peerSessions.logInToPeers(plan, session);
+        readAhead(plan).run(plan, session, peerSessions.around(plan));
         List<Tested> all =
                 Parallel.map(PARALLEL, plan.verifiedOn(), member -> testBefore(member.target(), attempt, session));
         for (Tested tested : all) {
@@ -131,10 +143,10 @@ final class NodeHealth {
         for (int tries = 1; ; tries++) {
             try {
                 if (tries == 1 && node.name().equals(attempt.target.name())) {
-                    return baseline(new HealthTester(sessions, node, open), attempt.plan.peers(), attempt);
+                    return baseline(tester(node, open, attempt.plan), attempt.plan.peers(), attempt);
                 }
                 try (RootSession own = logins.open(node, System.nanoTime())) {
-                    return baseline(new HealthTester(sessions, node, own), peers(own), attempt);
+                    return baseline(tester(node, own, attempt.plan), peers(own), attempt);
                 }
             } catch (NodeException e) {
                 // A rejected login is not repeated: sshd and fail2ban count it.
@@ -197,6 +209,7 @@ final class NodeHealth {
 
     /** Ends a turn. The successes serve the next one only after a confirmed change whose effect on the health was tested. */
     void ended(TargetPlan plan, boolean isConfirmed) {
+        peerSessions.ended(plan);
         if (!isConfirmed) {
             readAhead(plan).stop();
         } else if (!plan.guarded() || plan.leftBy().isPresent() || replacesCertificate(plan)) {
@@ -229,7 +242,7 @@ final class NodeHealth {
      */
     List<Failure> retestUntilSettled(Baseline before, TargetPlan plan, RootSession session, long until)
             throws NodeException, InterruptedException {
-        HealthTester tester = new HealthTester(sessions, before.node(), session);
+        HealthTester tester = tester(before.node(), session, plan);
         long settleDeadline = System.nanoTime() + SETTLE.toNanos();
         List<Failure> failures = unexpected(tester.test(before.working()), plan);
         while (!failures.isEmpty()

@@ -12,6 +12,9 @@ import holdfast.remote.session.RootSession;
 import holdfast.remote.session.Sessions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Runs the health tests before the change for several members of one cluster at once, and keeps the successes for their turns.
@@ -63,33 +66,39 @@ final class ReadAhead {
      * Tests this member and the next ones, unless an earlier turn has done that.
      *
      * @param session a session on the member whose turn it is
+     * @param onPeers the sessions that the run has on the other members of its cluster, by their names there
      */
-    void run(TargetPlan current, RootSession session) throws InterruptedException {
+    void run(TargetPlan current, RootSession session, Map<String, RootSession> onPeers) throws InterruptedException {
         if (!unread.contains(current)) {
             return;
         }
         List<TargetPlan> group = unread.subList(unread.indexOf(current), unread.size()).stream()
                 .filter(change -> change.stage() == current.stage())
+                .filter(change ->
+                        change.peers().authority().equals(current.peers().authority()))
                 .limit(MEMBERS)
                 .toList();
         unread.removeAll(group);
         if (group.size() > 1) {
-            Parallel.map(MEMBERS, group, change -> test(change, group, session));
+            Parallel.map(MEMBERS, group, change -> test(change, group, session, onPeers));
         }
     }
 
     /** Returns the items that have worked. */
-    private List<HealthItem> test(TargetPlan change, List<TargetPlan> group, RootSession ofFirst)
+    private List<HealthItem> test(
+            TargetPlan change, List<TargetPlan> group, RootSession ofFirst, Map<String, RootSession> onPeers)
             throws InterruptedException {
         Target node = change.executor().target();
-        int position = group.indexOf(change);
-        List<TargetPlan> later = group.subList(position + 1, group.size());
+        Predicate<String> isLoginNeeded = neededLogins(change, group, onPeers.keySet());
         try {
-            if (position == 0) {
-                return test(new HealthTester(sessions, node, ofFirst), change, later);
+            RootSession kept = group.indexOf(change) == 0
+                    ? ofFirst
+                    : onPeers.get(change.peers().name());
+            if (kept != null) {
+                return test(new HealthTester(sessions, node, kept), change, isLoginNeeded);
             }
             try (RootSession own = logins.open(node, System.nanoTime())) {
-                return test(new HealthTester(sessions, node, own), change, later);
+                return test(new HealthTester(sessions, node, own), change, isLoginNeeded);
             }
         } catch (NodeException _) {
             // The member's own turn tries again, and reports the error.
@@ -97,16 +106,32 @@ final class ReadAhead {
         }
     }
 
-    private List<HealthItem> test(HealthTester tester, TargetPlan change, List<TargetPlan> later) throws NodeException {
+    /** Returns the members to which this one logs in now, because a turn of the group would have to test that login. */
+    private static Predicate<String> neededLogins(TargetPlan change, List<TargetPlan> group, Set<String> withSession) {
+        List<String> members = group.stream().map(one -> one.peers().name()).toList();
+        int position = group.indexOf(change);
+        return member -> {
+            // This member's quorum check logs in to the later ones before their turns.
+            boolean isLeftToTheGate = members.indexOf(member) > position;
+            boolean isInNoTurn =
+                    change.onlyConfiguresSshd() && withSession.contains(member) && !members.contains(member);
+            return !isLeftToTheGate && !isInNoTurn;
+        };
+    }
+
+    private List<HealthItem> test(HealthTester tester, TargetPlan change, Predicate<String> isLoginNeeded)
+            throws NodeException, InterruptedException {
         String node = tester.node().name();
-        List<String> laterMembers =
-                later.stream().map(one -> one.peers().name()).toList();
         long started = System.nanoTime();
         List<HealthItem> items = new ArrayList<>();
         for (HealthItem item : tester.discoverOutgoing(change.peers())) {
-            // This member's quorum check logs in to the later ones before their turns.
-            boolean isLeftToTheGate = item.method() == HealthItem.Method.SSH && laterMembers.contains(item.to());
-            if (!isLeftToTheGate && !successes.covers(node, item, started)) {
+            boolean isNeeded = switch (item.method()) {
+                case SSH -> isLoginNeeded.test(item.to());
+                // The turn can start the login from the peer there, which takes one login less.
+                case NETWORK -> !change.onlyConfiguresSshd();
+                default -> true;
+            };
+            if (isNeeded && !successes.covers(node, item, started)) {
                 items.add(item);
             }
         }

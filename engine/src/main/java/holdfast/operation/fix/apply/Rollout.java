@@ -137,7 +137,12 @@ public final class Rollout {
             throw new IllegalStateException("the plan has two targets with the same name");
         }
         record(plan);
-        Applier applier = applier(plan, about, operator);
+        try (Applier applier = applier(plan, about, operator)) {
+            return applyStages(plan, applier);
+        }
+    }
+
+    private List<Outcome> applyStages(Plan plan, Applier applier) {
         Map<String, Outcome> outcomes = new LinkedHashMap<>();
         Map<Stage, List<TargetPlan>> stages =
                 plan.changing().stream().collect(Collectors.groupingBy(TargetPlan::stage));

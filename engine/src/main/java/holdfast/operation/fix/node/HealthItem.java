@@ -41,7 +41,12 @@ public record HealthItem(String what, Method method, List<String> arguments) {
         SSH,
         /** The arguments are the name and the address of each of the two members. */
         SSH_BOTH_DIRECTIONS,
-        /** Root's login to a member through a migration network. */
+        /** Root's login from another member. The arguments are those of {@link #SSH_BOTH_DIRECTIONS}. */
+        SSH_FROM_PEER,
+        /**
+         * Root's login through a migration network. The arguments are the network, and the other member's name and
+         * address. The node's own name and address follow if the login starts on the other member.
+         */
         NETWORK,
         /** The controller connects to an SSH port itself. The arguments are the port of its session, and the port to test. */
         FROM_CONTROLLER;
@@ -63,7 +68,7 @@ public record HealthItem(String what, Method method, List<String> arguments) {
     /** Whether it tests a client of this service. */
     public boolean needs(Service service) {
         return switch (method) {
-            case SSH, SSH_BOTH_DIRECTIONS, NETWORK, FROM_CONTROLLER -> service == Service.SSHD;
+            case SSH, SSH_BOTH_DIRECTIONS, SSH_FROM_PEER, NETWORK, FROM_CONTROLLER -> service == Service.SSHD;
             case PROXY -> service == Service.PVEPROXY;
             default -> false;
         };
@@ -71,12 +76,52 @@ public record HealthItem(String what, Method method, List<String> arguments) {
 
     /** Returns the member at which a test of the methods for SSH or for the proxy starts. */
     public String from() {
-        return arguments.get(method == Method.PROXY ? 0 : 2);
+        return arguments.get(namesItsStartFirst() ? 0 : 2);
     }
 
     /** Returns the member that such a test reaches. */
     public String to() {
-        return arguments.get(method == Method.PROXY ? 2 : 0);
+        return arguments.get(namesItsStartFirst() ? 2 : 0);
+    }
+
+    private boolean namesItsStartFirst() {
+        return method == Method.PROXY || method == Method.SSH_FROM_PEER;
+    }
+
+    /** A login to the node, as the other member tests it by itself. */
+    record OnPeer(String peer, HealthItem item) {}
+
+    /** Returns empty unless this is a login that starts on another member. */
+    Optional<OnPeer> onPeer() {
+        if (method == Method.SSH_FROM_PEER) {
+            return Optional.of(new OnPeer(from(), of(what, Method.SSH, to(), arguments.getLast(), from())));
+        }
+        if (method == Method.NETWORK && arguments.size() == 5) {
+            HealthItem toNode = of(what, Method.NETWORK, arguments.getFirst(), arguments.get(3), arguments.getLast());
+            return Optional.of(new OnPeer(arguments.get(1), toNode));
+        }
+        return Optional.empty();
+    }
+
+    /** Whether it tests only a login from the node to another member. */
+    boolean isOutgoingLogin() {
+        return switch (method) {
+            case SSH -> !from().equals(to());
+            case NETWORK -> onPeer().isEmpty();
+            default -> false;
+        };
+    }
+
+    /** Returns the two directions of an item of {@link Method#SSH_BOTH_DIRECTIONS} as separate items. */
+    List<HealthItem> directions() {
+        Peers.Peer peer = new Peers.Peer(to(), arguments.get(1));
+        String incoming = "root login from %s to %s".formatted(to(), from());
+        return List.of(loginTo(peer, from()), new HealthItem(incoming, Method.SSH_FROM_PEER, arguments));
+    }
+
+    private static HealthItem loginTo(Peers.Peer peer, String self) {
+        String what = "root login from %s to %s".formatted(self, peer.name());
+        return of(what, Method.SSH, peer.name(), peer.address(), self);
     }
 
     /** Whether the node connects to its own API for this test. */
@@ -145,12 +190,7 @@ public record HealthItem(String what, Method method, List<String> arguments) {
                                     peer.address(),
                                     self,
                                     own)
-                            : of(
-                                    "root login from %s to %s".formatted(self, peer.name()),
-                                    Method.SSH,
-                                    peer.name(),
-                                    peer.address(),
-                                    self));
+                            : loginTo(peer, self));
         }
         if (!peers.others().isEmpty()) {
             items.add(loginToItself(peers));

@@ -32,7 +32,7 @@ public record HealthSubject(Method method, List<String> names) {
     /** Returns what a successful test of the item on this node shows. */
     public static List<HealthSubject> shownBy(HealthItem item, String node) {
         return switch (item.method()) {
-            case SSH -> List.of(login(item.from(), item.to()));
+            case SSH, SSH_FROM_PEER -> List.of(login(item.from(), item.to()));
             case SSH_BOTH_DIRECTIONS -> List.of(login(item.from(), item.to()), login(item.to(), item.from()));
             case PROXY ->
                 item.usesOwnApi()

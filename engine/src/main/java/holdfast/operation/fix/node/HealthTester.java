@@ -17,17 +17,26 @@ import holdfast.remote.probe.FieldSyntax;
 import holdfast.remote.probe.PerlScript;
 import holdfast.remote.probe.RowFormat;
 import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.session.Parallel;
 import holdfast.remote.session.RootSession;
 import holdfast.remote.session.Sessions;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.regex.Pattern;
 
-/** Finds the {@link HealthItem}s of one node, and tests them once. */
-public record HealthTester(Sessions sessions, Target node, RootSession session) {
+/**
+ * Finds the {@link HealthItem}s of one node, and tests them once.
+ *
+ * @param onPeers the open sessions on other members, by their names in the cluster. The test of a login from such a
+ *     member starts there, which saves the login to it
+ */
+public record HealthTester(Sessions sessions, Target node, RootSession session, Map<String, RootSession> onPeers) {
 
     private static final String FUNCTIONS = "peer_ssh_text=%s\nnetworks_text=%s\n%s%s%s"
             .formatted(
@@ -64,10 +73,22 @@ public record HealthTester(Sessions sessions, Target node, RootSession session) 
         }
     }
 
+    public HealthTester(Sessions sessions, Target node, RootSession session) {
+        this(sessions, node, session, Map.of());
+    }
+
     /** Returns the items that the plan could break on this node. */
     public List<HealthItem> discover(Peers peers, TargetPlan plan) throws NodeException {
         boolean isOnlyNode = plan.verifiedOn().size() == 1;
-        List<HealthItem> items = new ArrayList<>(HealthItem.all(node.name(), peers, run("discover"), isOnlyNode));
+        List<HealthItem> items = new ArrayList<>();
+        for (HealthItem item : HealthItem.all(node.name(), peers, run("discover"), isOnlyNode)) {
+            boolean isSeparable =
+                    item.method() == HealthItem.Method.SSH_BOTH_DIRECTIONS && onPeers.containsKey(item.to());
+            items.addAll(isSeparable ? item.directions() : List.of(item));
+        }
+        if (isOnlyNode && plan.onlyConfiguresSshd()) {
+            items.removeIf(HealthItem::isOutgoingLogin);
+        }
         if (PasswordLogins.areTested(plan)) {
             items.addAll(PasswordLogins.items(node.name(), run("discover_passwords")));
         }
@@ -86,7 +107,44 @@ public record HealthTester(Sessions sessions, Target node, RootSession session) 
     }
 
     /** Returns the items that do not work. */
-    public List<Failure> test(List<HealthItem> items) throws NodeException {
+    public List<Failure> test(List<HealthItem> items) throws NodeException, InterruptedException {
+        Map<String, List<HealthItem>> byPeer = new HashMap<>();
+        List<HealthItem> own = new ArrayList<>();
+        for (HealthItem item : items) {
+            item.onPeer()
+                    .map(HealthItem.OnPeer::peer)
+                    .filter(onPeers::containsKey)
+                    .map(peer -> byPeer.computeIfAbsent(peer, _ -> new ArrayList<>()))
+                    .orElse(own)
+                    .add(item);
+        }
+        List<Map.Entry<String, List<HealthItem>>> tests = List.copyOf(byPeer.entrySet());
+        List<Optional<List<Failure>>> results =
+                Parallel.map(tests.size(), tests, test -> testOnPeer(test.getKey(), test.getValue()));
+        List<Failure> failures = new ArrayList<>();
+        for (int i = 0; i < tests.size(); i++) {
+            List<HealthItem> logins = tests.get(i).getValue();
+            results.get(i).ifPresentOrElse(failures::addAll, () -> own.addAll(logins));
+        }
+        failures.addAll(testOnNode(own));
+        return failures;
+    }
+
+    /** Returns empty if the session on that member has failed. The logins must then be tested through the node. */
+    private Optional<List<Failure>> testOnPeer(String peer, List<HealthItem> logins) {
+        RootSession onPeer = Objects.requireNonNull(onPeers.get(peer));
+        List<HealthItem> fromThere =
+                logins.stream().map(item -> item.onPeer().orElseThrow().item()).toList();
+        try {
+            return Optional.of(failures(logins, run(onPeer, script(fromThere))));
+        } catch (NodeException _) {
+            // The next test fails at once, instead of waiting for this session again.
+            onPeer.close();
+            return Optional.empty();
+        }
+    }
+
+    private List<Failure> testOnNode(List<HealthItem> items) throws NodeException {
         List<Failure> failures = new ArrayList<>();
         List<HealthItem> onNode = new ArrayList<>();
         for (HealthItem item : items) {
@@ -117,6 +175,10 @@ public record HealthTester(Sessions sessions, Target node, RootSession session) 
     }
 
     private String run(String calls) throws NodeException {
+        return run(session, calls);
+    }
+
+    private static String run(RootSession session, String calls) throws NodeException {
         RootSession.ScriptResult result = session.query(FUNCTIONS + calls, LIMIT, NodeScript.OUTPUT_LIMIT);
         if (!result.ok()) {
             throw new NodeException(

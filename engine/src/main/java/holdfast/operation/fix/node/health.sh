@@ -51,6 +51,9 @@ test_ssh_both_directions() { # NAME ADDRESS OWN-NAME OWN-ADDRESS
     peer_ssh "$1" "$2" "echo $encoded | base64 -d | sh"
 }
 
+# Without a session on the other member, its login can only be reached through the opposite one.
+test_ssh_from_peer() { test_ssh_both_directions "$@"; }
+
 test_network() { # NETWORK NAME ADDRESS [OWN-NAME OWN-ADDRESS]
     if [ $# = 3 ]; then network_ssh "$2" "$3" "$1"; return; fi
     peer_ssh "$2" "$3" "$peer_ssh_text

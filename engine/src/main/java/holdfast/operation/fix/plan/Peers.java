@@ -3,6 +3,7 @@ package holdfast.operation.fix.plan;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Names;
 import holdfast.model.proxmox.Membership;
+import holdfast.remote.cached.CaIdentity;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Source;
@@ -18,8 +19,9 @@ import java.util.Optional;
  * @param name the node's name in the cluster
  * @param address the address at which members reach it; empty if unknown
  * @param others the other online members, in ring order starting after this node
+ * @param authority the key of the cluster's CA, which distinguishes clusters with the same names; empty if it was not read
  */
-public record Peers(String name, Optional<String> address, List<Peer> others) {
+public record Peers(String name, Optional<String> address, List<Peer> others, Optional<String> authority) {
 
     /** Another member and its address. */
     public record Peer(String name, String address) {}
@@ -32,6 +34,14 @@ public record Peers(String name, Optional<String> address, List<Peer> others) {
 
     public Peers {
         others = List.copyOf(others);
+    }
+
+    public Peers(String name, Optional<String> address, List<Peer> others) {
+        this(name, address, others, Optional.empty());
+    }
+
+    public Peers withAuthority(Optional<CaIdentity> ca) {
+        return new Peers(name, address, others, ca.map(CaIdentity::key));
     }
 
     public static Peers of(Membership membership) {

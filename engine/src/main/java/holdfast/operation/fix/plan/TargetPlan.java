@@ -8,12 +8,14 @@ import holdfast.operation.journal.Entry;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Effect;
 import holdfast.remote.remedy.Lockout;
+import holdfast.remote.remedy.SshdService;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -64,6 +66,8 @@ public record TargetPlan(
 
     /** The time for writing and validating the files, which the verification does not lose. */
     private static final Duration PREPARATION = Duration.ofSeconds(30);
+
+    private static final Pattern SSHD_CONFIGURATION = Pattern.compile("/etc/ssh/sshd_config(\\.d/[^/]+\\.conf)?");
 
     public TargetPlan {
         verifiedOn = List.copyOf(verifiedOn);
@@ -124,6 +128,17 @@ public record TargetPlan(
         return runsNothing
                 && !files.isEmpty()
                 && files.stream().map(PlannedFile::path).allMatch(FixObstacles::isKeyFile);
+    }
+
+    /** Whether it changes only the configuration of sshd, which has no effect on the logins that start on the node. */
+    public boolean onlyConfiguresSshd() {
+        boolean runsNothingElse = leftBy.isEmpty()
+                && commands.isEmpty()
+                && rescues.isEmpty()
+                && reloads.stream().map(Change.Reload::command).allMatch(SshdService.RELOAD.command()::equals);
+        return runsNothingElse
+                && !files.isEmpty()
+                && files.stream().map(PlannedFile::path).allMatch(SSHD_CONFIGURATION.asMatchPredicate());
     }
 
     /** Returns what the change puts at risk. Running commands or loading firewall rules can take a member down. */

@@ -364,7 +364,11 @@ public final class Planner {
                         : Optional.empty(),
                 draft.executor().assignment(),
                 draft.verifiedOn().stream().map(Scan.Seen::assignment).toList(),
-                draft.executor().membership().map(Peers::of).orElse(Peers.NONE),
+                draft.executor()
+                        .membership()
+                        .map(Peers::of)
+                        .orElse(Peers.NONE)
+                        .withAuthority(draft.executor().authority()),
                 proposals.stream().anyMatch(proposal -> proposal.steps().risk() == FixRisk.GUARDED),
                 proposals.stream()
                         .filter(proposal -> !proposal.partial())

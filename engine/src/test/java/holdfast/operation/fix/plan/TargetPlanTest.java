@@ -7,6 +7,7 @@ import holdfast.model.policy.Policies;
 import holdfast.remote.node.Target;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.ServiceLoads;
+import holdfast.remote.remedy.SshdService;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -48,11 +49,38 @@ final class TargetPlanTest {
         assertThat(plan.entry(Instant.EPOCH).reloads().getFirst().keepsVote()).isEqualTo(keepsVote);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "/etc/ssh/sshd_config, true",
+        "/etc/ssh/sshd_config.d/00-holdfast-crypto.conf, true",
+        "/etc/ssh/ssh_config, false",
+        "/etc/ssh/ssh_host_ed25519_key, false",
+        "/etc/ssh/sshd_config.d/keys/root, false",
+        "/etc/pve/priv/authorized_keys, false"
+    })
+    void onlyTheFilesOfSshdLeaveOutgoingLoginsAlone(String path, boolean isOnlySshd) {
+        List<PlannedFile> files = List.of(file("/etc/ssh/sshd_config"), file(path));
+
+        assertThat(plan(files, List.of(), SshdService.RELOAD).onlyConfiguresSshd())
+                .isEqualTo(isOnlySshd);
+        assertThat(plan(files, List.of(command(true)), SshdService.RELOAD).onlyConfiguresSshd())
+                .isFalse();
+    }
+
+    private static PlannedFile file(String path) {
+        Optional<String> text = Optional.of("text");
+        return new PlannedFile(path, path, Optional.empty(), text, text, PlannedFile.ABSENT, "0644", false);
+    }
+
     private static PlannedCommand command(boolean guarded) {
         return new PlannedCommand("true", "do nothing", "true", List.of(), Duration.ofMinutes(2), guarded);
     }
 
     private static TargetPlan plan(List<PlannedCommand> commands, Change.Reload... reloads) {
+        return plan(List.of(), commands, reloads);
+    }
+
+    private static TargetPlan plan(List<PlannedFile> files, List<PlannedCommand> commands, Change.Reload... reloads) {
         Target node = new Target("pve1", "pve1", OptionalInt.empty(), Optional.empty(), Optional.empty(), true, false);
         return new TargetPlan(
                 "pve1",
@@ -65,7 +93,7 @@ final class TargetPlanTest {
                 Peers.NONE,
                 true,
                 List.of(),
-                List.of(),
+                files,
                 commands,
                 List.of(),
                 List.of(reloads),
