@@ -6,6 +6,9 @@ import holdfast.audit.baseline.BaselineReader;
 import holdfast.audit.baseline.BaselineWriter;
 import holdfast.audit.result.Run;
 import holdfast.base.problem.Problems;
+import holdfast.base.problem.SourceLocation;
+import holdfast.base.text.Digests;
+import holdfast.base.text.Reasons;
 import holdfast.base.yaml.TextFile;
 import holdfast.cli.console.OutputFile;
 import holdfast.cli.console.UsageError;
@@ -13,10 +16,14 @@ import holdfast.cli.options.RunIdentity;
 import holdfast.cli.settings.Setting;
 import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.Reader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 
@@ -26,6 +33,9 @@ import java.util.Optional;
  * @param content empty if the file does not exist yet, or is empty
  */
 public record BaselineFile(Path path, Optional<ApprovedFleet> content) {
+
+    private static final String LIMIT =
+            "the limit of %d MiB; give each site a project of its own".formatted(BaselineReader.MAX_LENGTH >> 20);
 
     /**
      * Reads a file. One without any content counts as missing.
@@ -41,9 +51,21 @@ public record BaselineFile(Path path, Optional<ApprovedFleet> content) {
             return new BaselineFile(path, Optional.empty());
         }
         Problems problems = new Problems();
-        Optional<ApprovedFleet> content = TextFile.read(path, BaselineReader.MAX_LENGTH, problems)
-                .filter(text -> !text.isBlank())
-                .flatMap(text -> BaselineReader.read(path.toString(), text, problems));
+        SourceLocation where = SourceLocation.in(path.toString());
+        Optional<ApprovedFleet> content = Optional.empty();
+        try {
+            if (!Files.isRegularFile(path)) {
+                problems.add(where, "not a regular file");
+            } else if (Files.size(path) > BaselineReader.MAX_LENGTH) {
+                problems.add(where, "the baseline file exceeds " + LIMIT);
+            } else {
+                try (Reader text = TextFile.open(path)) {
+                    content = BaselineReader.read(path.toString(), text, problems);
+                }
+            }
+        } catch (IOException e) {
+            problems.add(where, "cannot be read: " + Reasons.of(e));
+        }
         problems.throwIfAny();
         return new BaselineFile(path, content);
     }
@@ -108,20 +130,33 @@ public record BaselineFile(Path path, Optional<ApprovedFleet> content) {
         if (has(fleet)) {
             return false;
         }
-        byte[] bytes = BaselineWriter.text(fleet).getBytes(StandardCharsets.UTF_8);
-        if (bytes.length > BaselineReader.MAX_LENGTH) {
-            throw new UsageError(
-                    "%s was not written, because it would exceed the limit of %d MiB; give each site a project of its own"
-                            .formatted(path, BaselineReader.MAX_LENGTH >> 20));
-        }
-        new OutputFile("baseline", path).check(/* replace= */ true).write(bytes, /* replace= */ true);
+        new OutputFile("baseline", path)
+                .check(/* replace= */ true)
+                .write(out -> writeTo(out, fleet), /* replace= */ true);
         return true;
     }
 
+    /** An error leaves the file as it was, because the stream belongs to a temporary one. */
+    private void writeTo(OutputStream out, ApprovedFleet fleet) throws IOException {
+        long length = 0;
+        for (Iterator<String> parts = BaselineWriter.parts(fleet).iterator(); parts.hasNext(); ) {
+            byte[] bytes = parts.next().getBytes(StandardCharsets.UTF_8);
+            length += bytes.length;
+            if (length > BaselineReader.MAX_LENGTH) {
+                throw new UsageError("%s was not written, because it would exceed %s".formatted(path, LIMIT));
+            }
+            out.write(bytes);
+        }
+    }
+
     boolean has(ApprovedFleet fleet) {
-        return content.map(BaselineWriter::text)
-                .filter(BaselineWriter.text(fleet)::equals)
+        return content.filter(
+                        present -> present.equals(fleet) || digests(present).equals(digests(fleet)))
                 .isPresent();
+    }
+
+    private static List<String> digests(ApprovedFleet fleet) {
+        return BaselineWriter.parts(fleet).map(Digests::sha256).toList();
     }
 
     boolean isAt(Path other) {

@@ -8,8 +8,10 @@ import holdfast.base.problem.SourceLocation;
 import holdfast.base.text.Clean;
 import holdfast.base.text.TextSize;
 import holdfast.base.yaml.Value;
-import holdfast.base.yaml.Yaml;
+import holdfast.base.yaml.YamlParts;
 import holdfast.format.StoredFormat;
+import java.io.IOException;
+import java.io.Reader;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -21,8 +23,8 @@ import java.util.function.Function;
 /** Reads the text of {@link BaselineWriter}. A file can have been merged or edited by hand, so nothing in it is ignored. */
 public final class BaselineReader {
 
-    /** The limit of a file in bytes. Reading a larger one would exceed the program's default memory. */
-    public static final int MAX_LENGTH = 32 << 20;
+    /** The limit of a file in bytes. A scan with a larger one could exceed the program's default memory. */
+    public static final int MAX_LENGTH = 64 << 20;
 
     static final int VERSION = StoredFormat.BASELINE.version();
 
@@ -33,42 +35,54 @@ public final class BaselineReader {
     private final List<ApprovedFleet.Cluster> clusters = new ArrayList<>();
     private final Map<String, ApprovedFleet.Config> configsByLabel = new HashMap<>();
 
+    /** Most results are the same on many nodes, which share one instance. */
+    private final Map<ApprovedResult, ApprovedResult> distinctResults = new HashMap<>();
+
+    private Set<String> checks = Set.of();
+    private Map<String, String> returnedAccess = Map.of();
+    private boolean hasHeader;
+
     private BaselineReader(Problems problems) {
         this.problems = problems;
     }
 
-    /** Returns the content, or empty after adding at least one problem. */
-    public static Optional<ApprovedFleet> read(String file, String text, Problems problems) {
+    /** Returns the content. It is empty if the text is blank, and after a problem. */
+    public static Optional<ApprovedFleet> read(String file, Reader text, Problems problems) throws IOException {
         int before = problems.size();
-        return Yaml.readLarge(file, text, MAX_LENGTH, problems)
-                .flatMap(new BaselineReader(problems)::document)
-                .filter(fleet -> problems.size() == before);
+        BaselineReader reader = new BaselineReader(problems);
+        YamlParts.read(file, text, problems, reader::part);
+        return reader.hasHeader && problems.size() == before ? Optional.of(reader.fleet()) : Optional.empty();
     }
 
-    private Optional<ApprovedFleet> document(Value root) {
-        if (!(root instanceof Value.Mapping map)
+    private ApprovedFleet fleet() {
+        return new ApprovedFleet(checks, nodes, clusters, List.copyOf(configsByLabel.values()), returnedAccess);
+    }
+
+    private void part(Value part) {
+        hasHeader = hasHeader || isSupported(part);
+        if (hasHeader) {
+            mapping(part).entries().forEach((key, entry) -> {
+                switch (key) {
+                    case "format" -> {}
+                    case "checks" -> checks = Set.copyOf(texts(Optional.of(entry.value())));
+                    case "returned access" -> returnedAccess = values(Optional.of(entry.value()), this::text);
+                    default -> section(key, entry);
+                }
+            });
+        }
+    }
+
+    private boolean isSupported(Value start) {
+        if (!(start instanceof Value.Mapping map)
                 || map.get("checks").isEmpty()
-                || !(map.get("format").orElse(root) instanceof Value.Scalar format)
+                || !(map.get("format").orElse(start) instanceof Value.Scalar format)
                 || !format.text().matches("[1-9]\\d{0,8}")) {
-            problems.add(root.where(), "this is not a baseline file, which starts with \"format\" and \"checks\"");
-            return Optional.empty();
+            problems.add(start.where(), "this is not a baseline file, which starts with \"format\" and \"checks\"");
+            return false;
         }
         Optional<String> refusal = StoredFormat.BASELINE.refusal(Long.parseLong(format.text()));
-        if (refusal.isPresent()) {
-            problems.add(format.where(), refusal.get());
-            return Optional.empty();
-        }
-        map.entries().forEach((key, entry) -> {
-            if (!Set.of("format", "checks", "returned access").contains(key)) {
-                section(key, entry);
-            }
-        });
-        return Optional.of(new ApprovedFleet(
-                Set.copyOf(texts(map.get("checks"))),
-                nodes,
-                clusters,
-                List.copyOf(configsByLabel.values()),
-                values(map.get("returned access"), this::text)));
+        refusal.ifPresent(why -> problems.add(format.where(), why));
+        return refusal.isEmpty();
     }
 
     private void section(String key, Value.Entry entry) {
@@ -87,9 +101,13 @@ public final class BaselineReader {
 
     private ApprovedFleet.Node node(Value.Mapping fields) {
         return new ApprovedFleet.Node(
-                fields.get("hostname").map(this::text),
-                fields.get("cluster").map(this::text),
-                values(required(fields, "results"), this::result));
+                fields.get("hostname").map(this::text), fields.get("cluster").map(this::text), results(fields));
+    }
+
+    private Map<String, ApprovedResult> results(Value.Mapping fields) {
+        return Map.copyOf(values(
+                required(fields, "results"),
+                value -> distinctResults.computeIfAbsent(result(value), Function.identity())));
     }
 
     private ApprovedFleet.Cluster cluster(Value.Mapping fields) {
@@ -97,7 +115,7 @@ public final class BaselineReader {
                 requiredText(fields, "name"),
                 fields.get("id").map(this::text),
                 Set.copyOf(texts(required(fields, "members"))),
-                values(required(fields, "results"), this::result));
+                results(fields));
     }
 
     private ApprovedFleet.Config config(Value.Mapping fields) {
@@ -114,7 +132,7 @@ public final class BaselineReader {
         if (config == null || parts.length == 1) {
             damaged(entry.where(), "this item does not follow the key " + quoted("configuration " + parts[0]));
         } else {
-            config.items().put(parts[1], text(entry.value()));
+            config.items().put(parts[1].intern(), text(entry.value()));
         }
     }
 
@@ -188,8 +206,9 @@ public final class BaselineReader {
 
     private <T> Map<String, T> values(Optional<Value> map, Function<Value, T> reader) {
         Map<String, T> values = new HashMap<>();
-        map.ifPresent(value ->
-                mapping(value).entries().forEach((key, entry) -> values.put(key, reader.apply(entry.value()))));
+        map.ifPresent(value -> mapping(value)
+                .entries()
+                .forEach((key, entry) -> values.put(key.intern(), reader.apply(entry.value()))));
         return values;
     }
 
@@ -203,7 +222,8 @@ public final class BaselineReader {
 
     private String text(Value value) {
         if (value instanceof Value.Scalar scalar) {
-            return scalar.text();
+            // A command can read the same file again, or a proposal beside it. All of them then share their texts.
+            return scalar.text().intern();
         }
         damaged(value.where(), "expected text, but found " + value.what());
         return "";

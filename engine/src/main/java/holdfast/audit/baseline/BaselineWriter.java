@@ -6,12 +6,15 @@ import holdfast.model.proxmox.ConfigOrigins;
 import holdfast.remote.cached.ConfigIdentity;
 import holdfast.remote.cached.ConfigItem;
 import holdfast.remote.cached.ConfigSnapshot;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Writes a baseline as YAML. Everything is sorted, so equal content gives equal bytes. Each node, cluster and
@@ -26,27 +29,34 @@ public final class BaselineWriter {
 
     private BaselineWriter() {}
 
-    public static String text(ApprovedFleet fleet) {
-        Map<String, Object> document = new LinkedHashMap<>();
-        document.put("format", BaselineReader.VERSION);
-        document.put("checks", sorted(fleet.checks()));
+    /** Returns the text in consecutive parts. Each is created when it is needed, so the text is never in memory at once. */
+    public static Stream<String> parts(ApprovedFleet fleet) {
+        Map<String, Object> start = new LinkedHashMap<>();
+        start.put("format", BaselineReader.VERSION);
+        start.put("checks", sorted(fleet.checks()));
         if (!fleet.returnedAccess().isEmpty()) {
-            document.put("returned access", new TreeMap<>(fleet.returnedAccess()));
+            start.put("returned access", new TreeMap<>(fleet.returnedAccess()));
         }
+        List<Supplier<Map<String, Object>>> parts = new ArrayList<>();
+        parts.add(() -> start);
         labelled(
                         fleet.clusters(),
                         ApprovedFleet.Cluster::name,
                         cluster -> cluster.id() + " " + sorted(cluster.members()))
-                .forEach((label, cluster) -> document.put("cluster " + label, cluster(cluster)));
-        new TreeMap<>(fleet.nodes()).forEach((name, node) -> document.put("node " + name, node(node)));
+                .forEach((label, cluster) -> parts.add(() -> Map.of("cluster " + label, cluster(cluster))));
+        new TreeMap<>(fleet.nodes()).forEach((name, node) -> parts.add(() -> Map.of("node " + name, node(node))));
         labelled(fleet.configs(), config -> ConfigIdentity.name(config.key()), ApprovedFleet.Config::key)
-                .forEach((label, config) -> {
-                    document.put("configuration " + label, config(config));
-                    for (String item : sorted(config.items().keySet())) {
-                        document.put("item " + label + " " + item, itemText(config, ConfigItem.of(item)));
-                    }
-                });
-        return HEADER + YamlBlocks.text(document);
+                .forEach((label, config) -> parts.add(() -> withItems(label, config)));
+        return Stream.concat(Stream.of(HEADER), parts.stream().map(part -> YamlBlocks.text(part.get())));
+    }
+
+    private static Map<String, Object> withItems(String label, ApprovedFleet.Config config) {
+        Map<String, Object> entries = new LinkedHashMap<>();
+        entries.put("configuration " + label, config(config));
+        for (String item : sorted(config.items().keySet())) {
+            entries.put("item " + label + " " + item, itemText(config, ConfigItem.of(item)));
+        }
+        return entries;
     }
 
     /** A label is a name without spaces. If two things have the same name, a digest of their identity follows it. */

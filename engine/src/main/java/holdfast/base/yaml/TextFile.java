@@ -28,15 +28,13 @@ import org.apache.commons.io.input.BOMInputStream;
  */
 public final class TextFile {
 
+    static final String NUL_BYTE =
+            "unexpected NUL byte (a binary file, or UTF-16 without a byte order mark); save the file as UTF-8";
+
     private TextFile() {}
 
     /** Returns the text of a small regular file with LF line endings, or empty after adding a problem. */
     public static Optional<String> read(Path file, Problems problems) {
-        return read(file, Yaml.MAX_LENGTH, problems);
-    }
-
-    /** Like {@link #read(Path, Problems)}, with another limit in bytes. */
-    public static Optional<String> read(Path file, int maxLength, Problems problems) {
         SourceLocation where = SourceLocation.in(file.toString());
         try {
             if (Files.exists(file) && !Files.isRegularFile(file)) {
@@ -45,10 +43,10 @@ public final class TextFile {
             }
             byte[] bytes;
             try (InputStream in = Files.newInputStream(file)) {
-                bytes = in.readNBytes(maxLength + 1);
+                bytes = in.readNBytes(Yaml.MAX_LENGTH + 1);
             }
-            if (bytes.length > maxLength) {
-                problems.add(where, "larger than " + maxLength + " bytes: split the file");
+            if (bytes.length > Yaml.MAX_LENGTH) {
+                problems.add(where, "larger than " + Yaml.MAX_LENGTH + " bytes: split the file");
                 return Optional.empty();
             }
             return decode(bytes, file.toString(), problems);
@@ -78,8 +76,7 @@ public final class TextFile {
             DecodedText decoded = new DecodedText(out.flip().toString(), charset, content.hasBOM());
             if (decoded.stored().indexOf('\0') >= 0) {
                 problems.add(
-                        end(file, decoded.text().substring(0, decoded.text().indexOf('\0'))),
-                        "unexpected NUL byte (a binary file, or UTF-16 without a byte order mark); save the file as UTF-8");
+                        end(file, decoded.text().substring(0, decoded.text().indexOf('\0'))), NUL_BYTE);
                 return Optional.empty();
             }
             if (result.isError()) {

@@ -85,9 +85,9 @@ public final class Yaml {
         return new Yaml(new SourceLocation(file, 1, 1), problems, repeated).document(text);
     }
 
-    /** Like {@link #read(String, String, Problems)}, for a generated file that can exceed {@link #MAX_LENGTH}. */
-    public static Optional<Value> readLarge(String file, String text, int maxLength, Problems problems) {
-        Yaml yaml = new Yaml(new SourceLocation(file, 1, 1), problems, problems::add);
+    /** Like {@link #read(String, String, Problems)}, for a part of a generated file, which can exceed {@link #MAX_LENGTH}. */
+    static Optional<Value> readLarge(SourceLocation start, String text, int maxLength, Problems problems) {
+        Yaml yaml = new Yaml(start, problems, problems::add);
         yaml.maxLength = maxLength;
         yaml.maxValues = Math.max(MAX_VALUES, text.length() / MIN_VALUE_LENGTH);
         return yaml.document(text);
@@ -251,10 +251,7 @@ public final class Yaml {
             }
             Entry earlier = entries.get(name);
             if (earlier != null) {
-                repeated.accept(
-                        keyWhere,
-                        "duplicate key \"" + name + "\": first defined on line "
-                                + earlier.where().line());
+                repeated.accept(keyWhere, duplicateKey(name, earlier.where().line()));
                 value = earlier.value() instanceof Mapping lower && value instanceof Mapping upper
                         ? lower.merge(upper)
                         : value;
@@ -270,6 +267,10 @@ public final class Yaml {
             });
         }
         return new Mapping(where, entries);
+    }
+
+    static String duplicateKey(String key, int firstLine) {
+        return "duplicate key \"" + key + "\": first defined on line " + firstLine;
     }
 
     /** If a no-break space follows the colon, a key and its value are read as one key. The value may be a secret. */

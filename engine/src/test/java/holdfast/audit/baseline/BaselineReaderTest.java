@@ -11,10 +11,15 @@ import holdfast.model.proxmox.ConfigOrigins;
 import holdfast.remote.cached.ConfigSnapshot;
 import holdfast.testkit.Gen;
 import holdfast.testkit.Property;
+import java.io.IOException;
+import java.io.StringReader;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -84,13 +89,63 @@ final class BaselineReaderTest {
     }
 
     private static Optional<ApprovedFleet> read(String text, Problems problems) {
-        return BaselineReader.read("baseline.yml", text, problems);
+        try {
+            return BaselineReader.read("baseline.yml", new StringReader(text), problems);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static String text(ApprovedFleet fleet) {
+        return BaselineWriter.parts(fleet).collect(Collectors.joining());
+    }
+
+    /** Returns a fleet whose text is parsed in several parts. */
+    private static ApprovedFleet large() {
+        return ApprovedFleet.EMPTY.with(IntStream.range(100, 200)
+                .mapToObj(number -> new ApprovedFleet.Config(
+                        "ca pve" + number,
+                        Set.of("pve" + number),
+                        Map.of("/a", "line %d\n".formatted(number).repeat(1000), "/b", "blank lines follow\n\n\n"),
+                        Map.of()))
+                .toList());
+    }
+
+    @Test
+    void largeFileIsReadWhole() {
+        String text = text(large());
+
+        assertThat(text).hasSizeGreaterThan(1 << 20);
+        assertThat(read(text, new Problems()).orElseThrow().configs())
+                .containsExactlyInAnyOrderElementsOf(large().configs());
+        assertThat(read(text.replace("\n", "\r\n"), new Problems())
+                        .orElseThrow()
+                        .configs())
+                .containsExactlyInAnyOrderElementsOf(large().configs());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            item pve100 /a: x | duplicate key
+            <<<<<<< HEAD      | merge conflict
+            nodes pve1: x     | unknown key
+            """)
+    void damageAtTheEndOfALargeFileIsNamedWithItsLine(String damaged, String message) {
+        String intact = text(large());
+        Problems problems = new Problems();
+
+        assertThat(read(intact + damaged + "\n", problems)).isEmpty();
+
+        assertThat(problems.list()).singleElement().satisfies(problem -> {
+            assertThat(problem.where().line()).isEqualTo(intact.lines().count() + 1);
+            assertThat(problem.message()).contains(message);
+        });
     }
 
     @Test
     void firstVersionIsReadAndWrittenAsTheSecond() {
         assertThat(read(VERSION_1, new Problems())).contains(fleet("text"));
-        assertThat(BaselineWriter.text(fleet("text"))).endsWith("\n" + VERSION_1.replace("format: 1", "format: 2"));
+        assertThat(text(fleet("text"))).endsWith("\n" + VERSION_1.replace("format: 1", "format: 2"));
     }
 
     @Test
@@ -98,7 +153,7 @@ final class BaselineReaderTest {
         Property.tries(500).forAll(Gen.text(), text -> {
             // Faults and the lines of an item have no control characters.
             ApprovedFleet fleet = fleet(Clean.line(text));
-            assertThat(read(BaselineWriter.text(fleet), new Problems())).contains(fleet);
+            assertThat(read(text(fleet), new Problems())).contains(fleet);
         });
     }
 
@@ -107,11 +162,10 @@ final class BaselineReaderTest {
         List<ApprovedFleet.Config> configs = List.of(
                 new ApprovedFleet.Config("one prod", Set.of("a"), Map.of("/x", "1\n"), Map.of()),
                 new ApprovedFleet.Config("two prod", Set.of("b"), Map.of("/x", "2\n"), Map.of()));
-        String text = BaselineWriter.text(ApprovedFleet.EMPTY.with(configs));
+        String text = text(ApprovedFleet.EMPTY.with(configs));
 
         assertThat(read(text, new Problems()).orElseThrow().configs()).containsExactlyInAnyOrderElementsOf(configs);
-        assertThat(BaselineWriter.text(ApprovedFleet.EMPTY.with(configs.reversed())))
-                .isEqualTo(text);
+        assertThat(text(ApprovedFleet.EMPTY.with(configs.reversed()))).isEqualTo(text);
     }
 
     @ParameterizedTest
@@ -137,9 +191,9 @@ final class BaselineReaderTest {
         String scanned = "installed bash zsh\noffered sudo 1.9\nlocal own 1\nfile own 1\nshipped sudo /etc/sudoers\n";
         String fixed =
                 "installed zsh bash\nlocal own 1\nfile own 1\nshipped sudo /etc/sudoers\noffered sudo 1.9\noffered sudo 1.9\n";
-        String text = BaselineWriter.text(withPackages(scanned));
+        String text = text(withPackages(scanned));
 
-        assertThat(BaselineWriter.text(withPackages(fixed))).isEqualTo(text);
+        assertThat(text(withPackages(fixed))).isEqualTo(text);
         assertThat(origins(read(text, new Problems()).orElseThrow())).isEqualTo(origins(withPackages(scanned)));
     }
 
