@@ -66,9 +66,9 @@ final class Unused {
         LocalDate limit = today.minusDays(wanted);
         LocalDate since = known.coverage().map(ApiUsageHistory.DateRange::first).orElse(today);
         Map<Account, Optional<LocalDate>> unused = new LinkedHashMap<>();
+        Map<String, LocalDate> newSince = known.newSince();
         accounts.stream()
-                .filter(account ->
-                        known.newSince(account.id()).filter(limit::isBefore).isEmpty())
+                .filter(account -> !limit.isBefore(newSince.getOrDefault(account.id(), LocalDate.MIN)))
                 // Accounts that were never used come first.
                 .sorted(Comparator.comparing(account -> account.lastUse(known).orElse(LocalDate.MIN)))
                 .forEach(account -> {

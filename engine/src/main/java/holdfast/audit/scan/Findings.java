@@ -133,10 +133,11 @@ final class Findings {
                         .toList());
         List<String> open = basis.open();
         Finding.Status status = open.isEmpty() ? Finding.Status.WAIVED : Finding.Status.FAIL;
+        Set<String> openSubjects = Set.copyOf(open);
         boolean isPartlyWaived = !open.isEmpty()
                 && basis.subjects().stream()
                         .anyMatch(subject ->
-                                !open.contains(subject) && key.check().fixMayChange(subject));
+                                !openSubjects.contains(subject) && key.check().fixMayChange(subject));
         Verdict.Fail fail = isPartlyWaived && found.remedy().orElse(null) instanceof Remedy.Steps steps
                 ? found.remedy(Remedy.refused(
                                 "the fix would also change the faults that are waived",

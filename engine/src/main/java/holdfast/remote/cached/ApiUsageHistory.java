@@ -2,6 +2,7 @@ package holdfast.remote.cached;
 
 import java.time.LocalDate;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -50,12 +51,13 @@ public record ApiUsageHistory(
         return usesOf(name).values().stream().map(DateRange::last).max(LocalDate::compareTo);
     }
 
-    /** Returns the day on which a user or token was first seen, if that was after recording began. */
-    public Optional<LocalDate> newSince(String name) {
+    /** Returns the users and tokens that were first seen after recording began, each with that day. */
+    public Map<String, LocalDate> newSince() {
         Optional<LocalDate> began =
                 found.values().stream().map(DateRange::first).min(LocalDate::compareTo);
-        return Optional.ofNullable(found.get(name))
-                .map(DateRange::first)
-                .filter(first -> began.filter(first::isAfter).isPresent());
+        Map<String, LocalDate> firstDays = new HashMap<>();
+        found.forEach((name, days) -> firstDays.put(name, days.first()));
+        began.ifPresent(day -> firstDays.values().removeIf(day::equals));
+        return firstDays;
     }
 }

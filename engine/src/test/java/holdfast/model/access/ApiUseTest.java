@@ -87,7 +87,7 @@ final class ApiUseTest {
                 .after(scan(ApiUsageHistory.NONE, 1, log(1, false)));
         memory = scan(memory, 15, log(8, false));
         memory = new ApiUse(log(15, false), /* complete= */ true, Set.of("root@pam", "ann@pve"), day(22)).after(memory);
-        assertThat(memory.newSince("ann@pve")).contains(day(22));
+        assertThat(memory.newSince()).containsEntry("ann@pve", day(22));
         assertThat(memory.found()).containsEntry("root@pam", new DateRange(day(1), day(22)));
     }
 
@@ -118,9 +118,9 @@ final class ApiUseTest {
     void accountCreatedLaterIsNew() {
         ApiUsageHistory memory = scan(ApiUsageHistory.NONE, 8, log(1, false));
         memory = new ApiUse(log(8, false), /* complete= */ true, Set.of("root@pam", "new@pve"), day(12)).after(memory);
-        assertThat(memory.newSince("root@pam")).isEmpty();
-        assertThat(memory.newSince("gone@pve")).isEmpty();
-        assertThat(memory.newSince("new@pve")).contains(day(12));
+        assertThat(memory.newSince()).doesNotContainKey("root@pam");
+        assertThat(memory.newSince()).doesNotContainKey("gone@pve");
+        assertThat(memory.newSince()).containsEntry("new@pve", day(12));
     }
 
     @Test

@@ -53,9 +53,10 @@ public final class PveumAdvice {
 
     /** Removes a token and its ACL entries, which Proxmox VE would otherwise leave for a new token of the same name. */
     public static String removeToken(UserConfig config, Token token) {
+        Principal subject = Principal.token(token.id());
         return chain(Stream.concat(
                         config.grants().stream()
-                                .filter(grant -> grant.subject().equals(Principal.token(token.id())))
+                                .filter(grant -> grant.subject().equals(subject))
                                 .map(PveumAdvice::deleteAcl),
                         Stream.of(Pveum.removeToken(Clean.line(token.user()), Clean.line(token.name()))))
                 .toList());
