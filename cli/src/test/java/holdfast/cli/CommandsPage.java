@@ -90,7 +90,7 @@ final class CommandsPage {
                 Group.of(
                         scan,
                         "Connection",
-                        "user port become ask-become-pass ask-pass key-file ssh-config host-keys timeout time-factor"),
+                        "user port become ask-become-pass ask-pass key-file ssh-config proxy-jump host-keys timeout time-factor"),
                 Group.of(scan, "Parallelism", "forks"),
                 Group.of(scan, "History", "store"),
                 Group.of(scan, "Results", "format report fail-on verbose all series"),

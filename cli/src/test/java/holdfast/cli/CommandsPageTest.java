@@ -83,6 +83,9 @@ final class CommandsPageTest {
 
     @Test
     void sharedOptionIsDescribedOnce() {
-        assertThat(PAGE).containsOnlyOnce("--ansible-config=FILE").containsOnlyOnce("-V, --version");
+        assertThat(PAGE)
+                .containsOnlyOnce("--ansible-config=FILE")
+                .containsOnlyOnce("--proxy-jump=ROUTE")
+                .containsOnlyOnce("-V, --version");
     }
 }
