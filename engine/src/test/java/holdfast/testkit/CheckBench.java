@@ -372,6 +372,9 @@ public final class CheckBench {
             fail.advice().forEach(AdvisedCommands::verify);
             if (fail.remedy().orElse(null) instanceof Remedy.Steps steps) {
                 steps.changes().forEach(CheckBench::declaresItsLoads);
+                assertThat(check.probe(policy).commands())
+                        .as("the probes from which a fix is planned are never cached for it")
+                        .noneMatch(command -> command.recall().isReusedByFix());
             }
         } else if (verdict instanceof Verdict.Unknown unknown) {
             AdvisedCommands.assertDeclared(unknown.loads(), unknown.because());

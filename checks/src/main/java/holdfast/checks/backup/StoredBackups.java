@@ -191,9 +191,10 @@ record StoredBackups(
                     .withSources("Guest backups: `/etc/pve/storage.cfg`, the storages' content (`pvesh get"
                             + " /nodes/NODE/storage/NAME/content`) and `/var/log/pve/tasks/index`"),
             new CacheMode.Daily(
-                    listing -> !listing.contains("\nsilent\t") && !listing.contains("\tunopened\t"),
-                    CacheMode.Daily.Dating.LAST_SCAN_WITHOUT_IT,
-                    StoredBackups::withGuestsDated));
+                            listing -> !listing.contains("\nsilent\t") && !listing.contains("\tunopened\t"),
+                            CacheMode.Daily.Dating.LAST_SCAN_WITHOUT_IT,
+                            StoredBackups::withGuestsDated)
+                    .reusedByFix());
 
     static final Probe<StoredBackups> PROBE =
             ExpectedLines.of(COMMAND, "backup.stored", Map.of("backups", ROW.pattern()));

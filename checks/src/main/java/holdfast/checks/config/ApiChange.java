@@ -39,7 +39,7 @@ record ApiChange(Instant at, String user, String address, String method, String 
                                     .flatMap(line -> parse(line).stream())
                                     .toList())
                     .withSources("The calls that may have made a change: `/var/log/pveproxy/access.log`"),
-            new CacheMode.Continued(earlier -> part(earlier, "position"), ApiChange::merge));
+            new CacheMode.Continued(earlier -> part(earlier, "position"), ApiChange::merge).reusedByFix());
 
     private static String part(String output, String name) {
         return Sections.parse(output).text(name).orThrow();

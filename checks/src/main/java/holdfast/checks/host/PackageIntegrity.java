@@ -118,7 +118,7 @@ public final class PackageIntegrity implements Check.OfNode<PackageIntegrity.Fac
                             Duration.ofMinutes(2),
                             output -> Facts.parse(output.stdout()))
                     .withSources("Installed programs: `dpkg --verify`"),
-            CacheMode.DAILY);
+            CacheMode.DAILY.reusedByFix());
 
     @Override
     public Probe<Facts> probe(Policy policy) {

@@ -49,7 +49,7 @@ public final class PlainSecrets implements Check.OfNode<PlainSecrets.Facts> {
                     .withSources(
                             "Files that may contain a secret of `/etc/pve/priv/token.cfg`, such as crontabs and those"
                                     + " in `/usr/local`"),
-            new CacheMode.Daily(output -> parse(output).leaks().isEmpty()));
+            new CacheMode.Daily(output -> parse(output).leaks().isEmpty()).reusedByFix());
 
     private static Facts parse(String output) {
         Sections sections = Sections.parse(output).finished();

@@ -46,7 +46,7 @@ record DiskHealth(int healthy, int unreported, StorageFaults smart) implements P
                             Duration.ofSeconds(30),
                             output -> of(output.stdout()))
                     .withSources("Disk health: `smartctl -H`"),
-            new CacheMode.Daily(output -> of(output).isFaultless()));
+            new CacheMode.Daily(output -> of(output).isFaultless()).reusedByFix());
 
     @Override
     public List<String> unrecognized() {

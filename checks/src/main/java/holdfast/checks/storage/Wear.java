@@ -118,7 +118,7 @@ public final class Wear implements Check.OfNode<Wear.Facts> {
                                             Duration.ofSeconds(30),
                                             output -> ssds(output.stdout()))
                                     .withSources("Disk wear: `smartctl -A -l ssd`"),
-                            new CacheMode.Daily(output -> ssds(output).isFaultless())),
+                            new CacheMode.Daily(output -> ssds(output).isFaultless()).reusedByFix()),
                     ZfsPools.PROBE,
                     Map::entry),
             new Probe.Now(),

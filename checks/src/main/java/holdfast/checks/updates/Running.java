@@ -85,7 +85,7 @@ public final class Running implements Check.OfNode<Running.Facts> {
                             output -> parse(output.stdout()))
                     .withSources(
                             "The programs and libraries of running processes: `/proc/PID/exe` and `/proc/PID/maps`"),
-            new CacheMode.Daily(output -> parse(output).isEmpty()));
+            new CacheMode.Daily(output -> parse(output).isEmpty()).reusedByFix());
 
     static List<Stale> parse(String output) {
         return RowFormat.words(Stale.class)

@@ -65,9 +65,10 @@ public final class Vulnerabilities implements Check.OfNode<Optional<Vulnerabilit
         this.data = data;
         // A restart changes none of the inputs, so a list of replaced libraries is not cached.
         CacheMode cache = new CacheMode.Daily(
-                output -> packages(output).loaded().isEmpty(),
-                CacheMode.Daily.Dating.FIRST_SCAN_WITH_IT,
-                this::withDatedSection);
+                        output -> packages(output).loaded().isEmpty(),
+                        CacheMode.Daily.Dating.FIRST_SCAN_WITH_IT,
+                        this::withDatedSection)
+                .reusedByFix();
         this.probe = data.isEmpty()
                 ? Probe.constant(Optional.empty())
                 : Probe.both(

@@ -12,8 +12,10 @@ import holdfast.remote.cached.ConfigSnapshot;
 import holdfast.remote.cached.KeyedDigests;
 import holdfast.remote.cached.KnownAuthorities;
 import holdfast.remote.cached.Review;
+import holdfast.remote.probe.ProbeCommand;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -143,8 +145,8 @@ final class BaselineScanCache implements ScanCache {
     }
 
     @Override
-    public Map<String, CachedProbeResult> ofMachine(String machine) {
-        return history.ofMachine(machine);
+    public Map<String, CachedProbeResult> ofMachine(String machine, Collection<ProbeCommand> commands) {
+        return history.ofMachine(machine, commands);
     }
 
     @Override

@@ -17,6 +17,7 @@ import holdfast.cli.console.PipelineJob;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.history.Archive;
+import holdfast.cli.history.CacheUse;
 import holdfast.cli.history.StoredScanCache;
 import holdfast.cli.operation.FleetContext;
 import holdfast.cli.operation.JournaledRun;
@@ -283,7 +284,7 @@ public final class FixCommand implements Callable<Integer> {
             throws InterruptedException {
         FleetContext fleet = run.fleet();
         ProjectBaseline baseline = baselineOptions.open(inventory.options.sources);
-        StoredScanCache past = archive.past(/* deep= */ true)
+        StoredScanCache past = archive.past(CacheUse.FOR_FIX)
                 .approvedIn(RunIdentity.series(options.seriesName(), inventory, selection));
         Scan ofFleet = new Scan(
                         fleet.sessions(),

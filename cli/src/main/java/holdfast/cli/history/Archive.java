@@ -210,13 +210,9 @@ public final class Archive implements AutoCloseable {
         }
     }
 
-    /**
-     * Returns the data that earlier scans stored for this one.
-     *
-     * @param deep whether to ignore cached results
-     */
-    public StoredScanCache past(boolean deep) {
-        return new StoredScanCache(store, notices, deep);
+    /** Returns the data that earlier scans stored for this one. */
+    public StoredScanCache past(CacheUse use) {
+        return new StoredScanCache(store, notices, use);
     }
 
     /** Stores what a run changed, so that later scans do not report it as drift. */

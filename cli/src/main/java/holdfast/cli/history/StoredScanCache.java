@@ -3,7 +3,6 @@ package holdfast.cli.history;
 import holdfast.audit.result.Series;
 import holdfast.audit.scan.ScanCache;
 import holdfast.cli.console.Notices;
-import holdfast.model.proxmox.LinkStatistics;
 import holdfast.output.store.Approval;
 import holdfast.output.store.Store;
 import holdfast.output.store.StoreException;
@@ -16,6 +15,8 @@ import holdfast.remote.cached.ConfigSnapshot;
 import holdfast.remote.cached.KeyedDigests;
 import holdfast.remote.cached.KnownAuthorities;
 import holdfast.remote.cached.Review;
+import holdfast.remote.probe.ProbeCommand;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +34,7 @@ public final class StoredScanCache implements ScanCache {
 
     private final Optional<Store> store;
     private final Notices notices;
-    private final boolean deep;
+    private final CacheUse use;
     private final Map<String, Map<String, CachedProbeResult>> pending = new HashMap<>();
     private final Map<String, ConfigSnapshot> configs = new HashMap<>();
     private final Map<String, ConfigSnapshot.Accepted> accepted = new HashMap<>();
@@ -47,15 +48,10 @@ public final class StoredScanCache implements ScanCache {
     private boolean unreadable;
     private boolean unwritable;
 
-    /**
-     * Creates the instance.
-     *
-     * @param deep whether to ignore cached results
-     */
-    StoredScanCache(Optional<Store> store, Notices notices, boolean deep) {
+    StoredScanCache(Optional<Store> store, Notices notices, CacheUse use) {
         this.store = store;
         this.notices = notices;
-        this.deep = deep;
+        this.use = use;
     }
 
     @Override
@@ -85,17 +81,14 @@ public final class StoredScanCache implements ScanCache {
     }
 
     @Override
-    public synchronized Map<String, CachedProbeResult> ofMachine(String machine) {
+    public synchronized Map<String, CachedProbeResult> ofMachine(String machine, Collection<ProbeCommand> commands) {
         try {
             if (unreadable || store.isEmpty()) {
                 return Map.of();
             }
             Map<String, CachedProbeResult> results =
                     new HashMap<>(store.get().probeCache().read(machine));
-            results.entrySet()
-                    .removeIf(result -> deep
-                            && !result.getValue().isHistory()
-                            && !result.getKey().equals(LinkStatistics.NAME));
+            results.entrySet().removeIf(result -> !use.admits(result.getKey(), result.getValue(), commands));
             return results;
         } catch (StoreException e) {
             unreadable = true;

@@ -32,6 +32,7 @@ import holdfast.cli.console.TypedCommand;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.UsageErrorListener;
 import holdfast.cli.history.Archive;
+import holdfast.cli.history.CacheUse;
 import holdfast.cli.history.ReportData;
 import holdfast.cli.history.RunLookup;
 import holdfast.cli.history.ShardedRun;
@@ -436,7 +437,8 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
                         progress.interrupt("holdfast: interrupted; scans are read-only, so nothing was changed"));
                 LiveProgress live = progress.start(hosts.size())) {
             Instant started = environment.now();
-            StoredScanCache past = archive.past(deep).approvedIn(context.series());
+            StoredScanCache past =
+                    archive.past(deep ? CacheUse.NONE : CacheUse.ALL).approvedIn(context.series());
             Scan scan = new Scan(
                             sessions,
                             checks,

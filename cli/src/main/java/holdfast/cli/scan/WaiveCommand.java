@@ -27,6 +27,7 @@ import holdfast.cli.console.UsageError;
 import holdfast.cli.history.ApproveCommand;
 import holdfast.cli.history.Archive;
 import holdfast.cli.history.Baseline;
+import holdfast.cli.history.CacheUse;
 import holdfast.cli.history.StoredScanCache;
 import holdfast.cli.options.CheckSelection;
 import holdfast.cli.options.CheckSources;
@@ -523,7 +524,7 @@ public final class WaiveCommand implements Callable<Integer> {
     }
 
     private StoredScanCache past(Archive archive) {
-        return archive.past(/* deep= */ true).approvedIn(RunIdentity.seriesOf(inventory.options.sources));
+        return archive.past(CacheUse.NONE).approvedIn(RunIdentity.seriesOf(inventory.options.sources));
     }
 
     private Scan.Result scan(List<Check<?>> checks, Inventory loaded, List<Host> hosts) throws InterruptedException {

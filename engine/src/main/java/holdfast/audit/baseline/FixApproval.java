@@ -7,6 +7,7 @@ import holdfast.audit.result.NodeResult;
 import holdfast.audit.scan.Scan;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,6 +16,7 @@ import java.util.Set;
 /**
  * Records the results that a fix has improved, so that a later relapse is drift, and those that are waived. It never accepts a new failure, or
  * a further fault of the same severity, because another administrator can have caused that during the fix.
+ * A result from cached output is not recorded either, because the node may have changed since.
  */
 public final class FixApproval {
 
@@ -24,23 +26,37 @@ public final class FixApproval {
     public static ApprovedFleet of(ApprovedFleet earlier, Scan.Result before, Scan.Result after) {
         Map<String, List<Finding>> ofNodes = new HashMap<>();
         before.nodes().forEach(node -> ofNodes.put(node.name(), node.findings()));
+        Map<String, Set<String>> cachedChecks = new HashMap<>();
+        after.seen().forEach(node -> cachedChecks.put(node.assignment().target().name(), node.cachedChecks()));
         Map<String, ApprovedFleet.Node> nodes = new HashMap<>(earlier.nodes());
         for (NodeResult node : after.nodes()) {
             List<Finding> first = ofNodes.getOrDefault(node.name(), List.of());
+            List<Finding> last = current(node.findings(), Set.of(node.name()), cachedChecks);
             nodes.computeIfPresent(
                     node.name(),
                     (name, old) -> new ApprovedFleet.Node(
-                            old.hostname(), old.cluster(), improved(earlier, old.results(), first, node.findings())));
+                            old.hostname(), old.cluster(), improved(earlier, old.results(), first, last)));
         }
         List<ApprovedFleet.Cluster> clusters = new ArrayList<>();
         for (ApprovedFleet.Cluster old : earlier.clusters()) {
+            List<Finding> last = current(findingsOf(old, after), old.members(), cachedChecks);
             clusters.add(new ApprovedFleet.Cluster(
                     old.name(),
                     old.id(),
                     old.members(),
-                    improved(earlier, old.results(), findingsOf(old, before), findingsOf(old, after))));
+                    improved(earlier, old.results(), findingsOf(old, before), last)));
         }
         return new ApprovedFleet(earlier.checks(), nodes, clusters, earlier.configs(), earlier.returnedAccess());
+    }
+
+    /** Returns the findings for which the scan has read everything on these hosts. */
+    private static List<Finding> current(
+            List<Finding> findings, Set<String> hosts, Map<String, Set<String>> cachedChecks) {
+        Set<String> cached = new HashSet<>();
+        hosts.forEach(host -> cached.addAll(cachedChecks.getOrDefault(host, Set.of())));
+        return findings.stream()
+                .filter(finding -> !cached.contains(finding.check()))
+                .toList();
     }
 
     /** The results of a cluster are comparable only if they are based on the same members. */

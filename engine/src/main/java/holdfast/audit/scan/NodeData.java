@@ -62,8 +62,8 @@ public record NodeData(
         try (RootSession session = sessions.open(target, progress)) {
             progress.accept(Phase.PROBE);
             Optional<HostKey> hostKey = session.hostKey();
-            Map<String, CachedProbeResult> last =
-                    hostKey.map(key -> past.ofMachine(machine(target, key))).orElse(Map.of());
+            Map<String, CachedProbeResult> last = hostKey.map(key -> past.ofMachine(machine(target, key), commands))
+                    .orElse(Map.of());
             NodeProbeCache cache =
                     new NodeProbeCache(commands, last, sessions.time().instant());
             Readings readings =

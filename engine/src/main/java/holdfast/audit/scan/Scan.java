@@ -223,6 +223,7 @@ public final class Scan {
      * @param membership the cluster it belongs to
      * @param loginFailure the cause, if the login failed
      * @param loginExpiries what will soon end the login of this run
+     * @param cachedChecks the ids of the checks that have read an earlier scan's output of this node; only for a fix
      */
     public record Seen(
             Assignment assignment,
@@ -230,7 +231,8 @@ public final class Scan {
             Reading<Membership> membership,
             Optional<CaIdentity> authority,
             Optional<LoginFailure> loginFailure,
-            List<LoginExpiry> loginExpiries) {
+            List<LoginExpiry> loginExpiries,
+            Set<String> cachedChecks) {
 
         public boolean failedWith(LoginFailure failure) {
             return loginFailure.equals(Optional.of(failure));
@@ -438,9 +440,14 @@ public final class Scan {
                         node.membership,
                         node.cluster.authority(),
                         node.loginFailure,
-                        node.loginExpiries));
+                        node.loginExpiries,
+                        isForFix ? cachedChecks(node) : Set.of()));
             }
             return compared(new Result(nodes, clusters, seen, ScannedNode.aliases(scanned), uses), datacenters);
+        }
+
+        private Set<String> cachedChecks(ScannedNode node) {
+            return checks.stream().filter(node::hasCachedOutput).map(Check::id).collect(Collectors.toUnmodifiableSet());
         }
 
         /** Data that was read for a fix, or during a change, is about to change. */

@@ -8,6 +8,8 @@ import holdfast.remote.cached.ConfigSnapshot;
 import holdfast.remote.cached.KeyedDigests;
 import holdfast.remote.cached.KnownAuthorities;
 import holdfast.remote.cached.Review;
+import holdfast.remote.probe.ProbeCommand;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,7 +26,7 @@ public interface ScanCache {
         }
 
         @Override
-        public Map<String, CachedProbeResult> ofMachine(String machine) {
+        public Map<String, CachedProbeResult> ofMachine(String machine, Collection<ProbeCommand> commands) {
             return Map.of();
         }
 
@@ -75,8 +77,8 @@ public interface ScanCache {
             ConfigSnapshot config,
             Optional<ConfigSnapshot.Accepted> accepted) {}
 
-    /** Returns a machine's cached outputs. */
-    Map<String, CachedProbeResult> ofMachine(String machine);
+    /** Returns the cached outputs of a machine on which these commands are about to run. */
+    Map<String, CachedProbeResult> ofMachine(String machine, Collection<ProbeCommand> commands);
 
     /** Caches a machine's outputs. */
     void keep(String machine, Map<String, CachedProbeResult> outputs);

@@ -121,6 +121,10 @@ final class ScannedNode {
         return !timedOut.isEmpty() && !Collections.disjoint(timedOut, probePlan.names(check));
     }
 
+    boolean hasCachedOutput(Check<?> check) {
+        return !Collections.disjoint(asOf.keySet(), probePlan.names(check));
+    }
+
     /** Whether the check reads {@code /etc/pve}, and that is not available. */
     boolean lacksClusterFiles(Check<?> check) {
         return isPmxcfsDown

@@ -55,7 +55,8 @@ public record ConfigFiles(
                             + " configuration of PAM, systemd, apt and sshd; the task list, dpkg's file lists, the logs"
                             + " of apt and dpkg, and `apt-cache policy`"),
             new CacheMode.Continued(
-                    earlier -> Sections.parse(earlier).text("offered").orElse(""), (earlier, later) -> later));
+                            earlier -> Sections.parse(earlier).text("offered").orElse(""), (_, later) -> later)
+                    .reusedByFix());
 
     public static final Probe<ConfigFiles> PROBE = Probe.both(
             Probe.both(Membership.PROBE, ClusterFiles.PROBE, Map::entry),

@@ -13,14 +13,25 @@ public sealed interface CacheMode {
 
     CacheMode TWICE = new Nothing(/* isRepeated= */ true);
 
-    CacheMode DAILY = new Daily(output -> true);
+    Daily DAILY = new Daily(output -> true);
+
+    /**
+     * Whether a fix may reuse the previous output, as a scan does. That requires that no remedy, gate or search for other
+     * users reads the output, and that the command notices every change of a fix that affects it.
+     */
+    boolean isReusedByFix();
 
     /**
      * The command runs on every collection.
      *
      * @param isRepeated whether a shell command runs again after all others, and appends to its first output
      */
-    record Nothing(boolean isRepeated) implements CacheMode {}
+    record Nothing(boolean isRepeated) implements CacheMode {
+        @Override
+        public boolean isReusedByFix() {
+            return false;
+        }
+    }
 
     /**
      * An expensive command, whose output is cached for the day (UTC). A script can name the files that its output depends
@@ -34,7 +45,8 @@ public sealed interface CacheMode {
      * @param dating whether and how a scan appends the section {@link #FIRST_SEEN} to the output
      * @param withDated appends the section {@link #DATED}, if the controller determines its lines
      */
-    record Daily(Predicate<String> isCacheable, Dating dating, UnaryOperator<String> withDated) implements CacheMode {
+    record Daily(Predicate<String> isCacheable, Dating dating, UnaryOperator<String> withDated, boolean isReusedByFix)
+            implements CacheMode {
 
         /** The time that a new line gets. */
         public enum Dating {
@@ -63,12 +75,21 @@ public sealed interface CacheMode {
         /** The exit status of a script whose inputs are those of the cached output. */
         public static final int UNCHANGED = 76;
 
+        public Daily(Predicate<String> isCacheable, Dating dating, UnaryOperator<String> withDated) {
+            this(isCacheable, dating, withDated, /* isReusedByFix= */ false);
+        }
+
         public Daily(Predicate<String> isCacheable) {
             this(isCacheable, Dating.NONE);
         }
 
         public Daily(Predicate<String> isCacheable, Dating dating) {
             this(isCacheable, dating, UnaryOperator.identity());
+        }
+
+        /** See {@link CacheMode#isReusedByFix}. */
+        public Daily reusedByFix() {
+            return new Daily(isCacheable, dating, withDated, /* isReusedByFix= */ true);
         }
 
         /** Parses the section {@link #FIRST_SEEN}; empty without a history. */
@@ -87,5 +108,16 @@ public sealed interface CacheMode {
      * @param before derives that summary from the previous output
      * @param merge merges the previous and the new output
      */
-    record Continued(UnaryOperator<String> before, BinaryOperator<String> merge) implements CacheMode {}
+    record Continued(UnaryOperator<String> before, BinaryOperator<String> merge, boolean isReusedByFix)
+            implements CacheMode {
+
+        public Continued(UnaryOperator<String> before, BinaryOperator<String> merge) {
+            this(before, merge, /* isReusedByFix= */ false);
+        }
+
+        /** See {@link CacheMode#isReusedByFix}. */
+        public Continued reusedByFix() {
+            return new Continued(before, merge, /* isReusedByFix= */ true);
+        }
+    }
 }

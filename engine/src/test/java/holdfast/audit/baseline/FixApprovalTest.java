@@ -9,10 +9,15 @@ import holdfast.audit.result.Finding;
 import holdfast.audit.result.Fingerprint;
 import holdfast.audit.result.NodeResult;
 import holdfast.audit.scan.Scan;
+import holdfast.inventory.Assignment;
+import holdfast.model.policy.Policies;
+import holdfast.remote.node.Target;
+import holdfast.remote.probe.Reading;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -85,5 +90,23 @@ final class FixApprovalTest {
     void onlyWhatTheFixHasImprovedIsProposed(String approved, String before, String after, String proposed) {
         assertThat(FixApproval.of(baseline(approved), scan(before), scan(after)))
                 .isEqualTo(baseline(proposed));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"pass", "waived a"})
+    void resultFromCachedOutputIsNotProposed(String after) {
+        Target target =
+                new Target("pve1", "pve1", OptionalInt.empty(), Optional.empty(), Optional.empty(), true, false);
+        Scan.Seen seen = new Scan.Seen(
+                new Assignment(target, Policies.builtIn().base()),
+                Reading.unknown("not needed"),
+                Reading.unknown("not needed"),
+                Optional.empty(),
+                Optional.empty(),
+                List.of(),
+                Set.of(CHECK));
+        Scan.Result cached = new Scan.Result(scan(after).nodes(), List.of(), List.of(seen), List.of(), Map.of());
+
+        assertThat(FixApproval.of(baseline("high a"), scan("high a"), cached)).isEqualTo(baseline("high a"));
     }
 }

@@ -130,7 +130,8 @@ public record EndedAccess(
                     seen.membership(),
                     seen.authority(),
                     seen.loginFailure(),
-                    seen.loginExpiries());
+                    seen.loginExpiries(),
+                    seen.cachedChecks());
             all.set(index, holding);
             nodes.set(
                     index,
