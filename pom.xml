@@ -346,8 +346,8 @@
             <!-- The same order on every machine; most of the slow classes run early. -->
             <runOrder>alphabetical</runOrder>
             <!-- C2 compilation does not pay off in a test process that lives for minutes, and takes CPU time from other
-                 tests. -->
-            <argLine>-Xshare:auto -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+EnableDynamicAgentLoading</argLine>
+                 tests. Without C2, the code cache would be only 48 MB. -->
+            <argLine>-Xshare:auto -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -XX:+EnableDynamicAgentLoading</argLine>
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables>
               <!-- Use the program's algorithms even if a simulated node initializes MINA first. -->

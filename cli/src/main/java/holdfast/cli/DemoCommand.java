@@ -55,7 +55,6 @@ final class DemoCommand implements Callable<Integer> {
         prepare();
         try (EmbeddedCluster<EmbeddedNode> cluster = EmbeddedCluster.healthy(3)) {
             cluster.closeAtExit();
-            cluster.nodes().forEach(EmbeddedNode::disableTcpDelays);
 
             List<String> where = List.of(
                     "-i",

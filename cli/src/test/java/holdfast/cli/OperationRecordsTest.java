@@ -121,7 +121,6 @@ final class OperationRecordsTest {
 
     /** Each way is a further option and the answers to the prompts. */
     private void record(String command, List<List<String>> ways) throws IOException {
-        cluster.withoutTcpDelays();
         for (List<String> way : ways) {
             Invocation run = run(command + way.getFirst(), way.subList(1, way.size()));
             record.append("$ %s%s\n%s--- standard error\n%s--- exit code %d\n"

@@ -25,7 +25,7 @@ final class AdminAccountFixTest {
     private static final String OTHER_KEY =
             "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAANvLI4TGykabf83gXlLfG839noGc+YXDl9TEUkrvvw";
 
-    private final SimulatedCluster cluster = SimulatedCluster.start(1).withoutTcpDelays();
+    private final SimulatedCluster cluster = SimulatedCluster.start(1);
     private final SimulatedNode node = cluster.node(1);
 
     @TempDir

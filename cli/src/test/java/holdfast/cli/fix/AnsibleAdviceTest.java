@@ -27,7 +27,7 @@ final class AnsibleAdviceTest {
     private static final String ALL = "host.admin-account," + SSHD;
     private static final String WHOAMI = "ansible pve1 -m raw -a 'echo login=$PRACTICE_USER' -e ansible_become=false";
 
-    private final SimulatedCluster cluster = SimulatedCluster.start(1).withoutTcpDelays();
+    private final SimulatedCluster cluster = SimulatedCluster.start(1);
     private final Path project = cluster.inventory().resolveSibling(".").normalize();
     private final Path hosts = project.resolve("hosts.ini");
 

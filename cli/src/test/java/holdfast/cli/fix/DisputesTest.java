@@ -39,7 +39,7 @@ final class DisputesTest extends OwnState {
     }
 
     private static SimulatedCluster withRootKeys() throws IOException {
-        SimulatedCluster cluster = SimulatedCluster.start(3).withoutTcpDelays().share(ROOT_KEYS, keys(1, 2, 3));
+        SimulatedCluster cluster = SimulatedCluster.start(3).share(ROOT_KEYS, keys(1, 2, 3));
         cluster.nodes().forEach(SimulatedNode::linkRootKeys);
         return cluster;
     }
@@ -88,7 +88,7 @@ final class DisputesTest extends OwnState {
     @Test
     @Tag("exhaustive")
     void sourceOfAnUnmatchedOverrideIsNeitherEndedNorGranted() throws IOException {
-        try (SimulatedCluster cluster = SimulatedCluster.start(3).withoutTcpDelays()) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
             String fix = "fix --yes --checks sshd.root-login -l pve1";
             String override = "overrides: { NAME: { sshd: { root_login_from: [%s] } } }\n".formatted(BACKUP);
             run(cluster, 0, override.replace("NAME", "pve1") + "sshd: { root_login_from: [198.51.100.77] }", fix);
@@ -113,7 +113,7 @@ final class DisputesTest extends OwnState {
     @Test
     @Tag("exhaustive")
     void adminNetworkOfOneMemberIsNotAddedToTheSharedFile() throws IOException {
-        try (SimulatedCluster cluster = SimulatedCluster.start(3).withoutTcpDelays()) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
             String file = "/etc/pve/firewall/cluster.fw";
             String fix = "fix --yes --checks firewall.admin-networks,firewall.exposure";
             String policy =
@@ -154,7 +154,7 @@ final class DisputesTest extends OwnState {
     @ValueSource(strings = {"pve1", "pve3"})
     @Tag("exhaustive")
     void rulesForTokensDoNotDependOnTheFirstMember(String strict) throws IOException {
-        try (SimulatedCluster cluster = SimulatedCluster.start(3).withoutTcpDelays()) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
             String before = cluster.node(1).read("/etc/pve/user.cfg");
             String policy = "overrides: { %s: { access: { token_max_days: 20 } } }".formatted(strict);
 

@@ -58,8 +58,7 @@ final class FixTest extends OwnState {
     /** The stages before the prompt, the change, the checks after it, the verification with the confirmation, and a scan. */
     @Test
     void guardedFixLogsInFiveTimes() throws IOException {
-        try (SimulatedCluster cluster =
-                SimulatedCluster.start(1).withoutTcpDelays().withDemoFaults()) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(1).withDemoFaults()) {
             Invocation fixed = fix(cluster, "--checks", "sshd.root-login");
 
             assertThat(fixed.code()).as(fixed.out()).isZero();
@@ -69,8 +68,7 @@ final class FixTest extends OwnState {
 
     @Test
     void selectionLargerThanForksKeepsNoSessionOpen() throws IOException {
-        try (SimulatedCluster cluster =
-                SimulatedCluster.start(2).withoutTcpDelays().withDemoFaults()) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(2).withDemoFaults()) {
             fix(cluster, "--checks", "sshd.root-login", "--check", "--forks", "2");
             assertThat(cluster.node(1).logins()).isEqualTo(1);
 
@@ -82,8 +80,7 @@ final class FixTest extends OwnState {
     @Test
     @Tag("quick")
     void failedChecksAreFixedAndSecondRunChangesNothing() throws IOException, JournalException {
-        try (SimulatedCluster cluster =
-                SimulatedCluster.start(3).withoutTcpDelays().withDemoFaults()) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
             Invocation first = fix(cluster, servers());
             assertThat(first.out()).contains("changed:     pve1, pve2, pve3").doesNotContain("not changed");
             assertThat(first.code()).isZero();
@@ -113,7 +110,7 @@ final class FixTest extends OwnState {
     @Test
     @Tag("exhaustive")
     void fail2banIsSetUpOnAllMembersAndAdviceNamesEveryFile() throws IOException, JournalException {
-        try (SimulatedCluster cluster = SimulatedCluster.start(3).withoutTcpDelays()) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
             String jail = "/etc/fail2ban/jail.d/zz-holdfast.local";
             cluster.node(2).file("/etc/fail2ban/jail.conf", "");
             cluster.node(1)
@@ -175,7 +172,7 @@ final class FixTest extends OwnState {
         Path policy = Files.writeString(
                 directory.resolve("keys.yml"),
                 "sshd: { authorized_keys: ['SHA256:oM1KB5nb94mVf8vBGbTqVayqaTP9Jijm/Xxlg+KtZWA'] }\n");
-        try (SimulatedCluster cluster = SimulatedCluster.start(3).withoutTcpDelays()) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
             cluster.share("/etc/pve/priv/authorized_keys", both);
             cluster.nodes()
                     .forEach(node -> node.linkRootKeys()
@@ -210,7 +207,7 @@ final class FixTest extends OwnState {
     @Test
     @Tag("exhaustive")
     void clusterChangeIsAppliedOnceAndVerifiedOnEveryMember() throws IOException, JournalException {
-        try (SimulatedCluster cluster = SimulatedCluster.start(3).withoutTcpDelays()) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
             cluster.nodes().forEach(node -> node.file("/etc/pve/firewall/cluster.fw", disabledFirewall()));
             Invocation fixed = fix(cluster, "--checks", "firewall.enabled");
             assertThat(fixed.code()).isZero();
@@ -228,8 +225,7 @@ final class FixTest extends OwnState {
     @Test
     @Tag("exhaustive")
     void memberCanApplyBothNodeAndClusterChanges() throws IOException, JournalException {
-        try (SimulatedCluster cluster =
-                SimulatedCluster.start(3).withoutTcpDelays().withDemoFaults()) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
             cluster.nodes()
                     .forEach(node -> node.file("/etc/pve/firewall/cluster.fw", disabledFirewall())
                             .file("/state/pve-firewall", "active"));
@@ -267,8 +263,7 @@ final class FixTest extends OwnState {
 
     @Test
     void dryRunChangesNothingOnNodes() throws IOException, JournalException {
-        try (SimulatedCluster cluster =
-                SimulatedCluster.start(3).withoutTcpDelays().withDemoFaults()) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
             List<SortedMap<String, String>> before =
                     cluster.nodes().stream().map(SimulatedNode::snapshot).toList();
             Invocation dry = dry(cluster, servers());
@@ -323,8 +318,7 @@ final class FixTest extends OwnState {
     @Test
     @Tag("exhaustive")
     void reportListsEveryChangeAndMatchesSchema() throws IOException {
-        try (SimulatedCluster cluster =
-                SimulatedCluster.start(3).withoutTcpDelays().withDemoFaults()) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
             JsonNode planned = report(dry(cluster, all(servers(), "--format", "json")));
             assertThat(states(planned)).containsOnly("planned");
             JsonNode applied = report(fix(cluster, all(servers(), "--format", "json")));
@@ -365,8 +359,7 @@ final class FixTest extends OwnState {
 
     @Test
     void rootLoginFixIsRefusedWhenLoggedInAsRoot() throws IOException {
-        try (SimulatedCluster cluster =
-                SimulatedCluster.start(3).withoutTcpDelays().withDemoFaults()) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
             Map<String, String> before = cluster.node(1).snapshot();
             Invocation run = Program.of(cluster)
                     .run(
@@ -428,8 +421,7 @@ final class FixTest extends OwnState {
     @Test
     @Tag("quick")
     void memberNeededForQuorumIsNotChanged() throws IOException, JournalException {
-        try (SimulatedCluster cluster =
-                SimulatedCluster.start(3).withoutTcpDelays().withDemoFaults()) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
             SimulatedNode node = cluster.node(1);
             node.file(
                     "/state/quorum",
@@ -459,7 +451,7 @@ final class FixTest extends OwnState {
 
     @Test
     void onlyAdminNetworksOfEnabledFirewallChangeWhileMemberIsOffline() throws IOException {
-        try (SimulatedCluster cluster = SimulatedCluster.start(3).withoutTcpDelays()) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
             String file = "/etc/pve/firewall/cluster.fw";
             Path policy = Files.writeString(
                     directory.resolve("policy.yml"),
@@ -489,8 +481,7 @@ final class FixTest extends OwnState {
     @Test
     @Tag("exhaustive")
     void memberIsNotChangedWhileAnotherIsShuttingDown() throws IOException, JournalException {
-        try (SimulatedCluster cluster =
-                SimulatedCluster.start(3).withoutTcpDelays().withDemoFaults()) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
             cluster.systemState(cluster.node(3), "stopping");
             Map<String, String> before = configuration(cluster.node(1));
             Invocation refused = fix(cluster, "--checks", "sshd.*", "-l", "pve1");
@@ -515,11 +506,8 @@ final class FixTest extends OwnState {
     @Test
     @Tag("exhaustive")
     void fixDoesNotQueryCeph() throws IOException {
-        try (SimulatedCluster cluster = SimulatedCluster.start(3)
-                .withoutTcpDelays()
-                .withDemoFaults()
-                .ceph()
-                .stopCeph("osd.4")) {
+        try (SimulatedCluster cluster =
+                SimulatedCluster.start(3).withDemoFaults().ceph().stopCeph("osd.4")) {
             cluster.nodes().forEach(node -> node.file("/etc/pve/firewall/cluster.fw", disabledFirewall()));
             Invocation fixed = fix(cluster, servers());
             assertThat(fixed.out()).contains("changed:     ", "pve1, pve2, pve3");
@@ -623,8 +611,7 @@ final class FixTest extends OwnState {
     @Test
     @Tag("exhaustive")
     void brokenLoginBetweenMembersTriggersRollback() throws IOException {
-        try (SimulatedCluster cluster =
-                SimulatedCluster.start(3).withoutTcpDelays().withDemoFaults()) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
             cluster.node(1).file("/state/ssh-192.0.2.12.while", ROOT_LOGIN);
             Map<String, String> before = configuration(cluster.node(1));
             Invocation run = fix(cluster, "--checks", "sshd.*");

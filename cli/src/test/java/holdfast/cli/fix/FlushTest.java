@@ -46,7 +46,6 @@ final class FlushTest {
     private static SimulatedCluster withUsers(int size) throws IOException {
         TokenNodes.assumePerl();
         return TokenNodes.start(size)
-                .withoutTcpDelays()
                 .share(DATABASE, "")
                 .share(USERS, "user:root@pam:1:0::::::\nuser:ci@pve:1:0::::::\ntoken:ci@pve!run:0:1::\n")
                 .share("/etc/pve/priv/token.cfg", "ci@pve!run 00000000-0000-4000-8000-000000000000\n");
@@ -61,7 +60,7 @@ final class FlushTest {
     @Test
     @Tag("quick")
     void whatCommandsWroteIsFlushedBeforeTheConfirmation() throws IOException {
-        try (SimulatedCluster cluster = SimulatedCluster.start(1).withoutTcpDelays()) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
             String rule = "/etc/sudoers.d/holdfast-admin";
             SimulatedNode node = cluster.node(1).file("/state/sync", LOGGING.formatted(rule));
             Path policy = Files.writeString(
@@ -110,8 +109,7 @@ final class FlushTest {
 
     @Test
     void rollbackRestoresTheFilesWithoutAFlushAndLeavesALaterChange() throws IOException {
-        try (SimulatedCluster cluster =
-                SimulatedCluster.start(1).withoutTcpDelays().withDemoFaults()) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(1).withDemoFaults()) {
             SimulatedNode node = cluster.node(1);
             failFlush(node, "/etc/ssh");
 
@@ -158,7 +156,7 @@ final class FlushTest {
 
     @Test
     void secretOfATokenThatCannotBeFlushedIsNotDelivered() throws IOException {
-        try (SimulatedCluster cluster = TokenNodes.start(2).withoutTcpDelays().share(DATABASE, "")) {
+        try (SimulatedCluster cluster = TokenNodes.start(2).share(DATABASE, "")) {
             failFlush(cluster.node(2), DATABASE);
             Path secret = directory.resolve("secret");
 

@@ -43,7 +43,7 @@ final class PendingChangeTest {
 
     private void start(int size, String policy) throws IOException {
         TokenNodes.assumePerl();
-        cluster = TokenNodes.start(size).withoutTcpDelays();
+        cluster = TokenNodes.start(size);
         program = Program.of(cluster);
         usePolicy(policy);
     }

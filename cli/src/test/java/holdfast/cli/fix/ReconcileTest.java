@@ -32,7 +32,7 @@ final class ReconcileTest {
 
     /** A node as it is installed, after an attack. */
     private static SimulatedCluster newNode() throws IOException {
-        SimulatedCluster cluster = SimulatedCluster.start(1).withoutTcpDelays();
+        SimulatedCluster cluster = SimulatedCluster.start(1);
         long now = Instant.now().getEpochSecond();
         cluster.node(1)
                 .file(

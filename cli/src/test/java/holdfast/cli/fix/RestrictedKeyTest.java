@@ -24,7 +24,7 @@ final class RestrictedKeyTest {
     private static final String ADMIN_KEYS = "/home/admin/.ssh/authorized_keys";
     private static final String FROM = "from=\"127.0.0.1,2001:db8::/64\",no-agent-forwarding ";
 
-    private final SimulatedCluster cluster = SimulatedCluster.start(1).withoutTcpDelays();
+    private final SimulatedCluster cluster = SimulatedCluster.start(1);
     private final SimulatedNode node = cluster.node(1);
     private final String key = AdminAccountFixTest.loginKey(cluster);
 

@@ -193,7 +193,7 @@ final class SavedPlanTest {
     @Test
     @Tag("exhaustive")
     void checkThatASmallClusterRefusesDoesNotStopOtherNodes(@TempDir Path directory) throws IOException {
-        try (SimulatedCluster fleet = SimulatedCluster.fleet(2, 1).withoutTcpDelays()) {
+        try (SimulatedCluster fleet = SimulatedCluster.fleet(2, 1)) {
             Path report = directory.resolve("md");
             custom(fleet, directory, FIX, "--check", "--report", "markdown=" + report);
             assertThat(report).content().contains("would lose quorum", "--ignore-quorum");
@@ -221,7 +221,7 @@ final class SavedPlanTest {
     @Test
     @Tag("exhaustive")
     void limitAppliesAPartAndNamesTheRest(@TempDir Path directory) throws IOException {
-        try (SimulatedCluster fleet = SimulatedCluster.fleet(2, 1).withoutTcpDelays()) {
+        try (SimulatedCluster fleet = SimulatedCluster.fleet(2, 1)) {
             String plan = directory.resolve("plan.json").toString();
             String steps = FIX.replace("false", "true");
             custom(fleet, directory, steps, "--check", "--out", plan);

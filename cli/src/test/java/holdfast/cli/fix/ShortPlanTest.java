@@ -113,7 +113,7 @@ final class ShortPlanTest {
 
     @Test
     void planOfSeveralClustersPrintsEachLossOnce() throws IOException {
-        try (SimulatedCluster fleet = SimulatedCluster.fleet(2, 1).withoutTcpDelays()) {
+        try (SimulatedCluster fleet = SimulatedCluster.fleet(2, 1)) {
             fleet.nodes()
                     .forEach(node -> node.file("/etc/ssh/sshd_config.d/10-own.conf", "PasswordAuthentication yes\n"));
 

@@ -36,7 +36,7 @@ final class StatelessJobsTest {
     private int jobs;
 
     private SimulatedNode start(int size) throws IOException {
-        cluster = SimulatedCluster.start(size).withoutTcpDelays();
+        cluster = SimulatedCluster.start(size);
         for (SimulatedNode node : cluster.nodes()) {
             node.file("/etc/ssh/sshd_config", "Include sshd_config.d/*.conf\nPermitRootLogin yes\nUsePAM yes\n");
         }

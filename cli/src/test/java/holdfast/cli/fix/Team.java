@@ -34,7 +34,7 @@ final class Team implements AutoCloseable {
     }
 
     Team(SimulatedCluster nodes) {
-        cluster = nodes.withoutTcpDelays();
+        cluster = nodes;
         cluster.share("/etc/pve/user.cfg", "user:root@pam:1:0::::::\n");
         first = new Operator("first");
         second = new Operator("second");

@@ -55,8 +55,8 @@ final class LastOfProjectTest {
 
     @Test
     void lastNeverSelectsTheRunOfAnotherProject() throws IOException, InterruptedException {
-        try (SimulatedCluster staging = SimulatedCluster.start(1).withoutTcpDelays();
-                SimulatedCluster production = SimulatedCluster.start(1).withoutTcpDelays()) {
+        try (SimulatedCluster staging = SimulatedCluster.start(1);
+                SimulatedCluster production = SimulatedCluster.start(1)) {
             createProject("staging", staging);
             createProject("production", production);
             String own = fix("staging", staging, "--store=none");

@@ -140,8 +140,7 @@ final class HostileTextTest {
     @Test
     @Tag("integration")
     void planIsSafe() throws IOException {
-        try (SimulatedCluster cluster =
-                SimulatedCluster.start(1).withoutTcpDelays().withDemoFaults()) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(1).withDemoFaults()) {
             cluster.node(1)
                     .file("/etc/ssh/sshd_config.d/" + CONTROLS + ".conf", "PermitRootLogin yes\n")
                     .file(

@@ -35,7 +35,7 @@ final class CostTest {
     void scanStaysWithinCostLimits(@TempDir Path directory) throws Exception {
         Map<String, Long> counted = new TreeMap<>();
         Allocations perNode;
-        try (SimulatedCluster cluster = SimulatedCluster.start(NODES)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(NODES).withTcpDelays()) {
             overTheWire(cluster, directory, counted);
             // Measured without JFR, which loads additional classes.
             counted.put("classes", scanAlone(cluster, List.of()));

@@ -39,7 +39,7 @@ public class EmbeddedNode implements AutoCloseable {
     private final List<Exchange> exchanges = new CopyOnWriteArrayList<>();
     private final Set<Process> running = ConcurrentHashMap.newKeySet();
     private volatile boolean recording;
-    private volatile boolean noDelay;
+    private volatile boolean noDelay = true;
     private volatile BooleanSupplier refusesLogins = () -> false;
 
     /** More than any test prints. Exceeding it is an error, so that a test never inspects truncated output. */
@@ -265,9 +265,9 @@ public class EmbeddedNode implements AutoCloseable {
         }
     }
 
-    /** Saves at least 40 ms per command. This regroups packets, so it does not suit a test that counts round trips. */
-    public void disableTcpDelays() {
-        noDelay = true;
+    /** Groups packets as a real server does, for counting round trips. This costs at least 40 ms per command. */
+    public void enableTcpDelays() {
+        noDelay = false;
     }
 
     /** Returns the known_hosts line that makes a client trust this node. */

@@ -60,8 +60,8 @@ public final class SimulatedCluster extends EmbeddedCluster<SimulatedNode> {
         return this;
     }
 
-    public SimulatedCluster withoutTcpDelays() {
-        nodes().forEach(SimulatedNode::disableTcpDelays);
+    public SimulatedCluster withTcpDelays() {
+        nodes().forEach(SimulatedNode::enableTcpDelays);
         return this;
     }
 
