@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.Reader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -63,6 +64,8 @@ public record BaselineFile(Path path, Optional<ApprovedFleet> content) {
                     content = BaselineReader.read(path.toString(), text, problems);
                 }
             }
+        } catch (AccessDeniedException _) {
+            problems.add(where, "permission denied: make the file readable");
         } catch (IOException e) {
             problems.add(where, "cannot be read: " + Reasons.of(e));
         }

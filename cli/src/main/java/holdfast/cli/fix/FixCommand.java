@@ -284,7 +284,7 @@ public final class FixCommand implements Callable<Integer> {
             throws InterruptedException {
         FleetContext fleet = run.fleet();
         ProjectBaseline baseline = baselineOptions.open(inventory.options.sources);
-        StoredScanCache past = archive.past(CacheUse.FOR_FIX)
+        StoredScanCache past = archive.past(cacheUse(request, registry))
                 .approvedIn(RunIdentity.series(options.seriesName(), inventory, selection));
         Scan ofFleet = new Scan(
                         fleet.sessions(),
@@ -341,6 +341,13 @@ public final class FixCommand implements Callable<Integer> {
                 || baseline.afterFix(
                         result.planned().before(), result.after(), configChanges, request.nodes(), fleet.notices());
         return isSaved ? code : ExitCode.withUnsavedResult(code);
+    }
+
+    /** The user's own fixes and templates can change anything, so no probe's inputs would show that its output is outdated. */
+    private CacheUse cacheUse(FixRequest request, CheckRegistry registry) {
+        boolean hasOwnFixes = customTemplates.hasDirectory()
+                || !request.checks().stream().map(Check::id).allMatch(registry::isBuiltIn);
+        return hasOwnFixes && !fixing.confirmation().isDryRun() ? CacheUse.NONE : CacheUse.FOR_FIX;
     }
 
     /** Returns the hosts that --limit or the project's limit leaves out. */

@@ -40,6 +40,10 @@ public final class TemplatesOption implements SettingsAware {
     }
 
     /** Returns the option's value, or else the configured one. */
+    public boolean hasDirectory() {
+        return chosen().isPresent();
+    }
+
     private Optional<Path> chosen() {
         return Optional.ofNullable(directory)
                 .or(() -> recorded ? Optional.empty() : Settings.ofProcess().file(SettingKey.TEMPLATES));

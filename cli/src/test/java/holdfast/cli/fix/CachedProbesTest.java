@@ -10,6 +10,7 @@ import holdfast.cli.OwnState;
 import holdfast.lab.embedded.SimulatedCluster;
 import holdfast.lab.embedded.SimulatedNode;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -38,6 +39,18 @@ final class CachedProbesTest extends OwnState {
                     .containsExactlyInAnyOrder("host.package-integrity", "updates.possible");
             assertThat(datedChecks(run(cluster, "fix", "--check", CHECKS, JSON)))
                     .containsExactly("host.package-integrity");
+        }
+    }
+
+    @Test
+    void fixWithOwnTemplatesUsesNoCachedOutput() throws IOException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(1).withDemoFaults()) {
+            Path templates = Files.createDirectory(directory.resolve("templates"));
+            run(cluster, "scan", CHECKS);
+
+            assertThat(datedChecks(fix(cluster, CHECKS, JSON, "--templates=" + templates)))
+                    .isEmpty();
+            assertThat(cluster.node(1).has(ROOT_LOGIN)).isTrue();
         }
     }
 

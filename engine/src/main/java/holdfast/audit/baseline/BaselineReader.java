@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the text of {@link BaselineWriter}. A file can have been merged or edited by hand, so nothing in it is ignored. */
 public final class BaselineReader {
@@ -28,6 +29,8 @@ public final class BaselineReader {
 
     static final int VERSION = StoredFormat.BASELINE.version();
 
+    private static final String NO_BASELINE =
+            "this is not a baseline file, which starts with \"format\" and \"checks\"";
     private static final String REPAIR = "; restore the file from Git, or delete it and approve a scan";
 
     private final Problems problems;
@@ -40,7 +43,8 @@ public final class BaselineReader {
 
     private Set<String> checks = Set.of();
     private Map<String, String> returnedAccess = Map.of();
-    private boolean hasHeader;
+    private @Nullable SourceLocation start;
+    private boolean hasFormat;
 
     private BaselineReader(Problems problems) {
         this.problems = problems;
@@ -51,19 +55,30 @@ public final class BaselineReader {
         int before = problems.size();
         BaselineReader reader = new BaselineReader(problems);
         YamlParts.read(file, text, problems, reader::part);
-        return reader.hasHeader && problems.size() == before ? Optional.of(reader.fleet()) : Optional.empty();
+        if (reader.start != null && !reader.hasFormat && problems.size() == before) {
+            problems.add(reader.start, NO_BASELINE);
+        }
+        return reader.hasFormat && problems.size() == before ? Optional.of(reader.fleet()) : Optional.empty();
     }
 
     private ApprovedFleet fleet() {
         return new ApprovedFleet(checks, nodes, clusters, List.copyOf(configsByLabel.values()), returnedAccess);
     }
 
+    /** A tool that sorts the keys leaves "checks" at the start, and moves "format" to the middle of the file. */
     private void part(Value part) {
-        hasHeader = hasHeader || isSupported(part);
-        if (hasHeader) {
-            mapping(part).entries().forEach((key, entry) -> {
+        if (start == null) {
+            start = part.where();
+            if (!(part instanceof Value.Mapping map) || map.get("checks").isEmpty()) {
+                problems.add(start, NO_BASELINE);
+                return;
+            }
+        }
+        Value.Mapping entries = mapping(part);
+        if (entries.get("format").map(this::isSupported).orElse(true)) {
+            entries.entries().forEach((key, entry) -> {
                 switch (key) {
-                    case "format" -> {}
+                    case "format" -> hasFormat = true;
                     case "checks" -> checks = Set.copyOf(texts(Optional.of(entry.value())));
                     case "returned access" -> returnedAccess = values(Optional.of(entry.value()), this::text);
                     default -> section(key, entry);
@@ -72,16 +87,12 @@ public final class BaselineReader {
         }
     }
 
-    private boolean isSupported(Value start) {
-        if (!(start instanceof Value.Mapping map)
-                || map.get("checks").isEmpty()
-                || !(map.get("format").orElse(start) instanceof Value.Scalar format)
-                || !format.text().matches("[1-9]\\d{0,8}")) {
-            problems.add(start.where(), "this is not a baseline file, which starts with \"format\" and \"checks\"");
-            return false;
-        }
-        Optional<String> refusal = StoredFormat.BASELINE.refusal(Long.parseLong(format.text()));
-        refusal.ifPresent(why -> problems.add(format.where(), why));
+    private boolean isSupported(Value version) {
+        Optional<String> refusal =
+                version instanceof Value.Scalar format && format.text().matches("[1-9]\\d{0,8}")
+                        ? StoredFormat.BASELINE.refusal(Long.parseLong(format.text()))
+                        : Optional.of(NO_BASELINE);
+        refusal.ifPresent(why -> problems.add(version.where(), why));
         return refusal.isEmpty();
     }
 

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Records the results that a fix has improved, so that a later relapse is drift, and those that are waived. It never accepts a new failure, or
@@ -27,7 +28,10 @@ public final class FixApproval {
         Map<String, List<Finding>> ofNodes = new HashMap<>();
         before.nodes().forEach(node -> ofNodes.put(node.name(), node.findings()));
         Map<String, Set<String>> cachedChecks = new HashMap<>();
-        after.seen().forEach(node -> cachedChecks.put(node.assignment().target().name(), node.cachedChecks()));
+        Stream.concat(before.seen().stream(), after.seen().stream())
+                .forEach(node -> cachedChecks
+                        .computeIfAbsent(node.assignment().target().name(), _ -> new HashSet<>())
+                        .addAll(node.cachedChecks()));
         Map<String, ApprovedFleet.Node> nodes = new HashMap<>(earlier.nodes());
         for (NodeResult node : after.nodes()) {
             List<Finding> first = ofNodes.getOrDefault(node.name(), List.of());
@@ -49,7 +53,7 @@ public final class FixApproval {
         return new ApprovedFleet(earlier.checks(), nodes, clusters, earlier.configs(), earlier.returnedAccess());
     }
 
-    /** Returns the findings for which the scan has read everything on these hosts. */
+    /** Returns the findings for which both scans have read everything on these hosts. */
     private static List<Finding> current(
             List<Finding> findings, Set<String> hosts, Map<String, Set<String>> cachedChecks) {
         Set<String> cached = new HashSet<>();

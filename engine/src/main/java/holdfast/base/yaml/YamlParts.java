@@ -65,7 +65,7 @@ public final class YamlParts {
         } catch (CharacterCodingException _) {
             problems.add(
                     new SourceLocation(file, nextLine, 1),
-                    "an invalid byte is in this line or soon after it; save the file as UTF-8");
+                    "the file has an invalid byte in this line or a later one; save it as UTF-8");
         }
         if (isIntact()) {
             parse(part.toString(), firstLine);

@@ -124,6 +124,16 @@ final class BaselineReaderTest {
                 .containsExactlyInAnyOrderElementsOf(large().configs());
     }
 
+    @Test
+    void formatIsRequiredButMayComeLast() {
+        String without = text(large()).replace("format: 2\n", "");
+        Problems problems = new Problems();
+
+        assertThat(read(without + "format: 2\n", new Problems())).isPresent();
+        assertThat(read(without, problems)).isEmpty();
+        assertThat(problems.list()).singleElement().asString().contains("not a baseline file");
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             item pve100 /a: x | duplicate key

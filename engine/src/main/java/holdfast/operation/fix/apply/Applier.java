@@ -129,6 +129,11 @@ final class Applier implements AutoCloseable {
         health.close();
     }
 
+    /** Takes a host whose account or inventory entry was not changed, so that its planned login would be refused. */
+    void exclude(String host) {
+        health.exclude(host);
+    }
+
     private ConfigChange.Kind kindOf(TargetPlan plan) {
         if (plan.isUndo()) {
             return ConfigChange.Kind.UNDO;

@@ -70,6 +70,12 @@ final class NodeHealth implements AutoCloseable {
         peerSessions.close();
     }
 
+    /** Takes a host that the run must no longer log in to. */
+    void exclude(String host) {
+        peerSessions.exclude(host);
+        byLane.values().forEach(lane -> lane.exclude(host));
+    }
+
     private HealthTester tester(Target node, RootSession session, TargetPlan plan) {
         return new HealthTester(sessions, node, session, peerSessions.around(plan));
     }

@@ -9,6 +9,7 @@ import holdfast.remote.node.Target;
 import holdfast.remote.session.Parallel;
 import holdfast.remote.session.RootSession;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,15 +49,20 @@ final class PeerSessions implements AutoCloseable {
     /** Takes the changes of the run. */
     PeerSessions(Logins logins, List<TargetPlan> changes) {
         this.logins = logins;
+        Set<ClusterId> cloned = new HashSet<>();
         for (TargetPlan change : changes) {
             if (change.guarded()
                     && change.stage() == Stage.NODE
                     && change.peers().authority().isPresent()) {
                 Members members = clusters.computeIfAbsent(ClusterId.of(change), _ -> new Members());
                 members.notTried.put(change.peers().name(), change.executor().target());
-                members.waiting.add(change.peers().name());
+                if (!members.waiting.add(change.peers().name())) {
+                    cloned.add(ClusterId.of(change));
+                }
             }
         }
+        // A clone has the CA and the names of its original, so a test could run on the wrong one.
+        clusters.keySet().removeAll(cloned);
     }
 
     private Optional<Members> membersOf(TargetPlan change) {
@@ -65,7 +71,8 @@ final class PeerSessions implements AutoCloseable {
 
     /**
      * Logs in to the peers of the member whose turn it is. Each login is tried once, because sshd and fail2ban count
-     * the failures.
+     * the failures. A session that no longer responds is closed now, because waiting for it later would use up the time
+     * for the verification.
      *
      * @param session the session on that member
      */
@@ -74,7 +81,24 @@ final class PeerSessions implements AutoCloseable {
                 membersOf(change).filter(_ -> !session.login().usesJumpHost());
         if (members.isPresent()) {
             List<Peers.Peer> peers = change.peers().others();
-            Parallel.map(peers.size(), peers, peer -> logIn(members.get(), peer.name()));
+            Parallel.map(
+                    peers.size(),
+                    peers,
+                    peer -> responds(members.get(), peer.name()) || logIn(members.get(), peer.name()));
+        }
+    }
+
+    private boolean responds(Members members, String name) {
+        RootSession session = members.open.get(name);
+        if (session == null) {
+            return false;
+        }
+        try {
+            Logins.requireRoot(session);
+            return true;
+        } catch (NodeException _) {
+            close(members, name);
+            return false;
         }
     }
 
@@ -104,6 +128,18 @@ final class PeerSessions implements AutoCloseable {
         membersOf(change).ifPresent(members -> open.putAll(members.open));
         open.remove(change.peers().name());
         return open;
+    }
+
+    /** Excludes a host whose login was not set up, and which therefore has no turn. */
+    void exclude(String host) {
+        for (Members members : clusters.values()) {
+            members.notTried.forEach((name, target) -> {
+                if (target.name().equals(host)) {
+                    members.notTried.remove(name);
+                    members.waiting.remove(name);
+                }
+            });
+        }
     }
 
     /** Ends a member's turn. */

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
 /**
@@ -30,6 +31,8 @@ final class ReadAhead {
 
     /** The changes of the members that have not been read ahead, in the order of their turns. */
     private final List<TargetPlan> unread = new ArrayList<>();
+
+    private final Set<String> excluded = ConcurrentHashMap.newKeySet();
 
     private RecentSuccesses successes = new RecentSuccesses();
 
@@ -49,6 +52,11 @@ final class ReadAhead {
 
     RecentSuccesses successes() {
         return successes;
+    }
+
+    /** Leaves out a host that the run must no longer log in to. */
+    void exclude(String host) {
+        excluded.add(host);
     }
 
     /** Forgets the successes, because a change may have ended some of them. */
@@ -76,6 +84,7 @@ final class ReadAhead {
                 .filter(change -> change.stage() == current.stage())
                 .filter(change ->
                         change.peers().authority().equals(current.peers().authority()))
+                .filter(change -> !excluded.contains(change.executor().target().name()))
                 .limit(MEMBERS)
                 .toList();
         unread.removeAll(group);

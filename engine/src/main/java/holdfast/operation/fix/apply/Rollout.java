@@ -356,6 +356,7 @@ public final class Rollout {
         if (outcome.state() != State.APPLIED
                 && (target.stage() == Stage.ACCOUNT || target.stage() == Stage.INVENTORY)) {
             withoutLogin.add(target.executor().target().name());
+            applier.exclude(target.executor().target().name());
         }
         if (outcome.failed() && failures.incrementAndGet() > allowed) {
             stopped.set(true);
