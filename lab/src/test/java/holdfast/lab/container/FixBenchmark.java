@@ -10,9 +10,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Starts the nodes for {@code bench/fix}. Its name keeps it out of {@code ./verify}. */
 @Tag("containers")
@@ -21,9 +24,15 @@ final class FixBenchmark {
     @TempDir
     private Path work = Path.of("");
 
-    @Test
-    void containersBesidePlaybook() throws IOException, InterruptedException {
-        try (RealCluster cluster = RealCluster.start(3, Release.BOOKWORM)) {
+    static IntStream clusterSizes() {
+        return Stream.of(System.getProperty("bench.members", "3").split(",")).mapToInt(Integer::parseInt);
+    }
+
+    @ParameterizedTest
+    @MethodSource("clusterSizes")
+    void containersBesidePlaybook(int members) throws IOException, InterruptedException {
+        System.out.printf("%d members%n", members);
+        try (RealCluster cluster = RealCluster.start(members, Release.BOOKWORM)) {
             cluster.onEveryNode(node -> node.install("python3"));
             Path inventory = Files.writeString(work.resolve("hosts.yml"), cluster.inventory("ops"));
             Path config = Files.writeString(
